@@ -13,9 +13,9 @@ from enum import Enum
 from pathlib import Path
 from typing import Any
 
-from quorate.tla.configuration import Configuration, configuration
+from quorate.tla.configuration import Configuration, parse_configuration
 from quorate.tla.errors import Undefined
-from quorate.tla.lexical import read
+from quorate.tla.lexical import read_source
 
 from bench.cases import ROOT
 from bench.measure import python, run
@@ -83,7 +83,7 @@ class Model:
         return (self.home.name / self.config.with_suffix("")).as_posix()
 
     def configuration(self) -> Configuration:
-        return configuration(read(str(self.home / self.config)), {})
+        return parse_configuration(read_source(str(self.home / self.config)), {})
 
     @contextmanager
     def copied(self) -> Iterator[Model]:

@@ -65,7 +65,7 @@ def test_an_interrupted_search_of_a_module_is_not_repeated_with_a_wider_range(tm
         return replace(searches[0], cut="interrupted")
 
     with pytest.raises(KeyboardInterrupt):
-        module.checked(search)
+        module.run_search(search)
 
 
 def test_the_time_limit_of_a_cross_check_is_not_lost_when_a_term_is_freed(monkeypatch):

@@ -8,7 +8,7 @@ import pytest
 from quorate.conform.modules.conformance import conform_module
 from quorate.conform.resolve.map_file import NameMap
 from quorate.tla.errors import Refusal
-from quorate.tla.loading import LoadedModule, deep_calls
+from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.verdict import Conforms
 
@@ -108,7 +108,7 @@ def test_walks_conform_and_corrupted_walks_have_the_answer_of_the_oracle(first, 
     answers, path = Counter(), tmp_path / "trace.ndjson"
     for seed in range(first, first + 6):
         try:
-            with deep_calls("random"):
+            with allow_deep_calls("random"):
                 oracle, chance = Oracle(seed, tmp_path), Random(seed)
         except Refusal:  # the module is undefined in some state
             continue

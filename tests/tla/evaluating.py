@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from quorate.source import Source
-from quorate.tla.configuration import configuration
+from quorate.tla.configuration import parse_configuration
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.word_order import tlc_order
@@ -19,5 +19,5 @@ def write_module(directory: Path, name: str, body: str) -> Path:
 def evaluator(directory: Path, body: str, settings: str = "") -> Evaluator:
     """The evaluator of the module `Main`, whose `body` begins in line 2."""
     modules = Modules(str(write_module(directory, "Main", body)))
-    config = configuration(Source("Main.cfg", settings), {})
+    config = parse_configuration(Source("Main.cfg", settings), {})
     return Evaluator(modules, config, tlc_order(modules, config))

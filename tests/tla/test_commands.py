@@ -15,7 +15,7 @@ from quorate.report.text.state_changes import brief_text
 from quorate.source import SpecError
 from quorate.tla import importer
 from quorate.tla.comparison import Difference
-from quorate.tla.shown import shown
+from quorate.tla.shown import to_shown
 from quorate.tla.values import Function, ModelValue, Order
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
@@ -419,7 +419,7 @@ def test_itf_has_plain_strings_and_records(quorate):
     ],
 )
 def test_a_shown_value_carries_its_notation(value, text):
-    assert brief_text(shown(value, Order(["len", "items"]))) == text
+    assert brief_text(to_shown(value, Order(["len", "items"]))) == text
 
 
 def test_a_constant_can_be_set(quorate):
@@ -541,11 +541,11 @@ Kept == y < 9
 )
 @pytest.mark.every_commit
 def test_the_comparison_notices_a_wrong_translation(right, wrong, tmp_path, monkeypatch):
-    def write(*arguments, correct=importer.write):
+    def write(*arguments, correct=importer.write_spec):
         found = correct(*arguments)
         return replace(found, text=replaced(found.text, (right, wrong)))
 
-    monkeypatch.setattr(importer, "write", write)
+    monkeypatch.setattr(importer, "write_spec", write)
     with pytest.raises(Difference):
         importer.Import(importer.Request(written(tmp_path, _COUNTER)))
 
@@ -555,11 +555,11 @@ def test_the_comparison_notices_a_wrong_translation(right, wrong, tmp_path, monk
 )
 @pytest.mark.every_commit
 def test_the_replay_notices_a_false_counterexample(right, wrong, tmp_path, monkeypatch):
-    def write(*arguments, correct=importer.write):
+    def write(*arguments, correct=importer.write_spec):
         found = correct(*arguments)
         return replace(found, text=replaced(found.text, (right, wrong)))
 
-    monkeypatch.setattr(importer, "write", write)
+    monkeypatch.setattr(importer, "write_spec", write)
     monkeypatch.setattr(importer.Comparison, "run", lambda _: None)
     with pytest.raises(Difference):
         verdict_of(written(tmp_path, _COUNTER))
@@ -609,7 +609,7 @@ def test_a_module_gets_each_fact_of_a_note_but_no_advice_for_specs(tmp_path):
         assert verdict_from_json(verdict_to_json(verdict)) == verdict
         return verdict
 
-    verdict = importer.Import(importer.Request(written(tmp_path, _COUNTER))).checked(search)
+    verdict = importer.Import(importer.Request(written(tmp_path, _COUNTER))).run_search(search)
     assert (verdict.notes, verdict.properties[0].message) == (("a; b; c", "d; e"), "why: a; b; c")
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from quorate.ci.spec_files import modules_with_configuration
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported
-from quorate.tla.loading import LoadedModule, deep_calls, read_configuration
+from quorate.tla.loading import LoadedModule, allow_deep_calls, read_configuration
 from quorate.tla.request import Request
 
 from tests.tla.importing import direct_verdict_of, written
@@ -70,7 +70,7 @@ def test_a_module_without_a_section_is_not_an_empty_configuration(tmp_path: Path
 )
 @pytest.mark.slow
 def test_a_replacement_that_does_not_end_is_an_error(text: str, tmp_path: Path) -> None:
-    with pytest.raises(TooLarge, match="recursion is too deep"), deep_calls("module"):
+    with pytest.raises(TooLarge, match="recursion is too deep"), allow_deep_calls("module"):
         reference = LoadedModule(Request(written(tmp_path, COUNTER + text))).reference
         list(reference.successors(next(reference.initial_states())))
 

@@ -11,7 +11,7 @@ from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 from quorate.tla import samples
 from quorate.tla.comparison import Difference
-from quorate.tla.configuration import configuration
+from quorate.tla.configuration import parse_configuration
 from quorate.tla.errors import BadConfiguration, TooLarge, Unsupported
 from quorate.tla.importer import Import
 from quorate.tla.modules import Modules
@@ -223,7 +223,7 @@ def test_an_instance_has_only_its_own_enabled(formula: str, place: str | None, t
     text += "Reaches(v) == ENABLED (a' = v /\\ b' = 2)\n++ Tools\nEn(B) == ENABLED B\nWeak(B, v) == WF_v(B)"
     assert outcome(tmp_path, text) == (f"refused: {place}" if place else "3")
     modules = Modules(str(tmp_path / "Main.tla"))
-    reference = Evaluator(modules, configuration(Source("Main.cfg", ""), {}), Order([]))
+    reference = Evaluator(modules, parse_configuration(Source("Main.cfg", ""), {}), Order([]))
     with pytest.raises(Unsupported, match="within an instance") if place else nullcontext():
         assert reference.satisfies("P", [{"x": 0}], 0)
 
@@ -380,7 +380,7 @@ def test_a_variable_outside_of_the_subscript_gets_a_warning_and_an_assumption(su
 
 @pytest.fixture
 def few_listed(monkeypatch) -> None:
-    monkeypatch.setattr(samples, "_MOST_INITIAL", 20)
+    monkeypatch.setattr(samples, "_MAX_INITIAL", 20)
 
 
 MANY = "VARIABLE x\nInit == x \\in {}\nNext == x' = x\nInv == {} < 1400\n-- INVARIANT Inv"
@@ -406,7 +406,7 @@ def test_an_empty_part_hides_no_initial_value(among: str, part: str, tmp_path: P
 )
 @pytest.mark.usefixtures("few_listed")
 def test_the_last_initial_states_must_fit(among: str, part: str, tmp_path: Path, monkeypatch) -> None:
-    monkeypatch.setattr(_Extremes, "of", lambda self, among: [])
+    monkeypatch.setattr(_Extremes, "find", lambda self, among: [])
     with pytest.raises(Difference, match="only one of them starts"):
         verdict_of(written(tmp_path, MANY.format(among, part)))
 
@@ -455,7 +455,7 @@ def test_the_initial_states_are_those_of_the_module(init: str, result: str, tmp_
 )
 @pytest.mark.usefixtures("few_listed")
 def test_only_a_plain_init_is_sampled(init: str, is_plain: bool, tmp_path: Path, monkeypatch) -> None:
-    monkeypatch.setattr(samples, "_ALL_INITIAL", 25)
+    monkeypatch.setattr(samples, "_MAX_INITIAL_ON_DEMAND", 25)
     with nullcontext() if is_plain else pytest.raises(TooLarge, match="initial states"):
         assert int(result_of(verdict_of(written(tmp_path, CHOICES.format(init))))) > 25
 
@@ -518,7 +518,7 @@ def test_one_search_widens_the_ranges_that_later_steps_need(tmp_path: Path) -> N
         verdicts.append(check_instance(spec, decl, Options(threads=1), None))
         return verdicts[-1]
 
-    assert (result_of(module.checked(search)), len(verdicts)) == ("81", 2)
+    assert (result_of(module.run_search(search)), len(verdicts)) == ("81", 2)
 
 
 @pytest.mark.parametrize(("condition", "states"), [("TRUE", "15"), ("Len(s) = 3 /\\ s[3] = 9", "4")])
@@ -656,7 +656,7 @@ def test_a_recursion_within_a_fold_over_strings_is_refused(tmp_path: Path) -> No
 
 
 def test_a_word_after_tabs_has_its_place_in_the_configuration() -> None:
-    (word,) = configuration(Source("M.cfg", "INIT\tInit\nNEXT\tNext\nINVARIANT\n\tSafe\n"), {}).invariants
+    (word,) = parse_configuration(Source("M.cfg", "INIT\tInit\nNEXT\tNext\nINVARIANT\n\tSafe\n"), {}).invariants
     assert (word.span.line, word.span.text) == (4, "Safe")
 
 

@@ -62,7 +62,7 @@ Stocked == \A s \in Shop : chain.shops[s].stock > 0
 
 
 def test_a_unique_choice_from_a_large_set_gets_no_warning(tmp_path, monkeypatch):
-    monkeypatch.setattr("quorate.tla.resolve.constants._MOST_WORK", 3000)
+    monkeypatch.setattr("quorate.tla.resolve.constants._MAX_WORK", 3000)
     monkeypatch.setattr("quorate.tla.resolve.constants._WORK_OF_A_CHOICE", 3000)
     text = r"""VARIABLE x
 Sorted == CHOOSE s \in [1..4 -> 1..4] : \A i, j \in 1..4 : i < j => s[i] < s[j]

@@ -86,7 +86,9 @@ class Translation:
         decoder, domains = Decoder(self.runs.written, self.runs.translation), self.interpreter.domains(state)
         names, types = self.runs.written.variables, self.runs.translation.ty
         pairs = zip(self.interpreter.spec.variables, state, strict=False)
-        return {names[v.name]: decoder.of(v.type, types.variable(names[v.name]), domains)(x) for v, x in pairs}
+        return {
+            names[v.name]: decoder.decoder_for(v.type, types.variable_type(names[v.name]), domains)(x) for v, x in pairs
+        }
 
     def successors(self, state):
         return [after for _, after in self.interpreter.expand(state).steps]
@@ -132,7 +134,7 @@ def test_a_random_lemma_has_one_meaning_as_it_is_found_printed_and_read_again(na
     formulas = [
         (
             first.read(clause, ty.Bool()),
-            module.define("test", text).text,
+            module.define_expression("test", text).text,
             [x for each in second.spec.properties if origins.get(each.name) == f"Lemma{number}" for x in each.clauses],
         )
         for number, (text, clause) in enumerate(finite.items(), 1)

@@ -136,7 +136,7 @@ def test_a_result_that_depends_on_the_order_is_noted(text: str, places: int, tmp
 
 def test_work_is_limited(tmp_path: Path) -> None:
     reference = evaluator(tmp_path, HEAD + r"It == \A a, b, c \in 1..1000 : a > 0")
-    reference.most_work = 100
+    reference.max_work = 100
     with pytest.raises(TooLarge):
         reference.value("It", {})
 
@@ -167,10 +167,10 @@ def test_temporal_formulas(formula: str, on_cycle: bool, on_stuttering: bool, tm
 
 def test_an_unfair_behaviour_has_the_place_of_its_condition(tmp_path: Path) -> None:
     reference = evaluator(tmp_path, COUNTER, "SPECIFICATION Spec")
-    assert reference.unfair(run(0, 1), 0) is None
-    assert (span := reference.unfair(run(0, 1), 1)) and span.line == 7
+    assert reference.violated_fairness(run(0, 1), 0) is None
+    assert (span := reference.violated_fairness(run(0, 1), 1)) and span.line == 7
 
 
 def test_sets_of_one_kind_are_not_searched_for_clashes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delattr("quorate.tla.reference.sets.clash_in")
+    monkeypatch.delattr("quorate.tla.reference.sets.incomparable_with_element")
     assert evaluator(tmp_path, HEAD + r"It == ({1, 2, 3} \ {1}) \cap {2}").value("It", {}) == {2}

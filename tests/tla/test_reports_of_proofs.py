@@ -201,7 +201,7 @@ def test_a_formula_on_one_line_keeps_its_meaning(lines, line, tmp_path):
     body = "\n".join(f"    {each}" for each in lines)
     text = f"VARIABLES a, b, c\nInit == a = b\nNext == a' = b\nInv ==\n{body}\n\nOther == TRUE\n-- INVARIANT Inv"
     model = LoadedModule(Request(written(tmp_path, text))).model
-    assert model.modules.code(model.root.find("Inv").body.span) == line
+    assert model.modules.one_line_text(model.root.find("Inv").body.span) == line
 
 
 @pytest.mark.parametrize(("workers", "is_named"), [('{"w1", "w2"}', True), ("{1, 2}", True), ("{w1, w2}", False)])

@@ -30,7 +30,7 @@ def assert_same(spec, decl, verdict, directory):
         (directory / name).write_text(text)
     config = str(directory / next(iter(module.configurations)))
     request = Request(str(directory / f"{module.name}.tla"), config)
-    imported = Import(request).checked(lambda spec, decl: check(spec, decl, _ALL))
+    imported = Import(request).run_search(lambda spec, decl: check(spec, decl, _ALL))
     return min(same_results(verdict, each) for each in (imported, DirectCheck(request).check(_ALL)))
 
 

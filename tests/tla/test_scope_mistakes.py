@@ -126,7 +126,7 @@ def test_sany_refuses_the_modules_with_a_warning(text: str, tmp_path: Path) -> N
 
 
 def test_each_built_in_operator_is_in_the_language_or_in_a_standard_module() -> None:
-    assert BUILT_IN.keys() - {*ONLY_IN_LIBRARY, "STRING"} <= {*scope_check._LANGUAGE, *scope_check._HOMES}
+    assert BUILT_IN.keys() - {*ONLY_IN_LIBRARY, "STRING"} <= {*scope_check._LANGUAGE, *scope_check._DEFINING_MODULES}
 
 
 def test_a_module_for_proofs_may_have_any_name(tmp_path: Path) -> None:
@@ -167,13 +167,13 @@ class _Writer:
     """Writes definitions with random expressions. `HOLE` is a place within the last one."""
 
     def __init__(self, random: Random) -> None:
-        self.random, self.names, self.calls = random, 0, list[str]()
+        self.random, self.fresh_names, self.calls = random, 0, list[str]()
 
     def expression(self, bound: list[str], depth: int, *, has_hole: bool = False) -> str:
         if depth == 0:
             return "HOLE" if has_hole else self.random.choice(["1", *bound])
-        self.names += 1
-        name = f"name{self.names}"
+        self.fresh_names += 1
+        name = f"name{self.fresh_names}"
         if self.random.random() < 0.4:
             outer, inner = (
                 self.expression(bound, depth - 1),

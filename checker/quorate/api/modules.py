@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, Source, SpecError, did_you_mean, digests
-from quorate.tla.request import ModuleChoice, Request
+from quorate.tla.request import ModuleOptions, Request
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Verdict
 from quorate.verdict.repair import ProofRepair
@@ -38,7 +38,7 @@ class Module(Spec):
 
     @staticmethod
     def read(path: str, configs: Sequence[str], libraries: Sequence[str], *, retranslate: bool = False) -> Module:
-        requests, warnings = chosen_requests(path, ModuleChoice(configs, libraries, retranslate=retranslate))
+        requests, warnings = chosen_requests(path, ModuleOptions(configs, libraries, retranslate=retranslate))
         return Module([*map(ModuleInstance, requests)], warnings)
 
     def __eq__(self, other: object) -> bool:
@@ -62,7 +62,7 @@ class Module(Spec):
 
     @property
     def properties(self) -> tuple[str, ...]:
-        results = (result for each in self._loaded for result in each.open_results(Options(deadlock=False)))
+        results = (result for each in self._loaded for result in each.undecided_results(Options(deadlock=False)))
         return tuple(dict.fromkeys(each.name for each in results))
 
     def with_invariants(self, *formulas: str) -> Spec:
@@ -105,7 +105,7 @@ class Module(Spec):
         for name in (name for name, text in verdict.sizes if text.isdigit() and own.get(name, text) != text):
             message = f"this verdict is about another value of `{name}`"
             raise SpecError([Diagnostic("Q0501", message, hint="check the module with these sizes first")])
-        return ModuleWatcher(instance.module, expressions).verdict(verdict)
+        return ModuleWatcher(instance.module, expressions).add_to_verdict(verdict)
 
     def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
         return self._run_search(subject, lambda instance: instance.check(options, progress, engine=engine))

@@ -20,12 +20,12 @@ from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
 from quorate.tla.importer import Import
-from quorate.tla.loading import deep_calls
-from quorate.tla.proofs.fit import require_fit
+from quorate.tla.loading import allow_deep_calls
+from quorate.tla.proofs.fit import require_matching_config
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
 from quorate.tla.request import Request
-from quorate.tla.runs import Runs
+from quorate.tla.runs import VerdictMapper
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Assurance, Status, Verdict
 
@@ -57,7 +57,7 @@ class ModuleProof:
         self._notes: tuple[str, ...] = ()
         self._signed_variables: set[str] = set()
         if request.is_saved:
-            require_fit(request)
+            require_matching_config(request)
         try:
             self._import = Import(self.request)
         except (Unsupported, UnsupportedProperty) as error:
@@ -87,7 +87,7 @@ class ModuleProof:
         return self._import.is_compared
 
     @property
-    def runs(self) -> Runs:
+    def runs(self) -> VerdictMapper:
         return self._import.runs
 
     @property
@@ -184,7 +184,7 @@ class ModuleProof:
         with self.errors_in_module():
             verdict = replace(verdict, notes=(*self._notes, *verdict.notes))
             return drop_false_suggestions(
-                self.verdict_translator().verdict(verdict, has_liveness=has_liveness), self.request
+                self.verdict_translator().convert_verdict(verdict, has_liveness=has_liveness), self.request
             )
 
     def drop_range_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> ProofPreview:
@@ -210,7 +210,7 @@ class ModuleProof:
     def errors_in_module(self) -> Iterator[None]:
         """Move the errors that the prover raises in this block to their places in the module."""
         try:
-            with deep_calls(self.request.path):
+            with allow_deep_calls(self.request.path):
                 yield
         except SpecError as error:
             name, origin = self.spec.source.name, self._import.runs.origin

@@ -24,7 +24,7 @@ from quorate.support.budget import Stopped, Stopwatch
 from quorate.support.cache_directory import directory
 from quorate.tla.proofs.assumptions import Alternatives, propose_assumptions
 from quorate.tla.proofs.saved import Additions
-from quorate.tla.request import ModuleChoice
+from quorate.tla.request import ModuleOptions
 from quorate.verdict import Assurance, ProofGraph, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import NewLemma, ProofRepair
@@ -118,7 +118,9 @@ def _proposed_assumptions(proof: ModuleProof) -> Iterator[Alternatives]:
     """Yield the assumptions that the proof may need, each as alternatives with the strongest last."""
     yield from propose_assumptions(proof.runs)
     with proof.errors_in_module():
-        yield from [(proof.verdict_translator().formula(formula),) for formula in missing_intersections(proof.spec)]
+        yield from [
+            (proof.verdict_translator().formula_in_tla(formula),) for formula in missing_intersections(proof.spec)
+        ]
 
 
 def _is_proved(verdict: Verdict) -> bool:
@@ -150,9 +152,9 @@ def _translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
         note = f"the search has assumed {' and '.join(assumed.request.assumptions)}, as in the configuration"
         verdict = replace(verdict, notes=(*verdict.notes, note))
     return ProofRepair(
-        verdicts.verdict(verdict),
+        verdicts.convert_verdict(verdict),
         assumed.sources[0].text,
-        candidates=tuple(map(verdicts.formula, repair.candidates)),
+        candidates=tuple(map(verdicts.formula_in_tla, repair.candidates)),
         stuck=verdicts.obligation_name(repair.stuck),
         counterexamples=repair.counterexamples,
         seconds=repair.seconds,
@@ -240,7 +242,7 @@ def _define_lemmas(proof: ModuleProof, bodies: Sequence[str], taken: Sequence[st
     return (NewLemma(name, f"{name} ==\n{body}") for body, name in zip(bodies, names, strict=False))
 
 
-def additions_to_save(proof: ModuleProof, repair: ProofRepair, choice: ModuleChoice) -> Additions:
+def additions_to_save(proof: ModuleProof, repair: ProofRepair, choice: ModuleOptions) -> Additions:
     """Return what a saved proof must add: the repair, and the lemmas and options of the command line.
 
     Those of the settings are not saved.

@@ -14,7 +14,7 @@ from quorate.interpret.watching import Watcher
 from quorate.language.passes.claims import without_liveness
 from quorate.search.agenda import instance_agenda, open_results
 from quorate.search.interpreted.simulate import simulate
-from quorate.tla.importer import import_instead
+from quorate.tla.importer import import_as_fallback
 
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from quorate.search.problem import Options
     from quorate.search.progress import OnProgress
     from quorate.source import Diagnostic
-    from quorate.tla.direct.kept import KeptStates
+    from quorate.tla.direct.kept import StoredStates
     from quorate.tla.direct.stepping import Stepper
     from quorate.tla.loading import LoadedModule
     from quorate.tla.request import Request
@@ -41,7 +41,7 @@ class TranslatedCheck:
     def __init__(self, request: Request, reason: Exception, spec_watches: Sequence[str] = ()) -> None:
         self._instance_name = request.instance
         self._why_not_direct = reason
-        self._import = import_instead(request, reason)
+        self._import = import_as_fallback(request, reason)
         self._watcher = Watcher(self._import.loaded.spec, spec_watches) if spec_watches else None
         for expression in (*request.spec_invariants, *spec_watches):
             self._import.require_root_names(expression)
@@ -59,14 +59,16 @@ class TranslatedCheck:
         runs = self._import.runs
         return {runs.property_names.get(name, name) for name, own in runs.written.properties.items() if own.is_initial}
 
-    def open_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:
+    def undecided_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:
         spec = self._import.loaded.spec
         results = open_results(spec, spec.instances[0], deadlock=options.deadlock)
-        return [self._import.runs.with_own_name(result) for result in results if liveness or result.kind != "liveness"]
+        return [
+            self._import.runs.with_module_name(result) for result in results if liveness or result.kind != "liveness"
+        ]
 
     def agenda(self) -> tuple[Item, ...]:
         spec = self._import.loaded.spec
-        items = map(self._import.runs.with_own_name, instance_agenda(spec, spec.instances[0]))
+        items = map(self._import.runs.with_module_name, instance_agenda(spec, spec.instances[0]))
         return tuple(replace(item, place=None) for item in items)
 
     def check(
@@ -77,7 +79,7 @@ class TranslatedCheck:
         engine: EngineChoice = "auto",
         liveness: bool = True,
         storage: Storage | None = None,
-        keep: Callable[[KeptStates], None] | None = None,
+        keep: Callable[[StoredStates], None] | None = None,
     ) -> Verdict:
         if storage or keep:
             raise self._why_not_direct
@@ -102,7 +104,7 @@ class TranslatedCheck:
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
         return self._search_spec(options, lambda spec, decl, options: simulate(spec, decl, walks, options, progress))
 
-    def stepping(self, options: Options) -> AbstractContextManager[Stepper]:
+    def open_stepper(self, options: Options) -> AbstractContextManager[Stepper]:
         raise self._why_not_direct
 
     def _search_spec(self, options: Options, search: Callable[[Spec, InstanceDecl, Options], Verdict]) -> Verdict:
@@ -114,4 +116,4 @@ class TranslatedCheck:
             verdict = search(spec, decl, replace(options, known=known))
             return self._watcher.annotate_verdict(verdict) if self._watcher else verdict
 
-        return replace(self._import.checked(search_with_spec_names), instance=self._instance_name)
+        return replace(self._import.run_search(search_with_spec_names), instance=self._instance_name)

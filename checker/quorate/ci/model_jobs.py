@@ -155,9 +155,9 @@ def _source_digests(request: Request) -> tuple[tuple[tuple[str, str], ...], bool
     They are found anew in each run, because a new file can hide a module of a library.
     """
     from quorate.tla.effects.host import may_read_inputs
-    from quorate.tla.loading import deep_calls, read_model, sources_of
+    from quorate.tla.loading import allow_deep_calls, read_model, sources_of
 
-    with deep_calls(request.path):
+    with allow_deep_calls(request.path):
         modules, config = read_model(request)
         return digests(sources_of(modules, config)), may_read_inputs(modules, config)
 

@@ -15,7 +15,7 @@ from quorate.ci.spec_files import shown_path
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
 from quorate.tla.proofs.saved import extended_modules, is_proof_of, is_saved_proof, with_saved_options
-from quorate.tla.request import ModuleChoice, Request
+from quorate.tla.request import ModuleOptions, Request
 
 
 @frozen
@@ -121,7 +121,7 @@ def _is_same_file(first: str | Path, second: str | Path) -> bool:
 # --- outside of `quorate ci` ------------------------------------------------------------------------
 
 
-def chosen_requests(path: str, choice: ModuleChoice) -> tuple[list[Request], list[Diagnostic]]:
+def chosen_requests(path: str, choice: ModuleOptions) -> tuple[list[Request], list[Diagnostic]]:
     """Return the requests for the chosen instances of a module, and warnings about its settings.
 
     Raises SpecError (Q0501).
@@ -150,7 +150,7 @@ def chosen_requests(path: str, choice: ModuleChoice) -> tuple[list[Request], lis
     ):
         message, hint = f"`{default}` is not checked: the settings list others", f"add `--config {default}` to check it"
         warnings.append(Diagnostic("Q0731", message, hint=hint, severity=Severity.WARNING))
-    return [*map(choice.added_to, chosen or requests)], warnings
+    return [*map(choice.apply_to, chosen or requests)], warnings
 
 
 def _with_configs(listed: Sequence[Request], configs: Sequence[str]) -> list[Request]:

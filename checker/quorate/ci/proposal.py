@@ -21,7 +21,7 @@ from quorate.source import SpecError, is_module
 from quorate.tla.configuration import Configuration
 from quorate.tla.embedded import is_recorded_run
 from quorate.tla.errors import MissingModule
-from quorate.tla.loading import deep_calls, read_configuration, read_model
+from quorate.tla.loading import allow_deep_calls, read_configuration, read_model
 from quorate.tla.modules import OF_APALACHE
 from quorate.tla.request import Request
 from quorate.tla.resolve.model import Model
@@ -86,7 +86,7 @@ class SettingsProposal:
         """Return the request with the libraries that it needs, if the module has all that the configuration names."""
         request = Request(str(module), str(config), libraries)
         try:
-            with deep_calls(request.path):
+            with allow_deep_calls(request.path):
                 modules, configuration = read_model(request)
                 model = Model(modules, configuration, Order([]))
                 for word in filter(
@@ -98,7 +98,7 @@ class SettingsProposal:
                         *configuration.properties,
                     ),
                 ):
-                    model.named(word)
+                    model.formula_named(word)
         except MissingModule as error:
             nearest = self._nearest_module_directory(error.name, module)
             return (

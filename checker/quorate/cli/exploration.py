@@ -18,7 +18,7 @@ from quorate.source import SpecError, did_you_mean
 from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
-from quorate.tla.request import ModuleChoice
+from quorate.tla.request import ModuleOptions
 from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
@@ -103,7 +103,7 @@ class Exploration:
         limit the loading of files and each exploration. `afterwards` can change the results once they are printed.
         A module can read the `seed`, and whether this `simulates`.
         """
-        choice = ModuleChoice(
+        choice = ModuleOptions(
             self.configs,
             self.libraries,
             self.without,

@@ -29,7 +29,7 @@ from quorate.search.answer import ERROR, Answer, End
 from quorate.source import SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
-from quorate.tla.request import ModuleChoice
+from quorate.tla.request import ModuleOptions
 from quorate.verdict import PropertyResult, Status, Trace
 
 if TYPE_CHECKING:
@@ -50,7 +50,7 @@ class SessionSetup:
     recorded: SavedRun | None = None
     invariants: tuple[str, ...] = ()
     watches: tuple[str, ...] = ()
-    modules: ModuleChoice = field(default_factory=ModuleChoice)
+    modules: ModuleOptions = field(default_factory=ModuleOptions)
 
     def load_module(self, console: Console) -> ModuleInstance:
         """The instance of a module: the one that is named, or else that of the recorded run, or else the first."""

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from quorate.check.modules import ModuleInstance
     from quorate.interpret.watching import Watcher
     from quorate.language.load import LoadedSpec
-    from quorate.tla.request import ModuleChoice, Request
+    from quorate.tla.request import ModuleOptions, Request
 
 
 @frozen
@@ -86,7 +86,7 @@ def read_specs(paths: Iterable[str], invariants: Sequence[str] = ()) -> LoadedSp
 
 def read_with_modules(
     paths: Sequence[str],
-    choice: ModuleChoice,
+    choice: ModuleOptions,
     console: Console,
     watches: Sequence[str] = (),
     *,
@@ -137,7 +137,7 @@ def _load_proofs(requests: Sequence[Request], watches: Sequence[str], line: Prog
         return [ModuleProof(each, watches) for each in requests]
 
 
-def require_module(choice: ModuleChoice, paths: Iterable[str]) -> None:
+def require_module(choice: ModuleOptions, paths: Iterable[str]) -> None:
     """Raises SpecError (Q0713) if there are options for modules, and no module."""
     hint = "delete the option, or name a `.tla` file"
     if choice.lemmas and not any(map(is_module, paths)):

@@ -127,7 +127,7 @@ def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -
         with line.start_early(), ResourceGuard(None, tick=tick):
             spec = current.prepare_spec(options, limits.check)
         shown = (
-            None if proof.has_identifier_sorts else current.verdict_translator().obligation
+            None if proof.has_identifier_sorts else current.verdict_translator().convert_obligation
         )  # another attempt may succeed
         return current.run_prover(spec, options, partial(_run_proof, request=request, console=console, shown=shown))
 

@@ -41,7 +41,7 @@ from quorate.support.plurals import count
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.store import Store
 from quorate.tla.proofs import saved
-from quorate.tla.request import ModuleChoice, Request
+from quorate.tla.request import ModuleOptions, Request
 from quorate.verdict import Assurance, Verdict
 from quorate.verdict.repair import ProofRepair
 
@@ -74,7 +74,7 @@ class RepairRequest:
     resume: bool
     full: bool
     guesses: Source | None = None
-    choice: ModuleChoice = field(default_factory=ModuleChoice)
+    choice: ModuleOptions = field(default_factory=ModuleOptions)
 
 
 def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, console: Console) -> Exit:
@@ -268,9 +268,9 @@ class _ModuleSearch(_FileSearch):
         path = saved.saved_path(own)
         before = path.read_bytes() if path.exists() else None
         if own.is_saved and before is not None:
-            save_bytes(apply_changes(before, saved.insertions(own.path, additions)), str(path))
+            save_bytes(apply_changes(before, saved.proof_insertions(own.path, additions)), str(path))
         else:
-            save_bytes(saved.new_text(path, own, additions).encode(), str(path))
+            save_bytes(saved.new_proof_text(path, own, additions).encode(), str(path))
         try:
             return str(path), replace(found, repaired=self._prove_saved(str(path)))
         except BaseException:
@@ -304,7 +304,7 @@ class _ModuleSearch(_FileSearch):
             return NextCommand("save this in a module that extends yours", command_line.arguments_with("--write"))
         added = [("--lemma", each.name) for each in found.lemmas]
         pairs = (*(("--invariant", x) for x in own.invariants), *(("--lemma", x) for x in own.lemmas), *added)
-        words = ["prove", *own.words, *(word for pair in pairs for word in pair)]
+        words = ["prove", *own.command_arguments, *(word for pair in pairs for word in pair)]
         return NextCommand("prove the module after you have added this text", words)
 
 
@@ -320,7 +320,7 @@ def _require_savable(request: Request) -> None:
         command = shlex.join(["quorate", "infer", module, "--config", str(request.config_path), "--write"])
         message = f"`{path}` is not written: it is the proof for `{saved.saved_config(request.path)}`"
         raise usage_error("Q0715", message, f"save another proof with `{command}`")
-    if not request.is_saved and path.exists() and not saved.is_as_saved(str(path)):
+    if not request.is_saved and path.exists() and not saved.is_unedited(str(path)):
         hint = f"add to it with `{shlex.join(['quorate', 'infer', str(path), '--write'])}`, or delete it to start again"
         raise usage_error("Q0715", f"`{path}` is not replaced: it has changed since it was first saved", hint)
     if not os.access(path.parent, os.W_OK):

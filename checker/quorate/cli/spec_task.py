@@ -20,7 +20,7 @@ from quorate.support.resource_limits import ResourceGuard
 
 if TYPE_CHECKING:
     from quorate.tla.loading import LoadedModule
-    from quorate.tla.request import ModuleChoice
+    from quorate.tla.request import ModuleOptions
 
 _WORK_PER_ASSUMPTION = 1_000_000
 
@@ -41,10 +41,10 @@ class SpecTask:
             raise SpecError(found.errors)
         return found.loaded[0][1].spec
 
-    def load_module(self, choice: ModuleChoice, console: Console) -> LoadedModule:
+    def load_module(self, choice: ModuleOptions, console: Console) -> LoadedModule:
         """Loads the module with its only configuration, and prints the warnings. Raises SpecError."""
         from quorate.ci.models import chosen_requests
-        from quorate.tla.loading import LoadedModule, deep_calls
+        from quorate.tla.loading import LoadedModule, allow_deep_calls
 
         (request, *others), warnings = chosen_requests(self.path, choice)
         if others:
@@ -52,7 +52,7 @@ class SpecTask:
             raise usage_error(
                 "Q0713", f"`{self.path}` has several configurations", f"name one with `--config`: {names}"
             )
-        with ResourceGuard(self.timeout), deep_calls(self.path):
+        with ResourceGuard(self.timeout), allow_deep_calls(self.path):
             module = LoadedModule(request, work=_WORK_PER_ASSUMPTION)
             module.model.check_constants()
             console.diagnose((*warnings, *module.warnings()))

@@ -22,14 +22,14 @@ from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.tla.configuration import Word
-from quorate.tla.direct.replay import DEADLOCK_RESULT, open_result
+from quorate.tla.direct.replay import DEADLOCK_RESULT, undecided_result
 from quorate.tla.direct.runtime import Row, Successor
 from quorate.tla.direct.stepping import Stepper
-from quorate.tla.direct.system import Claim, Occasion
+from quorate.tla.direct.system import Claim, ClaimLevel
 from quorate.tla.errors import Undefined
-from quorate.tla.loading import deep_calls
+from quorate.tla.loading import allow_deep_calls
 from quorate.tla.reference.temporal import Form
-from quorate.tla.shown import shown
+from quorate.tla.shown import to_shown
 from quorate.tla.values import State
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Clause, Obstacle, PropertyResult, ShownValue, Status, Step, Trace
@@ -50,17 +50,17 @@ class ModuleSession(Walk[Successor]):
 
     @cached_property
     def _stepper(self) -> Stepper:
-        return self._resources.enter_context(self._instance.stepping("explore", Options()))
+        return self._resources.enter_context(self._instance.open_stepper("explore", Options()))
 
     @cached_property
     def _start(self) -> Row:
-        return next(self._stepper.initial())
+        return next(self._stepper.initial_states())
 
     def close(self) -> None:
         self._resources.close()
 
     def recursion_guard(self) -> AbstractContextManager[object]:
-        return deep_calls(self._instance.request.path)
+        return allow_deep_calls(self._instance.request.path)
 
     @property
     def title(self) -> str:
@@ -71,7 +71,7 @@ class ModuleSession(Walk[Successor]):
     def names(self) -> frozenset[str]:
         values = (each.name for each in self._model.config.model_values(self._model.order))
         added = {each.text for each in self._expressions.values()}
-        return frozenset(each for each in (*self._model.root.names, *values) if each.isidentifier()) - added
+        return frozenset(each for each in (*self._model.root.fresh_names, *values) if each.isidentifier()) - added
 
     @property
     def _run(self) -> list[Row]:
@@ -79,15 +79,15 @@ class ModuleSession(Walk[Successor]):
 
     @property
     def _state(self) -> State:
-        return self._stepper.replay.state(self._run[-1])
+        return self._stepper.replay.state_of(self._run[-1])
 
     @property
     def trace(self) -> Trace:
-        return self._stepper.replay.traces.trace_of(self._run, self._taken[: self.position])
+        return self._stepper.replay.traces.trace_with_steps(self._run, self._taken[: self.position])
 
     @property
     def watched_trace(self) -> Trace:
-        return ModuleWatcher(self._module, self.watched).trace(self.trace)
+        return ModuleWatcher(self._module, self.watched).add_to_trace(self.trace)
 
     # --- steps --------------------------------------------------------------------------------------
 
@@ -100,7 +100,7 @@ class ModuleSession(Walk[Successor]):
         stepper, row = self._stepper, self._run[-1]
         if self._last_cut():
             return []
-        return [(each, stepper.cutting_constraint(row, each.values)) for each in stepper.expansion(row).steps]
+        return [(each, stepper.cutting_constraint(row, each.values)) for each in stepper.expand(row).steps]
 
     def steps(self) -> tuple[NamedStep[Successor], ...]:
         traces = self._stepper.replay.traces
@@ -109,40 +109,40 @@ class ModuleSession(Walk[Successor]):
     def disabled_steps(self) -> DisabledSteps:
         bounds = tuple(dict.fromkeys(Constraint(cut) for _, cut in self._all_steps() if cut))
         try:
-            if self._stepper.expansion(self._run[-1]).has_error:
+            if self._stepper.expand(self._run[-1]).has_error:
                 list(self._reference.successors(self._state))
         except Undefined as error:
             return DisabledSteps(bounds, (error,))
         return DisabledSteps(bounds, ())
 
     def preview(self, step: NamedStep[Successor]) -> Trace:
-        return self._stepper.replay.traces.trace_of([self._run[-1], step.taken.values], [step.taken])
+        return self._stepper.replay.traces.trace_with_steps([self._run[-1], step.taken.values], [step.taken])
 
     def is_step(self, text: str) -> bool:
         return any(label.name == re.split(r"\W", text)[0] for label in self._stepper.system.actions.labels)
 
     def restart(self, number: int) -> None:
-        found = next(islice(self._stepper.initial(), number - 1, None), None) if number > 0 else None
+        found = next(islice(self._stepper.initial_states(), number - 1, None), None) if number > 0 else None
         if found is None:
             raise command_error(f"there is no initial state {number}", "`start` goes to the start of the run")
         self._start, self._taken, self.position = found, (), 0
 
     @property
     def has_other_starts(self) -> bool:
-        return len([*islice(self._stepper.initial(), 2)]) > 1
+        return len([*islice(self._stepper.initial_states(), 2)]) > 1
 
     # --- questions ----------------------------------------------------------------------------------
 
     def _expression(self, text: str) -> Word:
         if text not in self._expressions:
-            self._expressions[text] = self._module.define("<command>", text)
+            self._expressions[text] = self._module.define_expression("<command>", text)
         return self._expressions[text]
 
     def value(self, text: str) -> tuple[ShownValue, tuple[Clause, ...]]:
         name, state, traces = self._expression(text).text, self._state, self._stepper.replay.traces
         value = self._reference.value(name, state)
-        reason = self._reference.why_false(name, [state], 0, {Form.NOW}) if value is False else None
-        return shown(value, self._model.order), () if reason is None else (traces.clause(reason, is_of_step=False),)
+        reason = self._reference.explain_violation(name, [state], 0, {Form.NOW}) if value is False else None
+        return to_shown(value, self._model.order), () if reason is None else (traces.clause(reason, is_of_step=False),)
 
     def explain_steps(self, text: str = "") -> tuple[StepReasons, ...]:
         if text and not self.is_step(text):
@@ -150,8 +150,8 @@ class ModuleSession(Walk[Successor]):
             raise command_error(f"`{text}` does not name a step", f"the steps are {known}")
         enabled = self.steps_named(text) if text else self.steps()
         groups: dict[tuple[str, object], list[Obstacle]] = defaultdict(list)
-        for (action, arguments, _), reason in self._reference.blocked(self._state):
-            step = Step(action, "action", tuple((name, shown(x, self._model.order)) for name, x in arguments))
+        for (action, arguments, _), reason in self._reference.disabled_choices(self._state):
+            step = Step(action, "action", tuple((name, to_shown(x, self._model.order)) for name, x in arguments))
             if (
                 matching_indices(text, [event_text(step)])
                 if text
@@ -168,20 +168,20 @@ class ModuleSession(Walk[Successor]):
         return (StepReasons(names, obstacles),) if names or obstacles else ()
 
     def properties(self) -> tuple[PropertyResult, ...]:
-        skipped = Occasion.INITIALLY if self.position else Occasion.IN_STEPS
-        found = [self._claim_result(each) for each in self._stepper.system.safety if each.occasion is not skipped]
-        steps, has_error = self._stepper.expansion(self._run[-1])
+        skipped = ClaimLevel.INITIALLY if self.position else ClaimLevel.IN_STEPS
+        found = [self._claim_result(each) for each in self._stepper.system.safety_claims if each.level is not skipped]
+        steps, has_error = self._stepper.expand(self._run[-1])
         is_stuck = self._model.config.check_deadlock and not (steps or has_error)
         return *found, *[replace(DEADLOCK_RESULT, status=Status.VIOLATED)] * is_stuck
 
     def _claim_result(self, claim: Claim) -> PropertyResult:
         """The replay only adds the reason, because it evaluates the whole property and not this part."""
-        value, result = self._stepper.satisfies(claim, self._run), open_result(claim)
+        value, result = self._stepper.satisfies(claim, self._run), undecided_result(claim)
         if value:
             return replace(result, status=Status.HOLDS)
         violated, message = None, "the search cannot evaluate it here; try `eval`"
         try:
-            violated = self._stepper.replay.violated_part(claim, self._run)
+            violated = self._stepper.replay.violation_at_end(claim, self._run)
         except Undefined as error:
             message = error.message
         if value is None:
@@ -197,7 +197,7 @@ class ModuleSession(Walk[Successor]):
             return Answer(End.FOUND, 1, 0, 0, 1, (), (), {}, (SearchFinding(0, ()),))
         if cut := self._last_cut():
             return Answer(End.COMPLETE, 1, 0, 0, 0, (), (), {Constraint(cut): 1}, ())
-        answer, run = stepper.nearest(self._run[-1], stepper.system.state_formula(word), options, progress)
+        answer, run = stepper.shortest_run_to(self._run[-1], stepper.system.state_formula(word), options, progress)
         self._extend(stepper.replay.traces.steps_of(run))
         return answer
 
@@ -208,7 +208,7 @@ class ModuleSession(Walk[Successor]):
 
     def repeat_saved_run(self, run: SavedRun) -> int:
         traces = self._stepper.replay.traces
-        self._start = self._closest_state(islice(self._stepper.initial(), _MAX_STARTS), run.states[0])
+        self._start = self._closest_state(islice(self._stepper.initial_states(), _MAX_STARTS), run.states[0])
         self._taken, self.position = (), 0
         for name, saved in zip(run.steps, run.states[1:], strict=True):
             named = {each.values: each for each, _ in self._all_steps() if stored_event(traces.step(each)) == name}
@@ -221,7 +221,7 @@ class ModuleSession(Walk[Successor]):
         """The first state with the fewest differences from a saved one."""
         best: tuple[int, Row] | None = None
         for row in rows:
-            (own,) = run_from_trace(self._stepper.replay.traces.trace_of([row], ())).states
+            (own,) = run_from_trace(self._stepper.replay.traces.trace_with_steps([row], ())).states
             differences = sum(saved.get(name, value) != value for name, value in own.items())
             best = (differences, row) if best is None or differences < best[0] else best
             if not differences:

@@ -21,8 +21,8 @@ from quorate.lsp.index import CACHE_SIZE
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_configuration, is_module
 from quorate.support import processes
 from quorate.support.frozen import frozen
-from quorate.tla.lexical import module_starts, read
-from quorate.tla.request import ModuleChoice, Request
+from quorate.tla.lexical import module_starts, read_source
+from quorate.tla.request import ModuleOptions, Request
 
 _LINT_SECONDS = 20
 
@@ -78,14 +78,14 @@ def index_module(name: str, texts: Mapping[str, str]) -> ModuleIndex:
 def _find_requests(name: str) -> tuple[tuple[str, ...], list[Request]]:
     """The module of a configuration is the first that the settings give it, or else the one of its name."""
     if is_module(name):
-        return (name,), chosen_requests(name, ModuleChoice())[0]
+        return (name,), chosen_requests(name, ModuleOptions())[0]
     modules = [str(Path(name).with_suffix(".tla"))]
     with suppress(SpecError):
         listed = (each.request for each in listed_models(find_settings(Path(name).parent)))
         modules[:0] = [os.path.abspath(x.path) for x in listed if os.path.abspath(x.config_path) == name]
     if not os.path.isfile(modules[0]):
         return (), []
-    return (f"--config={name}", modules[0]), chosen_requests(modules[0], ModuleChoice([name]))[0]
+    return (f"--config={name}", modules[0]), chosen_requests(modules[0], ModuleOptions([name]))[0]
 
 
 def _possible_inputs(requests: Iterable[Request]) -> Iterator[str]:
@@ -105,7 +105,7 @@ def _file_version(name: str) -> tuple[str, int, int] | None:
 
 def _is_saved(name: str, text: str) -> bool:
     try:
-        return os.path.isfile(name) and read(name).text == re.sub(r"\r\n?", "\n", text.removeprefix("\ufeff"))
+        return os.path.isfile(name) and read_source(name).text == re.sub(r"\r\n?", "\n", text.removeprefix("\ufeff"))
     except SpecError:
         return False
 
@@ -122,7 +122,7 @@ def _run_lint(words: tuple[str, ...], _version: str) -> tuple[Diagnostic, ...]:
         if not (has_ended and report.exists()):
             message = f"`quorate lint` has given no answer within {_LINT_SECONDS} seconds"
             return (Diagnostic("Q0722", message, hint="run it in a terminal", severity=Severity.WARNING),)
-        read_once = lru_cache(None)(read)
+        read_once = lru_cache(None)(read_source)
         return tuple(_read_diagnostic(each, read_once) for each in json.loads(report.read_bytes())["diagnostics"])
 
 

@@ -15,7 +15,7 @@ from quorate.search.problem import Options
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.tla.direct.runtime import Row, Successor
-from quorate.tla.loading import deep_calls
+from quorate.tla.loading import allow_deep_calls
 from quorate.tla.values import ModelValue, Order, Value
 from quorate.verdict import Cut
 
@@ -35,7 +35,7 @@ class ModuleSuite:
         self.scenarios, self.states, self.steps, self.exhausted = list[Json](), 0, 0, False
         self.cut: Cut = ""
         self._runs: dict[CoverageGoal, _Run] = {}
-        with instance.stepping("generate", Options()) as self._stepper, deep_calls(instance.request.path):
+        with instance.open_stepper("generate", Options()) as self._stepper, allow_deep_calls(instance.request.path):
             self._labels = [*self._stepper.system.actions.labels]
             self._goals = [CoverageGoal("action", name) for name, _, _ in self._labels]
             try:
@@ -48,14 +48,14 @@ class ModuleSuite:
         self.missed = [goal for goal in dict.fromkeys(self._goals) if goal not in self._runs]
 
     def _steps(self, row: Row) -> list[Successor]:
-        steps, has_error = self._stepper.expansion(row)
+        steps, has_error = self._stepper.expand(row)
         if has_error:
             message = f"a step of `{self._instance.name}` is undefined"
             raise SpecError([Diagnostic("Q1105", message, hint="`quorate check` shows a run to it")])
         return [each for each in steps if not self._stepper.cutting_constraint(row, each.values)]
 
     def _search(self, most: int, progress: Counting) -> None:
-        queue, share = [*islice(self._stepper.initial(), most)], self._budget.first_fraction(0.75)
+        queue, share = [*islice(self._stepper.initial_states(), most)], self._budget.first_fraction(0.75)
         links: dict[Row, tuple[Row, Successor] | None] = dict.fromkeys(queue)
         for row in queue:  # the list grows
             progress(len(queue), most)
@@ -76,7 +76,7 @@ class ModuleSuite:
         def moves(row: Row, label: int) -> list[tuple[Successor, Row]]:
             return [(each, each.values) for each in steps(row) if each.label == label]
 
-        starts = [*islice(self._stepper.initial(), MAX_STARTS)]
+        starts = [*islice(self._stepper.initial_states(), MAX_STARTS)]
         for number, (rows, taken) in enumerate(random_runs(starts, len(self._goals), moves, walks, self._budget), 1):
             self._runs[walk_goal(number)] = rows[0], taken
             progress(number, walks.number)

@@ -1,6 +1,6 @@
-"""Two values *clash* if they differ only in parts of different kinds, such as a number and a string.
+"""Incomparable values: two values that differ only in parts of different kinds, such as a number and a string.
 
-TLC stops when it compares them, in whichever order it takes their parts. A model value clashes with nothing.
+TLC stops when it compares them, in whichever order it takes their parts. A model value is comparable with everything.
 """
 
 from __future__ import annotations
@@ -17,76 +17,84 @@ KINDS: dict[type, str] = {
     **dict.fromkeys((tuple, Function), "a record or a function"),
 }  # fmt: skip
 
-Clash: TypeAlias = tuple[str, str]
+IncomparableKinds: TypeAlias = tuple[str, str]
 """The two kinds."""
 _Path: TypeAlias = tuple[object, ...]
 
 
-def clash_of(first: Any, second: Any) -> Clash | None:
-    one, other = KINDS.get(type(first)), KINDS.get(type(second))
-    if one != other or first is second:
-        return (one, other) if one and other and one != other else None
+def incomparable_kinds(first: Any, second: Any) -> IncomparableKinds | None:
+    """Return the two kinds that make the values incomparable, or None if TLC can compare them."""
+    first_kind, second_kind = KINDS.get(type(first)), KINDS.get(type(second))
+    if first_kind != second_kind or first is second:
+        return (first_kind, second_kind) if first_kind and second_kind and first_kind != second_kind else None
     if not isinstance(first, frozenset | tuple | Function) or len(first) != len(second):
         return None
     if isinstance(first, frozenset):
-        return _clash_of_all((a, b) for a in first for b in second)
+        return _kinds_if_all_incomparable((a, b) for a in first for b in second)
     left, right = entries(first), entries(second)
     if left.keys() != right.keys():
-        return clash_of(frozenset(left), frozenset(right))
-    return _clash_of_all((left[key], right[key]) for key in left if not is_same(left[key], right[key]))
+        return incomparable_kinds(frozenset(left), frozenset(right))
+    return _kinds_if_all_incomparable((left[key], right[key]) for key in left if not is_same(left[key], right[key]))
 
 
-def clash_in(items: frozenset[Value], value: Value) -> Clash | None:
-    """A clash with an element, for a value that is not in the set."""
-    kinds = _kinds_in(id(items), items)
-    if all(kinds.get(path, {kind}) == {kind} for path, kind in _kinds_of(value, ())):
+def incomparable_with_element(items: frozenset[Value], value: Value) -> IncomparableKinds | None:
+    """Return the kinds that make a value incomparable with an element of a set that lacks it, or None."""
+    kinds = _element_kinds_by_path(id(items), items)
+    if all(kinds.get(path, {kind}) == {kind} for path, kind in _part_kinds(value, ())):
         return None  # the usual case, in which a large set is not searched
-    return min(filter(None, (clash_of(value, each) for each in items)), default=None)
+    return min(filter(None, (incomparable_kinds(value, item) for item in items)), default=None)
 
 
-def clash_within(value: Value, order: Order) -> Clash | None:
-    """A clash of neighbours in a set or a domain within a value. TLC sorts these in each state."""
+def incomparable_within(value: Value, order: Order) -> IncomparableKinds | None:
+    """Return the kinds of two incomparable neighbours in a set or a domain within a value, or None.
+
+    TLC sorts these sets and domains in each state.
+    """
     if not isinstance(value, frozenset | tuple | Function):
         return None
     keys = [] if isinstance(value, tuple) else order.sorted(value)
     inner = (
-        clash_within(each, order)
-        for each in (*keys, *(() if isinstance(value, frozenset) else entries(value).values()))
+        incomparable_within(part, order)
+        for part in (*keys, *(() if isinstance(value, frozenset) else entries(value).values()))
     )
-    return next(filter(None, chain(starmap(clash_of, pairwise(keys)), inner)), None)
+    return next(filter(None, chain(starmap(incomparable_kinds, pairwise(keys)), inner)), None)
 
 
 def have_same_kinds(first: frozenset[Value], second: frozenset[Value]) -> bool:
-    """Whether each part that the elements of both sets have is of one kind. Then no two of them clash."""
-    left, right = _kinds_in(id(first), first), _kinds_in(id(second), second)
+    """Whether each part that the elements of both sets have is of one kind. Then all of them are comparable."""
+    left, right = _element_kinds_by_path(id(first), first), _element_kinds_by_path(id(second), second)
     return all(len(left[path] | right[path]) == 1 for path in left.keys() & right.keys())
 
 
-def _clash_of_all(pairs: Iterable[tuple[Value, Value]]) -> Clash | None:
-    found = set()
+def _kinds_if_all_incomparable(pairs: Iterable[tuple[Value, Value]]) -> IncomparableKinds | None:
+    """Return the least pair of kinds if all pairs of values are incomparable, or else None."""
+    all_kinds = set()
     for pair in pairs:
-        if (clash := clash_of(*pair)) is None:
+        if (kinds := incomparable_kinds(*pair)) is None:
             return None
-        found.add(clash)
-    return min(found, default=None)
+        all_kinds.add(kinds)
+    return min(all_kinds, default=None)
 
 
 @lru_cache(256)
-def _kinds_in(identity: int, items: frozenset[Value]) -> dict[_Path, set[str]]:
-    """The cache needs the identity, because Python takes `{0, 1}` and `BOOLEAN` to be equal."""
-    found: dict[_Path, set[str]] = {}
-    for path, kind in {pair for each in items for pair in _kinds_of(each, ())}:
-        found.setdefault(path, set()).add(kind)
-    return found
+def _element_kinds_by_path(identity: int, items: frozenset[Value]) -> dict[_Path, set[str]]:
+    """Return the kinds that the elements of a set have at each path.
+
+    The cache needs the identity, because Python takes `{0, 1}` and `BOOLEAN` to be equal.
+    """
+    kinds: dict[_Path, set[str]] = {}
+    for path, kind in {pair for item in items for pair in _part_kinds(item, ())}:
+        kinds.setdefault(path, set()).add(kind)
+    return kinds
 
 
-def _kinds_of(value: Value, path: _Path) -> Iterator[tuple[_Path, str]]:
-    """The kind of each part, with the keys that lead to it. None leads to the elements of a set or a domain."""
+def _part_kinds(value: Value, path: _Path) -> Iterator[tuple[_Path, str]]:
+    """Yield the kind of each part, with the keys that lead to it. None leads to the elements of a set or a domain."""
     if kind := KINDS.get(type(value)):
         yield path, kind
     if isinstance(value, tuple | Function):
         for key, item in entries(value).items():
-            yield from _kinds_of(key, (*path, None))
-            yield from _kinds_of(item, (*path, key))
+            yield from _part_kinds(key, (*path, None))
+            yield from _part_kinds(item, (*path, key))
     for item in value if isinstance(value, frozenset) else ():
-        yield from _kinds_of(item, (*path, None))
+        yield from _part_kinds(item, (*path, None))

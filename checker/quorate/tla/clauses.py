@@ -7,31 +7,31 @@ from collections.abc import Iterable
 from quorate.interpret.replay import span_place
 from quorate.tla.reference.reasons import Reason
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import shown
+from quorate.tla.shown import to_shown
 from quorate.tla.values import Order, Value
 from quorate.verdict import Clause
 from quorate.verdict.trace import ReadPart
 
-_MOST_READS = 6
+_MAX_READS = 6
 
 
-def shown_reason(reason: Reason, model: Model, *, is_of_step: bool) -> Clause:
-    code, order = model.modules.code, model.order
+def reason_to_clause(reason: Reason, model: Model, *, is_of_step: bool) -> Clause:
+    code, order = model.modules.one_line_text, model.order
     changes = [
-        Clause(code(span), (("before", shown(before, order)), ("after", shown(after, order))))
+        Clause(code(span), (("before", to_shown(before, order)), ("after", to_shown(after, order))))
         for span, before, after in reason.changes
     ]
     values = tuple(
-        (path_text(each.variable + "'" * each.is_primed, each.keys, order), shown(each.value, order))
-        for each in reason.reads[:_MOST_READS]
+        (path_text(each.variable + "'" * each.is_primed, each.keys, order), to_shown(each.value, order))
+        for each in reason.reads[:_MAX_READS]
     )
     is_whole = reason.core == reason.clause
     core = [Clause(f"`{code(reason.core)}` is false", () if changes else values, span_place(reason.core))] * (
         not is_whole
     )
-    witnesses = (*((name, shown(value, order)) for name, value in reason.witnesses), *values * is_whole)
+    witnesses = (*((name, to_shown(value, order)) for name, value in reason.witnesses), *values * is_whole)
     reads = (
-        ReadPart(each.variable, tuple(shown(key, order) for key in each.keys), is_of_step and not each.is_primed)
+        ReadPart(each.variable, tuple(to_shown(key, order) for key in each.keys), is_of_step and not each.is_primed)
         for each in reason.reads
     )
     return Clause(code(reason.clause), witnesses, span_place(reason.clause), (*changes, *core), tuple(reads))

@@ -26,33 +26,39 @@ from quorate.tla.errors import Difference, Undefined
 from quorate.tla.lassos import Lasso
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Translation
-from quorate.tla.write.spec import Written
+from quorate.tla.write.spec import WrittenSpec
 
 _T = TypeVar("_T")
 
-_STEPS_PER_STATE, _SOME_INITIAL = 3, 200
-_POSITIONS = 80
+_STEPS_PER_STATE, _INITIAL_SAMPLE_SIZE = 3, 200
+_MAX_POSITIONS = 80
 """The total length of the behaviours on which temporal properties are compared."""
-_TOO_SMALL = ("Q0608", "Q0609")
+_TOO_SMALL_CODES = ("Q0608", "Q0609")
 
 
-class Misfit(Exception):
+class TranslationMismatch(Exception):
     """The spec is undefined in a state in which the module is not, as when a guessed range is too small."""
 
     def __init__(self, row: Row | None, code: str, message: str, span: Span | None) -> None:
         super().__init__(message)
         self.row, self.message, self.span = row, message, span
-        self.is_too_small, self.is_tie = code in _TOO_SMALL, code == "Q0604"
+        self.is_too_small, self.is_tie = code in _TOO_SMALL_CODES, code == "Q0604"
 
 
 class Comparison:
-    """Raises Difference or Misfit, or Undefined if only the module is undefined.
+    """Compares a written spec with its module in the sampled states and runs.
 
-    With a `meter`, it raises TooCostly at the limit of that.
+    Raises Difference or TranslationMismatch, or Undefined if only the module is undefined. With a `meter`, it raises
+    TooCostly at the limit of that.
     """
 
     def __init__(
-        self, spec: ir.Spec, written: Written, translation: Translation, samples: Samples, meter: Meter | None = None
+        self,
+        spec: ir.Spec,
+        written: WrittenSpec,
+        translation: Translation,
+        samples: Samples,
+        meter: Meter | None = None,
     ) -> None:
         self._spec, self._written, self._translation, self._samples = spec, written, translation, samples
         self._config, self._reference = translation.model.config, samples.reference
@@ -63,168 +69,211 @@ class Comparison:
         self._decoder = Decoder(written, translation)
         self._states: dict[Row, State] = {}
         variables, domains = self._interpreter.spec.variables, self._interpreter.instance.valuations[0].domains
-        columns = {written.variables[each.name]: (number, each.type) for number, each in enumerate(variables)}
+        columns = {
+            written.variables[variable.name]: (number, variable.type) for number, variable in enumerate(variables)
+        }
         self._columns = [
-            (columns[name][0], self._decoder.of(columns[name][1], translation.ty.variable(name), domains))
+            (columns[name][0], self._decoder.decoder_for(columns[name][1], translation.ty.variable_type(name), domains))
             for name in self._reference.variables
         ]
         self._views: tuple[dict[object, object], dict[object, object]] = {}, {}
-        self._goes_on: dict[Row, bool] = {}
+        self._search_continues: dict[Row, bool] = {}
         self._positions, self._lasso = 0, partial(Lasso, self._interpreter, {})
 
     def run(self) -> None:
+        """Compare the initial states, each sampled state, and the temporal properties on the sampled runs."""
         run: list[Row] = []
-        for longer in self._samples.runs(self._initial()):
+        for longer in self._samples.sample_runs(self._compare_initial_states()):
             if longer[:-1] != run and run:
-                self._behaviour(run, len(run) - 1)
+                self._compare_on_behaviour(run, len(run) - 1)
             run, last = [*longer], longer[-1]
-            if last not in self._goes_on:
-                self._goes_on[last] = self._in_state(last)
+            if last not in self._search_continues:
+                self._search_continues[last] = self._compare_in_state(last)
             if last in run[:-1]:
-                self._behaviour(run[:-1], run.index(last))
-            if not self._goes_on[last]:
+                self._compare_on_behaviour(run[:-1], run.index(last))
+            if not self._search_continues[last]:
                 longer.clear()
 
-    def _row(self, state: State) -> Row:
-        row = tuple(decoded(state[number]) for number, decoded in self._columns)
+    def _decode_state(self, state: State) -> Row:
+        """Return the module's state for a state of the spec. Raises Difference if two states give the same one."""
+        row = tuple(decode(state[number]) for number, decode in self._columns)
         if self._states.setdefault(row, state) != state:
             raise self._difference("two states of the spec stand for one", row)
         return row
 
     def _difference(self, what: str, row: Row) -> Difference:
+        """Return the error that says in `what` the spec and the module differ in a state."""
         text = self._translation.model.order.text
-        state = ", ".join(f"{name} = {text(value)}" for name, value in self._samples.state(row).items())
+        state = ", ".join(f"{name} = {text(value)}" for name, value in self._samples.named_state(row).items())
         return Difference(f"the translation differs from the module: {what}, in the state {state[:2000]}")
 
-    def _initial(self) -> Sequence[Row]:
-        """Samples are enough only for many states of a plain `Init`, and only if those of both sides agree."""
+    def _compare_initial_states(self) -> Sequence[Row]:
+        """Compare the initial states of both sides, and return those from which to go on.
+
+        Samples are enough only for many states of a plain `Init`, and only if those of both sides agree.
+        """
         samples, interpreter = self._samples, self._interpreter
         try:
             if not samples.has_all_initial and self._translation.start.is_plain:
-                some = interpreter.sample_initial(_SOME_INITIAL, random.Random(0))
-                rows = [*map(self._row, some)]
-                is_sound = all(self._reference.is_initial(samples.state(row)) for row in rows)
-                if is_sound and all(self._starts(row, some[0]) for row in samples.outer_initial):
+                sampled = interpreter.sample_initial(_INITIAL_SAMPLE_SIZE, random.Random(0))
+                rows = [*map(self._decode_state, sampled)]
+                is_sound = all(self._reference.is_initial(samples.named_state(row)) for row in rows)
+                if is_sound and all(self._is_surely_initial(row, sampled[0]) for row in samples.first_and_last_initial):
                     return rows
-            expected = samples.all_initial(self._translation.model.behaviour().inits[0].expr.span)
-            found = set()
+            expected = samples.all_initial_states(self._translation.model.behaviour().inits[0].expr.span)
+            spec_rows = set()
             for state in islice(interpreter.initial(), len(expected) + 1):
                 on_wait.get()("comparing the initial states")
-                found.add(self._row(state))
+                spec_rows.add(self._decode_state(state))
         except SpecError as error:
             if (first := error.diagnostics[0]).code.startswith("Q06") and first.code != "Q0612":
-                raise Misfit(None, first.code, first.message, first.span) from None
+                raise TranslationMismatch(None, first.code, first.message, first.span) from None
             raise
-        for row in found ^ {*expected}:
+        for row in spec_rows ^ {*expected}:
             raise self._difference("only one of them starts", row)
         return expected
 
-    def _starts(self, row: Row, other: State) -> bool:
+    def _is_surely_initial(self, row: Row, other: State) -> bool:
         """Whether the spec surely has this initial state. The `other` one gives the values that are not chosen."""
         spec, domains, values = self._interpreter.spec, self._interpreter.domains(other), [*other]
         with suppress(LookupError, EvaluationError):
             for number, variable in enumerate(spec.variables):
                 if variable.initial is None:
                     name = self._written.variables[variable.name]
-                    value, type_ = self._samples.state(row)[name], self._translation.ty.variable(name)
-                    values[number] = self._decoder.encoded(value, type_, variable.type, domains)
-            return self._interpreter.holds(spec.initially, (*values,)) and self._row((*values,)) == row
+                    value, type_ = self._samples.named_state(row)[name], self._translation.ty.variable_type(name)
+                    values[number] = self._decoder.encode(value, type_, variable.type, domains)
+            return self._interpreter.holds(spec.initially, (*values,)) and self._decode_state((*values,)) == row
         return False
 
-    def _agreed(self, what: str, row: Row, ours: Callable[[], _T], theirs: Callable[[], object]) -> _T | None:
-        """The value on which both agree, or None if both are undefined."""
+    def _require_agreement(
+        self, what: str, row: Row, in_spec: Callable[[], _T], in_module: Callable[[], object]
+    ) -> _T | None:
+        """Return the value on which the spec and the module agree, or None if both are undefined.
+
+        Raises Difference if they disagree, and TranslationMismatch if only the spec is undefined.
+        """
         try:
-            found = ours()
+            actual = in_spec()
         except EvaluationError as error:
             try:
-                theirs()
+                in_module()
             except Undefined:
                 return None
-            raise Misfit(row, error.code, error.message, error.span) from None
-        if found != (expected := theirs()):
-            raise self._difference(self._describe(what, found, expected), row)
-        return found
+            raise TranslationMismatch(row, error.code, error.message, error.span) from None
+        if actual != (expected := in_module()):
+            raise self._difference(self._describe_difference(what, actual, expected), row)
+        return actual
 
-    def _describe(self, what: str, found: object, expected: object) -> str:
-        if not (isinstance(found, set) and isinstance(expected, set)):
+    def _describe_difference(self, what: str, actual: object, expected: object) -> str:
+        if not (isinstance(actual, set) and isinstance(expected, set)):
             return what
         text = self._translation.model.order.text
         side, row = (
-            ("spec", min(found - expected, key=text))
-            if found - expected
-            else ("module", min(expected - found, key=text))
+            ("spec", min(actual - expected, key=text))
+            if actual - expected
+            else ("module", min(expected - actual, key=text))
         )
         return f"only the {side} has a step to {text(row)[:2000]}"
 
-    def _successors(self, state: State) -> set[Row]:
-        found = set()
+    def _spec_successors(self, state: State) -> set[Row]:
+        rows = set()
         for step in self._interpreter.steps(state):
             if isinstance(step, FailedStep):
                 raise step.error
             if isinstance(step, CutStep):
-                if isinstance(step.bound, Limit) and step.bound.name in self._written.types.listed:
+                if isinstance(step.bound, Limit) and step.bound.name in self._written.types.infinite_types:
                     continue  # the reference evaluator ends its choices there, too
-                raise EvaluationError(_TOO_SMALL[-1], "a bound is too small", self._spec.span, "range")
-            found.add(self._row(step.state))
-        return found
+                raise EvaluationError(_TOO_SMALL_CODES[-1], "a bound is too small", self._spec.span, "range")
+            rows.add(self._decode_state(step.state))
+        return rows
 
-    def _in_state(self, row: Row) -> bool:
-        """Compares all in a state. Returns whether a search would go on."""
+    def _compare_in_state(self, row: Row) -> bool:
+        """Compare the invariants, steps, constraints and view in a state. Return whether a search would go on."""
         on_wait.get()("comparing the translation with the module")
         state, samples, holds = self._states[row], self._samples, self._interpreter.holds
         for name in (word.text for word in self._config.invariants):
-            clauses = [clause for each in self._of(name) if isinstance(each, ir.Property) for clause in each.clauses]
-            ours, theirs = partial(holds, clauses, state), partial(samples.holds, name, row)
-            if clauses and not self._agreed(name, row, ours, theirs):
+            clauses = [
+                clause
+                for part in self._parts_of_property(name)
+                if isinstance(part, ir.Property)
+                for clause in part.clauses
+            ]
+            in_spec, in_module = partial(holds, clauses, state), partial(samples.holds, name, row)
+            if clauses and not self._require_agreement(name, row, in_spec, in_module):
                 return False
-        if self._agreed("steps", row, partial(self._successors, state), lambda: {*samples.successors(row)}) is None:
+        if (
+            self._require_agreement(
+                "steps", row, partial(self._spec_successors, state), lambda: {*samples.successors(row)}
+            )
+            is None
+        ):
             return False
         declared = self._spec.instances[0]
         for after in samples.successors(row)[:_STEPS_PER_STATE] if declared.constraints else ():
             is_explored = partial(holds, declared.constraints, self._states[after], state)
-            self._agreed("a constraint", row, is_explored, partial(samples.is_explored, after, row))
+            self._require_agreement(
+                "a constraint", row, is_explored, partial(samples.satisfies_constraints, after, row)
+            )
         if declared.view and self._config.view:
             visible = (
-                v for each, v in zip(self._spec.variables, state, strict=False) if each.name not in declared.view.hidden
+                v
+                for variable, v in zip(self._spec.variables, state, strict=False)
+                if variable.name not in declared.view.hidden
             )
-            wanted = self._reference.value(self._config.view.text, samples.state(row))
+            module_view = self._reference.value(self._config.view.text, samples.named_state(row))
             try:
-                found = (*visible, *(self._interpreter.evaluate(each, state) for each in declared.view.values))
+                spec_view = (*visible, *(self._interpreter.evaluate(expr, state) for expr in declared.view.values))
             except EvaluationError as error:
-                raise Misfit(row, error.code, error.message, error.span) from None
-            if self._views[0].setdefault(found, wanted) != wanted or self._views[1].setdefault(wanted, found) != found:
+                raise TranslationMismatch(row, error.code, error.message, error.span) from None
+            if (
+                self._views[0].setdefault(spec_view, module_view) != module_view
+                or self._views[1].setdefault(module_view, spec_view) != spec_view
+            ):
                 raise self._difference("the view", row)
         return True
 
-    def _of(self, origin: str) -> list[ir.Property | ir.Liveness]:
+    def _parts_of_property(self, origin: str) -> list[ir.Property | ir.Liveness]:
+        """Return the properties of the spec that come from the module's property with this name."""
         declared: list[ir.Property | ir.Liveness] = [*self._spec.properties, *self._spec.liveness]
-        return [each for each in declared if (own := self._written.properties.get(each.name)) and own.origin == origin]
+        return [
+            part
+            for part in declared
+            if (translated := self._written.properties.get(part.name)) and translated.origin == origin
+        ]
 
-    def _behaviour(self, run: Sequence[Row], loop_from: int) -> None:
-        """Compares the temporal properties. The spec may have more fair runs than the module, but not fewer."""
-        if self._positions > _POSITIONS or not all(map(self._goes_on.get, run)):
+    def _compare_on_behaviour(self, run: Sequence[Row], loop_from: int) -> None:
+        """Compare the temporal properties on a lasso.
+
+        The spec may have more fair runs than the module, but not fewer.
+        """
+        if self._positions > _MAX_POSITIONS or not all(map(self._search_continues.get, run)):
             return
         self._positions += len(run)
-        ours, states = [self._states[each] for each in run], [*map(self._samples.state, run)]
-        lasso, start = self._lasso(ours, loop_from), self._lasso(ours[:1], 0)
+        spec_states, states = [self._states[row] for row in run], [*map(self._samples.named_state, run)]
+        lasso, start = self._lasso(spec_states, loop_from), self._lasso(spec_states[:1], 0)
 
         def satisfies(parts: Sequence[ir.Property | ir.Liveness]) -> bool:
             return all((start if self._written.properties[p.name].is_initial else lasso).satisfies(p) for p in parts)
 
         def in_module(name: str) -> bool:
-            """A proof may have only the safety of a property. It must imply the conjuncts that TLC checks as such."""
+            """Whether the module's property holds.
+
+            A proof may have only the safety of a property. It must imply the conjuncts that TLC checks as such.
+            """
             if self._reference.satisfies(name, states, loop_from):
                 return True
-            is_part = name in self._translation.unproved and satisfies(self._of(name))
-            return is_part and all(self._reference.conjuncts(name, states, loop_from, liveness=False))
+            is_part = name in self._translation.unproved and satisfies(self._parts_of_property(name))
+            return is_part and all(self._reference.conjunct_values(name, states, loop_from, liveness=False))
 
         is_fair = bool(self._spec.liveness) and self._translation.has_all_fairness
-        is_fair = is_fair and not self._reference.unfair(states, loop_from)
+        is_fair = is_fair and not self._reference.violated_fairness(states, loop_from)
         for name in (word.text for word in self._config.properties):
-            if self._of(name) and (is_fair or not self._translation.has_temporal_assumptions):
-                self._agreed(name, run[-1], partial(satisfies, self._of(name)), partial(in_module, name))
+            if self._parts_of_property(name) and (is_fair or not self._translation.has_temporal_assumptions):
+                self._require_agreement(
+                    name, run[-1], partial(satisfies, self._parts_of_property(name)), partial(in_module, name)
+                )
         if is_fair:
-            self._agreed("fairness", run[-1], lambda: lasso.is_fair(self._fair_steps), lambda: True)
+            self._require_agreement("fairness", run[-1], lambda: lasso.is_fair(self._fair_steps), lambda: True)
 
     @cached_property
     def _fair_steps(self) -> FairSteps:

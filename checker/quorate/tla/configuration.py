@@ -13,7 +13,7 @@ from quorate.source import Source, Span, did_you_mean, is_module
 from quorate.support.frozen import frozen
 from quorate.tla.embedded import extract_configuration
 from quorate.tla.errors import BadConfiguration, BadModule, Unsupported
-from quorate.tla.lexical import Places, separated
+from quorate.tla.lexical import Places, separate_comments
 from quorate.tla.parsing import name_of_infix
 from quorate.tla.values import ModelValue, Order, Value, mixes_kinds
 
@@ -65,28 +65,35 @@ class Configuration:
     check_deadlock: bool = True
 
     def model_values(self, order: Order) -> list[ModelValue]:
-        """All that the settings introduce, in their order."""
-        values = [each.value for each in self.settings]
-        for each in values:  # the list grows
-            values += each if isinstance(each, frozenset) else ()
-        return order.sorted({each for each in values if isinstance(each, ModelValue)})
+        """Return all model values that the settings introduce, sorted."""
+        values = [setting.value for setting in self.settings]
+        for value in values:  # the list grows
+            values += value if isinstance(value, frozenset) else ()
+        return order.sorted({value for value in values if isinstance(value, ModelValue)})
 
 
-_SINGLE = {each.upper(): each for each in ("specification", "init", "next", "view", "symmetry", "alias")}
-_LISTS = {
+_SINGLE_SECTIONS = {each.upper(): each for each in ("specification", "init", "next", "view", "symmetry", "alias")}
+_LIST_SECTIONS = {
     "INVARIANT": "invariants", "INVARIANTS": "invariants", "PROPERTY": "properties", "PROPERTIES": "properties",
     "CONSTRAINT": "constraints", "CONSTRAINTS": "constraints",
     "ACTION_CONSTRAINT": "action_constraints", "ACTION_CONSTRAINTS": "action_constraints",
     "POSTCONDITION": "postcondition", "POSTCONDITIONS": "postcondition",
 }  # fmt: skip
-_SECTIONS = frozenset({*_SINGLE, *_LISTS, "CONSTANT", "CONSTANTS", "CHECK_DEADLOCK", "_POSSIBLE"})
+_SECTIONS = frozenset({*_SINGLE_SECTIONS, *_LIST_SECTIONS, "CONSTANT", "CONSTANTS", "CHECK_DEADLOCK", "_POSSIBLE"})
 _TOKEN = re.compile(r'"(?:[^"\\\n]|\\.)*"|<-|ACTION-CONSTRAINTS?|-?\w+(?:!\w+)*|\S')
 _INFIX = r"\\[a-z]+|(?:(?!<-)[-+*/\\<>=|&%#$?!^@:~.])+"
 _SYNONYMS = ("<=", "=<", ">=", "\\circ")
 """In a configuration, TLC knows these only as `\\leq`, `\\geq` and `\\o`, and `(+)` only as `\\oplus`."""
 _NAME = r"\w*[A-Za-z][\w!]*"
-_DEEPEST = 20
-_DISTINCTIVE = ("SPECIFICATION", "CONSTANTS", "INVARIANTS", "CHECK_DEADLOCK", "ACTION_CONSTRAINTS", "POSTCONDITIONS")
+_MAX_SET_DEPTH = 20
+_DISTINCTIVE_KEYWORDS = (
+    "SPECIFICATION",
+    "CONSTANTS",
+    "INVARIANTS",
+    "CHECK_DEADLOCK",
+    "ACTION_CONSTRAINTS",
+    "POSTCONDITIONS",
+)
 """Unlike `init` or `alias`, these words begin no file of another tool, however they are spelled."""
 _FOREIGN_COMMENTS = ("#", ";", "//")
 
@@ -97,12 +104,12 @@ def is_meant_for_tlc(source: Source) -> bool:
     if code.lstrip().startswith(("\\*", "(*")):
         return True
     with suppress(BadModule):  # a comment does not end
-        code = separated(source).code
+        code = separate_comments(source).code
     lines = [_TOKEN.findall(line) for line in code.split("\n") if not line.lstrip().startswith(_FOREIGN_COMMENTS)]
     words = [word for line in lines for word in line]
     if not words or words[0] == "[":  # a section of an INI file
         return False
-    is_distinctive = get_close_matches(words[0].upper(), _DISTINCTIVE, cutoff=0.85)
+    is_distinctive = get_close_matches(words[0].upper(), _DISTINCTIVE_KEYWORDS, cutoff=0.85)
     if is_distinctive and (words[0].isupper() or _is_before_name(words, 0)):
         return True
     # Keywords in another case count only if the text begins with one.
@@ -121,60 +128,63 @@ def _is_before_name(words: Sequence[str], position: int) -> bool:
     return not following or bool(re.fullmatch(_NAME, following[0]))
 
 
-def configuration(source: Source, overrides: Mapping[str, str]) -> Configuration:
-    """Reads a configuration, in which `overrides` replace the values of constants. Raises SpecError."""
+def parse_configuration(source: Source, overrides: Mapping[str, str]) -> Configuration:
+    """Parse a configuration, in which `overrides` replace the values of constants. Raises SpecError."""
     reader = _Reader(source)
-    found = Configuration(reader.source, reader.code)
+    config = Configuration(reader.source, reader.code)
     while reader.words:
-        reader.section(found)
-    written = [*found.settings]
+        reader.read_section(config)
+    written = [*config.settings]
     for name, text in overrides.items():
-        _override(found, name, _Reader(Source("--set", f"{name} = {text}")))
-    new = {each.name.text: each for each in found.settings if each.name.text in overrides}
-    in_place = [*(new.get(each.name.text, each) for each in written), *new.values()]
-    found.words = [word for each in in_place for word in each.words]
-    if found.specification and (other := found.init or found.next):
+        _apply_override(config, name, _Reader(Source("--set", f"{name} = {text}")))
+    overriding = {setting.name.text: setting for setting in config.settings if setting.name.text in overrides}
+    in_place = [*(overriding.get(setting.name.text, setting) for setting in written), *overriding.values()]
+    config.words = [word for setting in in_place for word in setting.words]
+    if config.specification and (other := config.init or config.next):
         raise BadConfiguration("`SPECIFICATION` excludes `INIT` and `NEXT`", other.span, "delete one of them")
-    if (one := found.init or found.next) and not (found.init and found.next):
+    if (one := config.init or config.next) and not (config.init and config.next):
         raise BadConfiguration("`INIT` and `NEXT` are both needed", one.span, "add the other one")
-    return found
+    return config
 
 
-def _override(found: Configuration, name: str, reader: _Reader) -> None:
-    new, old = reader.setting(), [each for each in found.settings if each.name.text == name]
+def _apply_override(config: Configuration, name: str, reader: _Reader) -> None:
+    """Replace the settings of a constant by the one that the reader has. Raises BadConfiguration."""
+    new, old = reader.read_setting(), [setting for setting in config.settings if setting.name.text == name]
     if reader.words:
         raise BadConfiguration("a value ends before this", reader.words[-1].span, "write a set as `{a, b}`")
-    if any(isinstance(each.value, frozenset) for each in old) and not isinstance(new.value, frozenset):
+    if any(isinstance(setting.value, frozenset) for setting in old) and not isinstance(new.value, frozenset):
         raise BadConfiguration(f"`{name}` is a set", new.name.span, f"list its elements: `--set '{name}={{a, b}}'`")
-    found.settings = [*(each for each in found.settings if each not in old), new]
-    found.code += "\n" + reader.code
+    config.settings = [*(setting for setting in config.settings if setting not in old), new]
+    config.code += "\n" + reader.code
 
 
 class _Reader:
+    """A parser of a configuration. `words` has the unread words, with the next one last."""
+
     def __init__(self, source: Source) -> None:
-        text = extract_configuration(source) if is_module(source.name) else separated(source)
+        text = extract_configuration(source) if is_module(source.name) else separate_comments(source)
         places, self.source, self.code = Places(text.source), text.source, text.code
         self._places = places
-        self.words = [Word(each[0], places.span(*each.span())) for each in _TOKEN.finditer(self.code)][::-1]
+        self.words = [Word(token[0], places.span(*token.span())) for token in _TOKEN.finditer(self.code)][::-1]
         self._end = places.span(len(self.code.rstrip()), len(self.code.rstrip()))
 
-    def section(self, found: Configuration) -> None:
+    def read_section(self, config: Configuration) -> None:
         head = self.words.pop()
         keyword = head.text.replace("-", "_")
-        if keyword in _SINGLE:
-            if getattr(found, _SINGLE[keyword]):
+        if keyword in _SINGLE_SECTIONS:
+            if getattr(config, _SINGLE_SECTIONS[keyword]):
                 raise BadConfiguration(f"`{keyword}` is given twice", head.span, "delete one of them")
-            setattr(found, _SINGLE[keyword], self._name())
-        elif keyword in _LISTS:
-            names = getattr(found, _LISTS[keyword])
-            while self._goes_on():
-                name = self._name()
-                names += [name] * all(name.text != each.text for each in names)
+            setattr(config, _SINGLE_SECTIONS[keyword], self._read_name())
+        elif keyword in _LIST_SECTIONS:
+            names = getattr(config, _LIST_SECTIONS[keyword])
+            while self._section_continues():
+                name = self._read_name()
+                names += [name] * all(name.text != listed.text for listed in names)
         elif keyword in ("CONSTANT", "CONSTANTS"):
-            while self._goes_on():
-                found.settings.append(self.setting())
+            while self._section_continues():
+                config.settings.append(self.read_setting())
         elif keyword == "CHECK_DEADLOCK":
-            found.check_deadlock = self._take("TRUE|FALSE", "`TRUE` or `FALSE`").text == "TRUE"
+            config.check_deadlock = self._expect("TRUE|FALSE", "`TRUE` or `FALSE`").text == "TRUE"
         elif keyword == "_POSSIBLE":
             hint = "delete it; to see a state with `P`, check the invariant `~P`"
             raise Unsupported("the section `_POSSIBLE` is not supported", head.span, hint)
@@ -182,34 +192,34 @@ class _Reader:
             hint = did_you_mean(keyword.upper(), _SECTIONS) or "begin a section, such as `CONSTANT` or `INVARIANT`"
             raise BadConfiguration(f"`{head.text}` is not a keyword of a configuration", head.span, hint)
 
-    def setting(self) -> Setting:
-        name, module = self._operator(r"\s*<-"), None
+    def read_setting(self) -> Setting:
+        name, module = self._read_operator(r"\s*<-"), None
         if self.words and self.words[-1].text == "(":
             hint = f"define the operator in the module with `CASE`, and write `{name.text} <- Name`"
             raise Unsupported(f"a table of values for `{name.text}` is not supported", self.words[-1].span, hint)
-        sign = self._take("=|<-", f"`=` or `<-` after `{name.text}`")
-        if self._skip("["):
-            module = self._name().text
-            self._take(r"\]", "`]`")
+        sign = self._expect("=|<-", f"`=` or `<-` after `{name.text}`")
+        if self._accept("["):
+            module = self._read_name().text
+            self._expect(r"\]", "`]`")
         if sign.text == "=" or (self.words and self.words[-1].text in ("TRUE", "FALSE")):
             words: list[str] = []
-            return Setting(name, module, self._value(_DEEPEST, words), None, (*words,))
-        return Setting(name, module, None, self._operator(r"\s|\Z"))
+            return Setting(name, module, self._read_value(_MAX_SET_DEPTH, words), None, (*words,))
+        return Setting(name, module, None, self._read_operator(r"\s|\Z"))
 
-    def _value(self, depth: int, words: list[str]) -> Value:
-        """Reads a value, and adds its `words` to the list."""
-        if depth and self._skip("{"):
+    def _read_value(self, depth: int, words: list[str]) -> Value:
+        """Read a value, and add its `words` to the list."""
+        if depth and self._accept("{"):
             items: list[Value] = []
             span = self.words[-1].span if self.words else self._end
-            while not self._skip("}"):
+            while not self._accept("}"):
                 if items:
-                    self._take(",", "`,` or `}`")
-                items.append(self._value(depth - 1, words))
+                    self._expect(",", "`,` or `}`")
+                items.append(self._read_value(depth - 1, words))
             if mixes_kinds(items):
                 raise BadConfiguration("this set mixes numbers and Booleans", span, "use a model value for a Boolean")
             return frozenset(items)
         wanted = "a number, a string, a model value or a set; for another value, write `<-` and name a definition"
-        text = self._take(r'-?[0-9]{1,18}|".*"|\w*[A-Za-z]\w*', wanted).text
+        text = self._expect(r'-?[0-9]{1,18}|".*"|\w*[A-Za-z]\w*', wanted).text
         if text in ("TRUE", "FALSE"):
             return text == "TRUE"
         if re.fullmatch(r"-?[0-9]+", text):
@@ -217,30 +227,33 @@ class _Reader:
         words.append(text[1:-1] if text[0] == '"' else text)
         return words[-1] if text[0] == '"' else ModelValue(text)
 
-    def _goes_on(self) -> bool:
-        self._skip(",")
+    def _section_continues(self) -> bool:
+        """Skip a comma, and return whether the current section has another word."""
+        self._accept(",")
         return bool(self.words) and self.words[-1].text.replace("-", "_") not in _SECTIONS
 
-    def _skip(self, text: str) -> bool:
+    def _accept(self, text: str) -> bool:
+        """Consume the next word if it is this text, and return whether it was."""
         return bool(self.words and self.words[-1].text == text and self.words.pop())
 
-    def _operator(self, following: str) -> Word:
+    def _read_operator(self, following: str) -> Word:
         """Take a name, or the symbol of an infix operator if this pattern follows it."""
         first = self.words[-1].span if self.words else self._end
         start = self._places.offset(first.line, first.column)
         written = re.compile(rf"(?:{_INFIX})(?={following})").match(self.code, start)
         if not written or written[0] in _SYNONYMS or not (name := name_of_infix(written[0])):
-            return self._name()
+            return self._read_name()
         span = self._places.span(*written.span())
         while self.words and self.words[-1].span.line == span.line and self.words[-1].span.column < span.end_column:
             self.words.pop()
         return Word(name, span)
 
-    def _name(self) -> Word:
-        return self._take(_NAME, "a name")
+    def _read_name(self) -> Word:
+        return self._expect(_NAME, "a name")
 
-    def _take(self, pattern: str, wanted: str) -> Word:
+    def _expect(self, pattern: str, wanted: str) -> Word:
+        """Consume and return the next word. Raises BadConfiguration unless it matches the pattern."""
         if self.words and self.words[-1].text not in _SECTIONS and re.fullmatch(pattern, self.words[-1].text):
             return self.words.pop()
-        found, span = (f"`{self.words[-1].text}`", self.words[-1].span) if self.words else ("the end", self._end)
-        raise BadConfiguration(f"{found} is not expected here", span, f"write {wanted}")
+        actual, span = (f"`{self.words[-1].text}`", self.words[-1].span) if self.words else ("the end", self._end)
+        raise BadConfiguration(f"{actual} is not expected here", span, f"write {wanted}")

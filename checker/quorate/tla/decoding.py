@@ -26,21 +26,23 @@ from quorate.tla.translate.types import (
     Tuple,
     Type,
     components,
-    find,
+    find_member,
 )
-from quorate.tla.values import Function, ModelValue, Value, entries, function
-from quorate.tla.write.spec import Written
+from quorate.tla.values import Function, ModelValue, Value, entries, make_function
+from quorate.tla.write.spec import WrittenSpec
 from quorate.verdict import MapValue, RecordValue, SeqValue, SetValue, ShownValue
 
 _DEFAULTS: Mapping[type, ShownValue] = {
     Boolean: False, Integer: 0, SetOf: SetValue(()), Seq: SeqValue(()), Map: MapValue((), sparse=True),
 }  # fmt: skip
 """The values that a sparse map leaves out."""
-_LARGEST_TABLE = 10_000
+_MAX_TABLE_SIZE = 10_000
 
 
 class Decoder:
-    def __init__(self, written: Written, translation: Translation) -> None:
+    """Converts between the values of a written spec and those of its module."""
+
+    def __init__(self, written: WrittenSpec, translation: Translation) -> None:
         self._ty, self._products, self._settings = translation.ty, written.types.products, written.settings
         sorts = translation.parameters.sorts.items()
         self._sorts: Mapping[str, Any] = {name: self._settings.get(sort, sort.value) for name, sort in sorts}
@@ -48,7 +50,10 @@ class Decoder:
         self._tables: dict[tuple[Type, types.Type], dict[Value, object]] = {}
 
     def value(self, shown: ShownValue, type_: Type) -> Value:
-        """Without a type, the sentinel that `none` stands for is not known, and the word stays."""
+        """Return the TLA+ value for a value that a report of the spec shows.
+
+        Without a type, the sentinel that `none` stands for is not known, and the word stays.
+        """
         ty = self._ty
         match shown:
             case None:
@@ -58,76 +63,87 @@ class Decoder:
             case int():
                 return shown
             case SetValue(items):
-                item = member.item if (member := find(type_, SetOf)) else EMPTY
-                return frozenset(self.value(each, item) for each in items)
+                item = member.item if (member := find_member(type_, SetOf)) else EMPTY
+                return frozenset(self.value(part, item) for part in items)
             case RecordValue(name, fields):
                 product: Any = self._products[name]
                 if isinstance(product, Record):
                     pairs = zip(product.fields, fields, strict=True)
-                    return Function({key: self.value(each, ty.field(product, key)) for key, (_, each) in pairs})
-                return tuple(map(self.value, (each for _, each in fields), product.items))
-        member = find(type_, Indexed)
-        keys, values = (ty.keys(member), ty.values(member)) if member else (EMPTY, EMPTY)
+                    return Function({key: self.value(part, ty.field_type(product, key)) for key, (_, part) in pairs})
+                return tuple(map(self.value, (part for _, part in fields), product.items))
+        member = find_member(type_, Indexed)
+        keys, values = (ty.key_type(member), ty.value_type(member)) if member else (EMPTY, EMPTY)
         if isinstance(shown, SeqValue):
-            return tuple(self.value(each, values) for each in shown.items)
+            return tuple(self.value(part, values) for part in shown.items)
         assert isinstance(shown, MapValue)
         present = (pair for pair in shown.entries if pair[1] is not None or ty.sentinel(values))
-        table = {self.value(key, keys): self.value(each, values) for key, each in present}
+        table = {self.value(key, keys): self.value(part, values) for key, part in present}
         if shown.sparse and isinstance(member, Map) and ty.is_total(member):
             default = None if ty.sentinel(values) else _DEFAULTS[type(values[0])]
-            table = dict.fromkeys(self._keys(member), self.value(default, values)) | table
-        return function(table)
+            table = dict.fromkeys(self._domain_values(member), self.value(default, values)) | table
+        return make_function(table)
 
-    def of(self, written: types.Type, type_: Type, domains: Domains) -> Callable[[Any], Value]:
-        """Like `value`, for the interpreter's values of a `written` type. States share parts, so each is remembered."""
+    def decoder_for(self, written: types.Type, type_: Type, domains: Domains) -> Callable[[Any], Value]:
+        """Return a function that decodes the interpreter's values of a `written` type.
+
+        States share parts, so the function caches its results.
+        """
         match written, type_:
-            case types.Set(item), (SetOf(own),) if not isinstance(item, types.Entry):
-                inner = self.of(item, own, domains)
-                return cache(lambda items: frozenset(map(inner, items)))
-            case types.Seq(_, item), (Seq(own),):
-                inner = self.of(item, own, domains)
-                return cache(lambda items: tuple(map(inner, items)))
+            case types.Set(item), (SetOf(item_type),) if not isinstance(item, types.Entry):
+                decode_item = self.decoder_for(item, item_type, domains)
+                return cache(lambda items: frozenset(map(decode_item, items)))
+            case types.Seq(_, item), (Seq(item_type),):
+                decode_item = self.decoder_for(item, item_type, domains)
+                return cache(lambda items: tuple(map(decode_item, items)))
             case types.Map(key, item), (Map() as member,):
-                at, inner = self.of(key, member.key, domains), self.of(item, member.value, domains)
+                decode_key, decode_item = (
+                    self.decoder_for(key, member.key, domains),
+                    self.decoder_for(item, member.value, domains),
+                )
                 keys, has_none = domains.values(key, domains.spec.span), self._ty.sentinel(member.value)
 
                 def table(items: Iterable[object]) -> Value:
                     pairs = zip(keys, items, strict=True)
-                    return function({at(k): inner(each) for k, each in pairs if has_none or each is not None})
+                    return make_function(
+                        {decode_key(k): decode_item(entry) for k, entry in pairs if has_none or entry is not None}
+                    )
 
                 return cache(table)
         return cache(lambda value: self.value(to_value(domains, written, value), type_))
 
-    def encoded(self, value: Any, type_: Type, written: types.Type, domains: Domains) -> object:
-        """The value of the `written` type that stands for one of the module. Raises LookupError if it finds none."""
-        ty, inner = self._ty, partial(self.encoded, domains=domains)
+    def encode(self, value: Any, type_: Type, written: types.Type, domains: Domains) -> object:
+        """Return the value of the `written` type for a value of the module. Raises LookupError if it finds none."""
+        ty, encode = self._ty, partial(self.encode, domains=domains)
         match written, type_, value:
             case types.Range() | types.Int(), _, int() if domains.contains_value(written, value):
                 return value
-            case types.Set(item), (SetOf(own),), frozenset():
-                return frozenset(inner(each, own, item) for each in value)
-            case types.Seq(_, item), (Seq(own),), tuple() if len(value) <= domains.max_length(written):
-                return tuple(inner(each, own, item) for each in value)
+            case types.Set(item), (SetOf(item_type),), frozenset():
+                return frozenset(encode(element, item_type, item) for element in value)
+            case types.Seq(_, item), (Seq(item_type),), tuple() if len(value) <= domains.max_length(written):
+                return tuple(encode(element, item_type, item) for element in value)
             case types.Map(key, item), (Map() as member,), tuple() | Function():
-                keys = self._table(member.key, key, domains)
-                return tuple(inner(entries(value)[each], member.value, item) for each in keys)
+                keys = self._encoding_table(member.key, key, domains)
+                return tuple(encode(entries(value)[map_key], member.value, item) for map_key in keys)
             case types.Record(), (Record() | Tuple() as member,), tuple() | Function():
                 parts: dict[Value, Type] = dict(enumerate(components(member), 1))
-                parts |= {name: ty.field(member, name) for name in member.fields} if isinstance(member, Record) else {}
+                parts |= (
+                    {name: ty.field_type(member, name) for name in member.fields} if isinstance(member, Record) else {}
+                )
                 pairs = zip(parts, domains.fields(written), strict=True)
-                return tuple(inner(entries(value)[at], parts[at], field) for at, (_, field) in pairs)
-        return self._table(type_, written, domains)[value]
+                return tuple(encode(entries(value)[selector], parts[selector], field) for selector, (_, field) in pairs)
+        return self._encoding_table(type_, written, domains)[value]
 
-    def _table(self, type_: Type, written: types.Type, domains: Domains) -> dict[Value, object]:
-        if (type_, written) not in self._tables and domains.size(written) <= _LARGEST_TABLE:
+    def _encoding_table(self, type_: Type, written: types.Type, domains: Domains) -> dict[Value, object]:
+        """Return the spec's value for each TLA+ value of a type. Raises KeyError if the type is too large."""
+        if (type_, written) not in self._tables and domains.size(written) <= _MAX_TABLE_SIZE:
             values = domains.values(written, domains.spec.span)
             self._tables[type_, written] = {self.value(to_value(domains, written, v), type_): v for v in values}
         return self._tables[type_, written]
 
-    def _keys(self, total: Map) -> Iterable[Value]:
+    def _domain_values(self, total: Map) -> Iterable[Value]:
         assert total.domain is not None
         if isinstance(total.domain, Interval):
-            return sets.numbers(total.domain, self._settings)
+            return sets.interval_values(total.domain, self._settings)
         if isinstance(total.domain, Product):
             return itertools.product(*(self._sorts[name] for name in total.domain.sorts))
         return total.domain.values.union(*(self._sorts[name] for name in total.domain.sorts))

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from quorate.source import Source, Span, SpecError
 from quorate.tla.errors import BadConfiguration
-from quorate.tla.lexical import Places, Text, read, separated
+from quorate.tla.lexical import Places, Text, read_source, separate_comments
 
 _HEADER = re.compile(r"^[^\S\n]*-{4,}[^\S\n]*CONFIG[^\S\n]+(?P<name>[^\s-]\S*?)[^\S\n]*-{4,}.*", re.M)
 """A line that is meant to begin a configuration, even if TLC does not see it."""
@@ -25,7 +25,7 @@ def is_own_configuration(module: Path) -> bool:
     if module.with_suffix(".cfg").exists() or not module.is_file() or is_recorded_run(module):
         return False
     try:
-        return any(map(_is_plain, _HEADER.finditer(read(str(module)).text)))
+        return any(map(_is_plain, _HEADER.finditer(read_source(str(module)).text)))
     except SpecError:  # loading the module reports it
         return False
 
@@ -45,7 +45,7 @@ def extract_configuration(source: Source) -> Text:
     footer = _FOOTER.search(text, start)
     assert footer
     lines_before = text.count("\n", 0, start)
-    section = separated(Source(source.name, "\n" * lines_before + text[start : footer.start()]))
+    section = separate_comments(Source(source.name, "\n" * lines_before + text[start : footer.start()]))
     whole = Source(source.name, text[:start] + section.source.text[lines_before:] + text[footer.start() :])
     return Text(whole, re.sub(r"[^\n]", " ", text[:start]) + section.code[lines_before:], ())
 

@@ -13,7 +13,7 @@ from quorate.source import Source, Span
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule, TooLarge
 
-MOST_BYTES = 10_000_000
+MAX_BYTES = 10_000_000
 
 _HEADER = r"(?<!-)-{4,}\s*MODULE\b"
 STRING = r'"(?:[^"\\\n]|\\.)*"'
@@ -22,11 +22,11 @@ BACKSLASH_OPERATORS = """
     land leq ll lnot lor mod neg notin o odot ominus oplus oslash otimes prec preceq propto sim simeq sqcap sqcup
     sqsubset sqsubseteq sqsupset sqsupseteq star subset subseteq succ succeq supset supseteq times union uplus wr
 """
-_WIDE = re.compile("[\U00010000-\U0010ffff]")
+_WIDE_CHARACTER = re.compile("[\U00010000-\U0010ffff]")
 _MARKS = re.compile(rf"{STRING}|/\\|\\\*.*|\(\*|(?P<header>{_HEADER})|(?P<footer>={{4,}})")
 _STRING_IN_COMMENT = r'"(?:(?!\(\*|\*\))[^"\\\n]|\\.)*"'
 """A string of PlusCal. A single quotation mark in a nested comment begins none."""
-_NESTING = re.compile(r"\(\*|\*\)")
+_COMMENT_BRACKET = re.compile(r"\(\*|\*\)")
 
 
 @frozen
@@ -47,10 +47,10 @@ class Text:
     comments: tuple[Comment, ...]
 
 
-def read(name: str) -> Source:
-    content = read_bytes(name, MOST_BYTES)
-    if len(content) > MOST_BYTES:
-        raise TooLarge(f"`{name}` has more than {MOST_BYTES:,} bytes", None, "import a smaller model")
+def read_source(name: str) -> Source:
+    content = read_bytes(name, MAX_BYTES)
+    if len(content) > MAX_BYTES:
+        raise TooLarge(f"`{name}` has more than {MAX_BYTES:,} bytes", None, "import a smaller model")
     return Source(name, text_of(content))
 
 
@@ -70,16 +70,19 @@ class Places:
 
 
 def module_starts(source: Source, name: str = r"\w+") -> list[int]:
-    """The offsets of the modules with this name."""
+    """Return the offsets of the modules with this name."""
     return [header.start() for header in re.finditer(rf"{_HEADER}\s*{name}\b", source.text)]
 
 
-def separated(source: Source, module: int | None = None) -> Text:
-    """The code of a configuration, or of the module at an offset. Raises BadModule if it or a comment does not end."""
-    source, module = _aligned(source, module)
+def separate_comments(source: Source, module: int | None = None) -> Text:
+    """Separate the code of a configuration, or of the module at an offset, from all other text.
+
+    Raises BadModule if the module or a comment does not end.
+    """
+    source, module = _align_columns(source, module)
     text, places = source.text, Places(source)
     code, comments, done = list[str](), list[Comment](), 0
-    for start, end, is_comment in _ignored(text, places, module):
+    for start, end, is_comment in _non_code_parts(text, places, module):
         code += text[done:start], re.sub(r"[^\n]", " ", text[start:end])
         if is_comment:
             trailing = bool(text[max(done, text.rfind("\n", 0, start)) : start].strip())
@@ -88,8 +91,8 @@ def separated(source: Source, module: int | None = None) -> Text:
     return Text(source, "".join(code) + text[done:], tuple(comments))
 
 
-def _aligned(source: Source, module: int | None) -> tuple[Source, int | None]:
-    """The file with the columns of TLC's parser, on which bulleted lists depend, and the module's offset in it.
+def _align_columns(source: Source, module: int | None) -> tuple[Source, int | None]:
+    """Return the file with the columns of TLC's parser, on which lists depend, and the module's offset in it.
 
     TLC has a tab stop every eight columns, and counts the units of UTF-16. A string keeps its characters, so blanks
     after it make up the difference, as they do after each other wide character of an algorithm. Outside of strings, a
@@ -97,30 +100,30 @@ def _aligned(source: Source, module: int | None) -> tuple[Source, int | None]:
     """
     text, parts, done, column = source.text, list[str](), 0, 0
 
-    def add(part: str, *, is_kept: bool) -> None:
+    def add(part: str, *, is_verbatim: bool) -> None:
         nonlocal column
         indent = " " * (column % 8)
-        own = indent + part if is_kept else (indent + part).replace("\u00a0", " ").expandtabs(8)
-        column = len(_WIDE.sub("  ", (indent + part).rpartition("\n")[2]).expandtabs(8))
-        parts.append(own[len(indent) :] + " " * (column - len(own.rpartition("\n")[2])))
+        padded = indent + part if is_verbatim else (indent + part).replace("\u00a0", " ").expandtabs(8)
+        column = len(_WIDE_CHARACTER.sub("  ", (indent + part).rpartition("\n")[2]).expandtabs(8))
+        parts.append(padded[len(indent) :] + " " * (column - len(padded.rpartition("\n")[2])))
 
     def add_with_strings(stretch: str, string: str) -> None:
         for number, part in enumerate(re.split(f"({string})", stretch)):
-            add(part, is_kept=number % 2 == 1)
+            add(part, is_verbatim=number % 2 == 1)
 
     def add_prose(stretch: str) -> None:
         if "algorithm" in stretch:
-            add_with_strings(stretch, f"{_STRING_IN_COMMENT}|{_WIDE.pattern}")
+            add_with_strings(stretch, f"{_STRING_IN_COMMENT}|{_WIDE_CHARACTER.pattern}")
         else:
-            add(stretch, is_kept=False)
+            add(stretch, is_verbatim=False)
 
     offset = None
-    for start, end, is_comment in _ignored(text, Places(source), module):
+    for start, end, is_comment in _non_code_parts(text, Places(source), module):
         add_with_strings(text[done:start], STRING)
         if not is_comment:
             for first, last in _modules_between(source, start, end):
                 add_prose(text[start:first])
-                add(text[first:last], is_kept=True)
+                add(text[first:last], is_verbatim=True)
                 start = last
         add_prose(text[start:end])
         if offset is None and module is not None:
@@ -131,16 +134,16 @@ def _aligned(source: Source, module: int | None) -> tuple[Source, int | None]:
 
 
 def _modules_between(source: Source, start: int, end: int) -> Iterator[tuple[int, int]]:
-    """The start and end of each outermost module between two offsets, up to the first that does not end."""
+    """Yield the start and end of each outermost module between two offsets, up to the first that does not end."""
     text, places = source.text[:end], Places(source)
     with suppress(BadModule):
         while header := re.compile(_HEADER).search(text, start):
-            *_, (start, _, _) = _ignored(text, places, header.start())
+            *_, (start, _, _) = _non_code_parts(text, places, header.start())
             yield header.start(), start
 
 
-def _ignored(text: str, places: Places, module: int | None) -> Iterator[tuple[int, int, bool]]:
-    """The start and end of each part that is not code, and whether it is a comment."""
+def _non_code_parts(text: str, places: Places, module: int | None) -> Iterator[tuple[int, int, bool]]:
+    """Yield the start and end of each part that is not code, and whether it is a comment."""
     position, depth, is_module = module or 0, 0, module is not None
     yield 0, position, False
     while mark := _MARKS.search(text, position):
@@ -158,7 +161,7 @@ def _ignored(text: str, places: Places, module: int | None) -> Iterator[tuple[in
 
 def _end_of_comment(text: str, start: int, places: Places) -> int:
     depth = 0
-    for mark in _NESTING.finditer(text, start):
+    for mark in _COMMENT_BRACKET.finditer(text, start):
         depth += 1 if mark[0] == "(*" else -1
         if depth == 0:
             return mark.end()

@@ -11,10 +11,10 @@ from itertools import count
 
 from quorate.source import Diagnostic, Severity, Source, Span
 from quorate.support.nesting import large_stack, stack_limit
-from quorate.tla.configuration import Configuration, Word, configuration
+from quorate.tla.configuration import Configuration, Word, parse_configuration
 from quorate.tla.effects.host import Host
 from quorate.tla.errors import BadConfiguration, TooLarge
-from quorate.tla.lexical import read
+from quorate.tla.lexical import read_source
 from quorate.tla.modules import Modules
 from quorate.tla.proofs.saved import proved_module
 from quorate.tla.reference import Evaluator
@@ -38,29 +38,38 @@ ADDED_ASSUMPTION = "<assumption>"
 """The name of the source of an assumption that only a request has."""
 
 
-class Doubt(Enum):
+class CompatibilityWarning(Enum):
     """A reason why a result may differ from TLC's: the code, the message and the hint of its warning."""
 
     TIE = "Q1108", "this result depends on values that TLC may take in another order", "make the choice unique"
     UNCHECKED = "Q1109", "this assumption cannot be evaluated, so it is not checked", "make sure that it is true"
     HIDING = "Q1110", "this replaces an operator of a library, so TLC may get another result", "use a name of your own"
-    WEAKER = "Q1111", "the spec may have weaker fairness than this", "confirm a violation of liveness with the module"
-    CLASH = "Q1113", "this may compare values of different kinds, on which TLC stops", "make sure that the kinds agree"
+    WEAKER_FAIRNESS = (
+        "Q1111",
+        "the spec may have weaker fairness than this",
+        "confirm a violation of liveness with the module",
+    )
+    INCOMPARABLE = (
+        "Q1113",
+        "this may compare values of different kinds, on which TLC stops",
+        "make sure that the kinds agree",
+    )
 
-    def at(self, places: Iterable[Span | None]) -> list[Diagnostic]:
+    def at_places(self, places: Iterable[Span | None]) -> list[Diagnostic]:
+        """Return this warning once for each place."""
         code, message, hint = self.value
         return [
-            Diagnostic(code, message, each, hint, severity=Severity.WARNING) for each in dict.fromkeys(places) if each
+            Diagnostic(code, message, span, hint, severity=Severity.WARNING) for span in dict.fromkeys(places) if span
         ]
 
 
 class LoadedModule:
-    """`unchecked` has the assumptions that cannot be evaluated with so much `work` for each.
+    """A module with its configuration, resolved model and reference evaluator.
 
-    Raises a Refusal, also for a false assumption. For `is_exact`, see the evaluator; only then it has a `host`.
-    For a proof, it lists `Nat` up
-    to the `last_number`, and has `dropped` some settings and the `dropped_checks`. `lemmas` names those of the
-    invariants that only the request has as lemmas.
+    `unchecked` has the assumptions that cannot be evaluated with so much `work` for each. Raises a Refusal, also for a
+    false assumption. For `is_exact`, see the evaluator; only then it has a `host`. For a proof, it lists `Nat` up to
+    the `last_number`, and has `dropped` some settings and the `dropped_checks`. `lemmas` names those of the invariants
+    that only the request has as lemmas.
     """
 
     def __init__(
@@ -85,7 +94,7 @@ class LoadedModule:
         self.model.check_names_in_assumptions()
         self.unchecked = self.reference.check_assumptions(work)
         for text in request.assumptions:
-            definition = self.model.root.find(self.define(ADDED_ASSUMPTION, text, "Assumption").text)
+            definition = self.model.root.find(self.define_expression(ADDED_ASSUMPTION, text, "Assumption").text)
             assert isinstance(definition, Definition)
             self.model.assumptions.append(definition)
         self._add_invariants("--invariant", "Invariant", request.invariants, request.without)
@@ -93,55 +102,60 @@ class LoadedModule:
             "--lemma", "Lemma", request.lemmas if request.for_proof else (), request.without
         )
 
-    def define(self, origin: str, text: str, stem: str = "Expression") -> Word:
-        """Gives an expression a new name in the root module. It can also name model values. Raises a Refusal.
+    def define_expression(self, origin: str, text: str, stem: str = "Expression") -> Word:
+        """Give an expression a new name in the root module. It can also name model values. Raises a Refusal.
 
         `origin` is its place in messages. The text keeps its indentation, on which the meaning of a list depends.
         """
         model, order, expression = self.model, self.model.order, Source(origin, text.rstrip())
-        taken = {*order.words, *model.root.names, *re.findall(r"\w+", expression.text)}
-        name = next(each for n in count(1) if (each := f"{stem}{n}") not in taken)
+        taken = {*order.words, *model.root.fresh_names, *re.findall(r"\w+", expression.text)}
+        name = next(candidate for n in count(1) if (candidate := f"{stem}{n}") not in taken)
         module, values = model.modules.add_definition(name, expression), model.config.model_values(order)
         model.add_definition(module, values)
         self.reference.add_definition(module, values)
         return Word(name, module.span(module.node))
 
     def _add_invariants(self, option: str, stem: str, texts: Iterable[str], left_out: Container[str]) -> frozenset[str]:
-        """Returns the names of those that are new. A definition keeps its name, unless that is left out."""
+        """Add expressions to the invariants of the configuration, and return the names of those that are new.
+
+        A definition keeps its name, unless that is left out.
+        """
         invariants, added = self.model.config.invariants, set[str]()
         for text in texts:
-            word, name = self.define(option, text, stem), text.strip()
+            word, name = self.define_expression(option, text, stem), text.strip()
             word = Word(name, word.span) if self.model.has_definition(name) and name not in left_out else word
-            if all(word.text != each.text for each in invariants):
+            if all(word.text != invariant.text for invariant in invariants):
                 invariants.append(word)
                 added.add(word.text)
         return frozenset(added)
 
     @property
-    def claims(self) -> set[str]:
+    def checked_names(self) -> set[str]:
         """The names of the invariants and properties of the configuration."""
-        return {each.text for each in (*self.model.config.invariants, *self.model.config.properties)}
+        return {word.text for word in (*self.model.config.invariants, *self.model.config.properties)}
 
     @property
     def has_behaviour(self) -> bool:
         return bool(self.model.config.specification or self.model.config.init)
 
     def warnings(self) -> list[Diagnostic]:
-        found = [mismatch.warning for mismatch in self._mismatches]
-        found += Doubt.UNCHECKED.at(self.unchecked) + Doubt.HIDING.at(self.model.hiding)
+        warnings = [mismatch.warning for mismatch in self._mismatches]
+        warnings += CompatibilityWarning.UNCHECKED.at_places(self.unchecked) + CompatibilityWarning.HIDING.at_places(
+            self.model.library_overrides
+        )
         if self.has_behaviour and (subscript := self.model.behaviour().subscript) and (span := subscript.expr.span):
-            for name in self.model.outside_subscript():
+            for name in self.model.unsubscripted_variables():
                 message = (
                     f"this subscript seems to lack `{name}`, which is assumed to change only in steps of the action"
                 )
                 hint = f"write a tuple of all variables, with `{name}`"
-                found.append(Diagnostic("Q1112", message, span, hint, severity=Severity.WARNING))
-        return self._scope_mistakes + found
+                warnings.append(Diagnostic("Q1112", message, span, hint, severity=Severity.WARNING))
+        return self._scope_mistakes + warnings
 
 
 @contextmanager
-def deep_calls(path: str) -> Iterator[None]:
-    """A block in which the definitions of a module can be nested deeply. Raises TooLarge if that is not enough."""
+def allow_deep_calls(path: str) -> Iterator[None]:
+    """Run a block with a stack for deeply nested definitions. Raises TooLarge if that is not enough."""
     with large_stack():
         try:
             yield
@@ -161,25 +175,27 @@ def _read_modules(request: Request) -> Modules:
 
 
 def check_syntax(request: Request) -> list[Diagnostic]:
-    """Returns the warnings that need no configuration, and raises a Refusal for such an error."""
-    with deep_calls(request.path):
+    """Return the warnings that need no configuration, and raise a Refusal for such an error."""
+    with allow_deep_calls(request.path):
         check_hidden_names(modules := translate_for_definitions(_read_modules(request)))
         return find_scope_mistakes(modules) + find_level_mistakes(modules)
 
 
 def sources_of(modules: Modules, config: Configuration) -> tuple[Source, ...]:
-    """The files of the user that a model consists of."""
-    return *dict.fromkeys(each.text.source for each in modules.by_name.values() if not each.in_library), config.source
+    """Return the files of the user that a model consists of."""
+    return *dict.fromkeys(
+        module.text.source for module in modules.by_name.values() if not module.in_library
+    ), config.source
 
 
 def read_configuration(request: Request) -> Configuration:
     path = request.config_path
     if not request.config and not path.is_file():
-        others = ", ".join(sorted(each.name for each in path.parent.glob("*.cfg"))[:6])
+        others = ", ".join(sorted(file.name for file in path.parent.glob("*.cfg"))[:6])
         hint = (
             f"name one with `--config`: {others}" if others else "write it, with `SPECIFICATION Spec` and the constants"
         )
         raise BadConfiguration(f"there is no configuration `{path}`", None, hint)
-    found = configuration(read(str(path)), request.overrides)
-    found.check_deadlock &= request.deadlock
-    return found
+    config = parse_configuration(read_source(str(path)), request.overrides)
+    config.check_deadlock &= request.deadlock
+    return config

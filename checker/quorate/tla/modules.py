@@ -16,17 +16,17 @@ from tree_sitter import Node
 from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
-from quorate.tla.lexical import Text, module_starts, read, separated
-from quorate.tla.nesting import DEEPEST, check_nesting
+from quorate.tla.lexical import Text, module_starts, read_source, separate_comments
+from quorate.tla.nesting import MAX_TREE_DEPTH, check_nesting
 from quorate.tla.one_line import on_one_line
 from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins, span_in_code
 from quorate.tla.pluscal.reading import Reading, UntranslatedAlgorithm
-from quorate.tla.precedence import conflict, misread_prefix
+from quorate.tla.precedence import misread_prefix, precedence_conflict
 
-_STANDARD = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
+_STANDARD_MODULES = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
 """TLC does not use the definitions in a user's copy of these modules."""
 _PARTLY_BUILT_IN = frozenset({"Reals", "Bags", "TLCExt"})
 OF_APALACHE = frozenset({"Apalache", "Variants"})
@@ -51,7 +51,7 @@ _WITHOUT_OPERATORS = {
 }
 """Modules whose operators are built in, only for proofs, or not supported; and the modules that each extends."""
 
-PROOFS = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
+PROOF_NODE_TYPES = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 
 
 @frozen_by_identity
@@ -84,12 +84,13 @@ class Module:
         is_within = self.node.start_point[0] < span.line + self.added_lines <= self.node.end_point[0] + 1
         return is_within and span.source is self.text.source
 
-    def offset(self, line: int, column: int) -> int:
-        """The number of bytes in its code before a place of its source."""
-        *before, own = _encoded_lines(self.text.code)[: line + self.added_lines]
-        return sum(map(len, before)) + len(before) + len(own.decode()[: column - 1].encode())
+    def byte_offset(self, line: int, column: int) -> int:
+        """Return the number of bytes in its code before a place of its source."""
+        *before, last_line = _encoded_lines(self.text.code)[: line + self.added_lines]
+        return sum(map(len, before)) + len(before) + len(last_line.decode()[: column - 1].encode())
 
     def span(self, node: Node) -> Span:
+        """Return the place of a node in the source, or in the algorithm if the node comes from PlusCal."""
         (line, column), (end_line, end_column) = node.start_point, node.end_point
         lines = _encoded_lines(self.text.code)
         column, end_column = len(lines[line][:column].decode()), len(lines[end_line][:end_column].decode())
@@ -97,7 +98,7 @@ class Module:
         start, end = (line + first, column + 1), (end_line + first, end_column + 1)
         if self.added_lines:
             start, end = (
-                min(max(each, (1, 1)), (len(source.lines), len(source.lines[-1]) + 1)) for each in (start, end)
+                min(max(point, (1, 1)), (len(source.lines), len(source.lines[-1]) + 1)) for point in (start, end)
             )
         span = Span(source, *start, *end)
         return self.origins.locate(span) if self.origins else span
@@ -122,8 +123,8 @@ class Modules:
         self._bases: dict[Module, frozenset[Module]] = {}
         self.used_by_library: set[Module] = set()
         """The user's modules that the library extends, and those that they use. TLC's library may not export them."""
-        self.root = self._add(read(path), Path(path).stem, in_library=False)
-        self._follow(self.root, (self.root.name,))
+        self.root = self._add_file(read_source(path), Path(path).stem, in_library=False)
+        self._load_imports(self.root, (self.root.name,))
 
     def with_translations(self, modules: Iterable[Module]) -> Modules:
         """Read all again, and also translate the algorithms of these modules."""
@@ -132,17 +133,25 @@ class Modules:
         return Modules(self._path, directories, retranslate=self._retranslate, translated=translated)
 
     @property
-    def hiding(self) -> list[Span]:
+    def java_override_spans(self) -> list[Span]:
         """The names of the user's modules whose operators TLC can replace by Java code, its own or the user's."""
-        own = (each for each in self.by_name.values() if not each.in_library and self._has_java(each.name))
-        return [each.span(each.node.children_by_field_name("name")[0]) for each in own]
+        overridden = (
+            module
+            for module in self.by_name.values()
+            if not module.in_library and self._may_have_java_code(module.name)
+        )
+        return [module.span(module.node.children_by_field_name("name")[0]) for module in overridden]
 
     @property
     def local_instances(self) -> list[Span]:
         """Each unnamed `LOCAL INSTANCE` in the user's modules."""
-        own = (each for each in self.by_name.values() if not each.in_library)
-        found = ((each, node) for each in own for node in _outside_proofs(each.node, "instance"))
-        return [each.span(node) for each, node in found if node.parent and node.parent.type == "local_definition"]
+        users_modules = (module for module in self.by_name.values() if not module.in_library)
+        instances = (
+            (module, node) for module in users_modules for node in _nodes_outside_proofs(module.node, "instance")
+        )
+        return [
+            module.span(node) for module, node in instances if node.parent and node.parent.type == "local_definition"
+        ]
 
     def has_users_file(self, name: str) -> bool:
         return any((directory / f"{name}.tla").is_file() for directory in self._directories)
@@ -154,61 +163,71 @@ class Modules:
         for path in (directory / f"{name}.tla" for directory in self._directories):
             if path.is_file():
                 with suppress(SpecError):
-                    return parse_file(read(str(path)), name, in_library=False)[0]
+                    return parse_file(read_source(str(path)), name, in_library=False)[0]
                 break
         return None
 
-    def _has_java(self, name: str) -> bool:
+    def _may_have_java_code(self, name: str) -> bool:
         has_class = any((each / f"{name}.class").is_file() for each in self._directories)
         return has_class or name in _ONLY_IN_JAVA or _is_in_library_of_tlc(name)
 
     def bases(self, module: Module) -> frozenset[Module]:
-        """A module of the user, and those that it extends."""
+        """Return a module of the user and all that it extends, also indirectly."""
         if module not in self._bases:
-            found = (self.bases(self.by_name[text_of(each)]) for each in _extended(module) if not module.in_library)
-            self._bases[module] = frozenset([module]).union(*found)
+            inherited = (
+                self.bases(self.by_name[text_of(name)]) for name in _extended_names(module) if not module.in_library
+            )
+            self._bases[module] = frozenset([module]).union(*inherited)
         return self._bases[module]
 
-    def code(self, span: Span) -> str:
-        """The text of a span on one line, without comments."""
-        module = next(each for each in (*self.by_name.values(), *self._added) if each.contains(span))
+    def one_line_text(self, span: Span) -> str:
+        """Return the text of a span on one line, without comments."""
+        module = next(candidate for candidate in (*self.by_name.values(), *self._added) if candidate.contains(span))
         span = span_in_code(span)
-        start, end = module.offset(span.line, span.column), module.offset(span.end_line, span.end_column)
+        start, end = module.byte_offset(span.line, span.column), module.byte_offset(span.end_line, span.end_column)
         return on_one_line(module.text.code.encode(), module.node, start, end)
 
     def add_definition(self, name: str, expression: Source) -> Module:
-        """A module that only defines a name as an expression. Raises a Refusal."""
-        text = separated(expression)
+        """Add and return a module that only defines a name as an expression. Raises a Refusal."""
+        text = separate_comments(expression)
         check_nesting(text)
         text = replace(text, code=f"---- MODULE {name} ----\n{name} ==\n{text.code}\n====")
-        _check(whole := Module(name, text, parse_code(text.code), False, 2))
-        module, *others = (replace(whole, node=each) for each in whole.node.named_children)
-        units = [each.type for each in module.node.named_children[3:]]
-        if others or units != ["operator_definition", "double_line"] or any(_outside_proofs(module.node, "instance")):
+        _check_syntax_tree(whole := Module(name, text, parse_code(text.code), False, 2))
+        module, *others = (replace(whole, node=node) for node in whole.node.named_children)
+        units = [node.type for node in module.node.named_children[3:]]
+        if (
+            others
+            or units != ["operator_definition", "double_line"]
+            or any(_nodes_outside_proofs(module.node, "instance"))
+        ):
             raise BadModule("this is not a plain expression of TLA+", whole.span(whole.node), "define it in the module")
         self._added.append(module)
         return module
 
-    def _add(self, source: Source, name: str, *, in_library: bool) -> Module:
+    def _add_file(self, source: Source, name: str, *, in_library: bool) -> Module:
+        """Parse a file, register its module and the nested ones, and return the module."""
         translate = name in self._translated
-        found = parse_file(source, name, in_library=in_library, translate=translate, retranslate=self._retranslate)
-        self._requested_names[found[0]] = name
-        if found[0].untranslated:
-            self.untranslated[found[0]] = found[0].untranslated
-        self.by_name.update((each.name, each) for each in found)
-        return found[0]
+        modules = parse_file(source, name, in_library=in_library, translate=translate, retranslate=self._retranslate)
+        self._requested_names[modules[0]] = name
+        if modules[0].untranslated:
+            self.untranslated[modules[0]] = modules[0].untranslated
+        self.by_name.update((module.name, module) for module in modules)
+        return modules[0]
 
-    def _follow(self, module: Module, path: tuple[str, ...]) -> None:
-        for use in _extended(module) + [each.named_children[0] for each in _outside_proofs(module.node, "instance")]:
+    def _load_imports(self, module: Module, path: tuple[str, ...]) -> None:
+        """Load all that a module extends or instantiates. `path` has the names of the modules that lead to it."""
+        for use in _extended_names(module) + [
+            instance.named_children[0] for instance in _nodes_outside_proofs(module.node, "instance")
+        ]:
             name, span = text_of(use), module.span(use)
             if name in path and not module.in_library:
                 raise BadModule(f"the module `{name}` uses itself", span, "break the cycle: " + ", ".join(path))
             if name not in self.by_name:
-                source, in_library = self._find(name, span)
-                if (found := self._add(source, name, in_library=in_library)).name != name:
-                    raise BadModule(f"`{source.name}` has the module `{found.name}`", span, f"name it `{name}`")
-                self._follow(found, (*path, name))
-            if not self.by_name[name].in_library and any(self.by_name[each].in_library for each in path):
+                source, in_library = self._find_source(name, span)
+                if (imported := self._add_file(source, name, in_library=in_library)).name != name:
+                    raise BadModule(f"`{source.name}` has the module `{imported.name}`", span, f"name it `{name}`")
+                self._load_imports(imported, (*path, name))
+            if not self.by_name[name].in_library and any(self.by_name[user].in_library for user in path):
                 self.used_by_library.add(self.by_name[name])
 
     @property
@@ -217,13 +236,14 @@ class Modules:
         names = (name for name, module in self.by_name.items() if module.in_library)
         return any(name.endswith(("Theorems", "Induction")) for name in names)
 
-    def _find(self, name: str, span: Span) -> tuple[Source, bool]:
-        for directory in () if name in _STANDARD else self._directories:
+    def _find_source(self, name: str, span: Span) -> tuple[Source, bool]:
+        """Return the source of a module, and whether it is in the library. Raises a Refusal."""
+        for directory in () if name in _STANDARD_MODULES else self._directories:
             if (directory / f"{name}.tla").is_file():
                 if name in _PARTLY_BUILT_IN:
                     message = f"TLC uses only some definitions of `{directory / name}.tla`"
                     raise Unsupported(message, span, "rename your module, or remove it to get the standard one")
-                return read(str(directory / f"{name}.tla")), False
+                return read_source(str(directory / f"{name}.tla")), False
         if starts := module_starts(self.root.text.source, name):
             if starts[1:] or _is_in_library_of_tlc(name) or name in _WITHOUT_OPERATORS:
                 message = f"the module `{name}` in `{self.root.text.source.name}` is not the only one of that name"
@@ -231,44 +251,46 @@ class Modules:
             return self.root.text.source, False
         if name in _WITHOUT_OPERATORS:
             return Source(name, f"---- MODULE {name} ----\nEXTENDS {_WITHOUT_OPERATORS[name]}\n===="), True
-        if (own := _in_library(name)).is_file():
-            return Source(f"{name}.tla", own.read_text(encoding="utf-8")), True
+        if (library_file := _library_file(name)).is_file():
+            return Source(f"{name}.tla", library_file.read_text(encoding="utf-8")), True
         raise MissingModule(name, span)
 
 
 def parse_file(
     source: Source, name: str, *, in_library: bool, translate: bool = False, retranslate: bool = False
 ) -> list[Module]:
-    """The module of this name, or else the first one, and then its nested modules. Raises a Refusal."""
+    """Return the module of this name, or else the first one, and then its nested modules. Raises a Refusal."""
     if not (starts := module_starts(source, re.escape(name)) or module_starts(source)):
         hint = "begin it with `---- MODULE Name ----`"
         raise BadModule(f"`{source.name}` has no module", Span(source, 1, 1, 1, 1), hint)
-    text = separated(source, starts[0])
+    text = separate_comments(source, starts[0])
     check_nesting(text)
     reading = Reading(text) if in_library else read_module(text, translate=translate, retranslate=retranslate)
     whole = replace(parse_reading(reading), in_library=in_library, untranslated=reading.untranslated)
-    nodes = _outside_proofs(whole.node, "module")
-    return [replace(whole, name=text_of(each.children_by_field_name("name")[0]), node=each) for each in nodes]
+    nodes = _nodes_outside_proofs(whole.node, "module")
+    return [replace(whole, name=text_of(node.children_by_field_name("name")[0]), node=node) for node in nodes]
 
 
 def parse_reading(reading: Reading) -> Module:
     """Return the syntax tree of a whole file. Raises a Refusal."""
     text = reading.text
     tree = parse_code(text.code)
-    _check(whole := Module(text.source.name, text, tree, False, origins=reading.origins, mismatch=reading.mismatch))
+    _check_syntax_tree(
+        whole := Module(text.source.name, text, tree, False, origins=reading.origins, mismatch=reading.mismatch)
+    )
     return whole
 
 
-def _in_library(name: str) -> Traversable:
+def _library_file(name: str) -> Traversable:
     return files(__package__) / "library" / f"{name}.tla"
 
 
 def _is_in_library_of_tlc(name: str) -> bool:
-    return name not in OF_APALACHE and _in_library(name).is_file()
+    return name not in OF_APALACHE and _library_file(name).is_file()
 
 
-def _extended(module: Module) -> list[Node]:
-    return [name for each in _outside_proofs(module.node, "extends") for name in each.named_children]
+def _extended_names(module: Module) -> list[Node]:
+    return [name for clause in _nodes_outside_proofs(module.node, "extends") for name in clause.named_children]
 
 
 def text_of(node: Node) -> str:
@@ -280,38 +302,38 @@ def _encoded_lines(code: str) -> list[bytes]:
     return code.encode().split(b"\n")
 
 
-def _outside_proofs(node: Node, kind: str) -> Iterator[Node]:
+def _nodes_outside_proofs(node: Node, kind: str) -> Iterator[Node]:
     todo = [node]
     while todo:
         if (node := todo.pop()).type == kind:
             yield node
-        if node.type not in PROOFS and (kind == "instance" or node.type in ("source_file", "module")):
+        if node.type not in PROOF_NODE_TYPES and (kind == "instance" or node.type in ("source_file", "module")):
             todo += reversed(node.named_children)
 
 
-def _check(file: Module) -> None:
-    """Refuses a syntax error outside of proofs. The parser goes on after one, and can misread what follows."""
+def _check_syntax_tree(file: Module) -> None:
+    """Refuse a syntax error outside of proofs. The parser goes on after one, and can misread what follows."""
     todo, errors = [(file.node, 0)], list[Node]()
     while todo:
         node, depth = todo.pop()
-        if depth > DEEPEST:
+        if depth > MAX_TREE_DEPTH:
             hint = "name a part of it with a definition"
-            raise TooLarge(f"this expression is nested more than {DEEPEST} levels deep", file.span(node), hint)
+            raise TooLarge(f"this expression is nested more than {MAX_TREE_DEPTH} levels deep", file.span(node), hint)
         if node.is_error or node.is_missing:
             errors.append(node)
-        if not errors and not node.has_error and (symbols := conflict(node)):
+        if not errors and not node.has_error and (symbols := precedence_conflict(node)):
             message = "`{}` and `{}` have a precedence conflict".format(*map(text_of, symbols))
             raise BadModule(message, file.span(symbols[1]), "add parentheses around the part that applies first")
         if not errors and not node.has_error and (prefix := misread_prefix(node)):
             message = f"`{text_of(prefix)}` applies to more than the parentheses after it, which is not supported"
             raise Unsupported(message, file.span(prefix), "put its whole operand in parentheses, as in `~((a) = b)`")
-        if node.type not in PROOFS:
+        if node.type not in PROOF_NODE_TYPES:
             todo += ((child, depth + 1) for child in reversed(node.children if node.has_error else node.named_children))
     if errors or file.node.children[0].type != "module":
-        first = next((each for each in errors if not any(c.has_error for c in each.children)), file.node)
+        first = next((error for error in errors if not any(c.has_error for c in error.children)), file.node)
         if first.is_missing:
             raise BadModule("something is missing here", file.span(first), f"complete it; `{first.type}` would fit")
         whole = ("header_line", "extends", "single_line", "assumption", "theorem", "instance", "double_line")
-        parts = [each for each in first.children if not each.type.endswith(("_definition", "_declaration", *whole))]
+        parts = [child for child in first.children if not child.type.endswith(("_definition", "_declaration", *whole))]
         place = parts[-1] if first.start_byte <= file.node.children[0].start_byte and parts else first
         raise BadModule("this is not valid TLA+", file.span(place), "look for a missing operand, bracket or `==`")

@@ -10,9 +10,9 @@ import re
 from quorate.tla.errors import TooLarge
 from quorate.tla.lexical import STRING, Places, Text
 
-DEEPEST = 500
+MAX_TREE_DEPTH = 500
 """The most levels of a syntax tree. Each operator of a chain, such as `a + b + c`, is a level, and a list is two."""
-_DEEPEST_PROOF = 50
+_MAX_PROOF_DEPTH = 50
 
 _TOKENS = re.compile(
     r"(?P<bullet>/\\|\\/|[\u2227\u2228])|\[\]|\\[a-zA-Z]+"
@@ -23,7 +23,10 @@ _TOKENS = re.compile(
 
 
 def check_nesting(text: Text) -> None:
-    """Raises TooLarge. A `/\\` or `\\/` is a bullet unless it follows an operand."""
+    """Raise TooLarge if lists, brackets or proofs are nested too deeply for the parser.
+
+    A `/\\` or `\\/` is a bullet unless it follows an operand.
+    """
     lists: list[tuple[int, int]] = []  # for each, its column and the number of brackets around it
     proofs: list[int] = []
     brackets, line_start, follows_operand = 0, 0, False
@@ -39,11 +42,11 @@ def check_nesting(text: Text) -> None:
             lists.append((column, brackets))
         elif kind == "step":
             level = int(token["level"]) if token["level"] not in (None, "+") else max(proofs, default=0) + 1
-            proofs = [*(each for each in proofs if each < level), level]
+            proofs = [*(outer for outer in proofs if outer < level), level]
         elif token[0] == "QED":
             del proofs[-1:]
         follows_operand = kind in ("operand", "close")
-        if (is_proof := len(proofs) > _DEEPEST_PROOF) or brackets + 2 * len(lists) > DEEPEST:
-            what, most = ("proof", _DEEPEST_PROOF) if is_proof else ("expression", DEEPEST)
+        if (is_proof := len(proofs) > _MAX_PROOF_DEPTH) or brackets + 2 * len(lists) > MAX_TREE_DEPTH:
+            what, limit = ("proof", _MAX_PROOF_DEPTH) if is_proof else ("expression", MAX_TREE_DEPTH)
             span = Places(text.source).span(*token.span())
-            raise TooLarge(f"this {what} is nested more than {most} levels deep", span, "give a part of it a name")
+            raise TooLarge(f"this {what} is nested more than {limit} levels deep", span, "give a part of it a name")

@@ -27,34 +27,36 @@ class _Edit(NamedTuple):
 def on_one_line(code: bytes, tree: Node, start: int, end: int) -> str:
     """Return the bytes from `start` to `end` of the code of a syntax tree, with infix operators for its bullets."""
     pieces, position = list[bytes](), start
-    for edit in sorted(_edits(tree, start, end)):
+    for edit in sorted(_list_edits_between(tree, start, end)):
         pieces += code[position : edit.start], edit.text
         position = edit.end
     text = b"".join([*pieces, code[position:end]]).decode()
-    return _BLANKS.sub(lambda found: found[1] or " ", text).strip()
+    return _BLANKS.sub(lambda blanks: blanks[1] or " ", text).strip()
 
 
-def _edits(tree: Node, start: int, end: int) -> Iterator[_Edit]:
+def _list_edits_between(tree: Node, start: int, end: int) -> Iterator[_Edit]:
+    """Yield the edits that turn each bulleted list between two offsets into an infix formula."""
     todo = [tree]
     while todo:
         node = todo.pop()
-        if node.type in _LISTS and start <= node.start_byte and _end(node) <= end:
-            yield from _edits_of_list(node, is_whole=(node.start_byte, _end(node)) == (start, end))
-        todo += (each for each in node.named_children if each.start_byte < end and start < each.end_byte)
+        if node.type in _LISTS and start <= node.start_byte and _trimmed_end(node) <= end:
+            yield from _edits_of_list(node, is_whole=(node.start_byte, _trimmed_end(node)) == (start, end))
+        todo += (child for child in node.named_children if child.start_byte < end and start < child.end_byte)
 
 
 def _edits_of_list(node: Node, *, is_whole: bool) -> Iterator[_Edit]:
-    items = [each.named_children[-1] for each in node.named_children]
+    """Yield the edits that delete the first bullet of a list and add the parentheses that it then needs."""
+    items = [bullet.named_children[-1] for bullet in node.named_children]
     yield _Edit(node.start_byte, items[0].start_byte, b"")
-    enclosed = [each for each in items if len(items) > 1 and _is_loose(each)]
+    enclosed = [item for item in items if len(items) > 1 and _binds_loosely(item)]
     if node.parent and node.parent.type in _OPERATIONS and not is_whole:
         enclosed.append(node)
-    for each in enclosed:
-        yield _Edit(each.start_byte, each.start_byte, b"(")
-        yield _Edit(_end(each), _end(each), b")")
+    for part in enclosed:
+        yield _Edit(part.start_byte, part.start_byte, b"(")
+        yield _Edit(_trimmed_end(part), _trimmed_end(part), b")")
 
 
-def _is_loose(item: Node) -> bool:
+def _binds_loosely(item: Node) -> bool:
     """Whether an adjacent `/\\` or `\\/` could change the meaning of an item."""
     symbol = item.child_by_field_name("symbol")
     if item.type in _LISTS or (item.type == "bound_infix_op" and symbol and symbol.type in _LOOSE_OPERATORS):
@@ -64,6 +66,6 @@ def _is_loose(item: Node) -> bool:
     return item.type in _OPEN_ENDED
 
 
-def _end(node: Node) -> int:
-    """The end of its last word. A list can include the blanks that follow it."""
+def _trimmed_end(node: Node) -> int:
+    """Return the end of the node's last word. A list can include the blanks that follow it."""
     return node.start_byte + len((node.text or b"").rstrip())

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tree_sitter import Node
 
-_RANGES = {
+_PRECEDENCES = {
     name: levels
     for levels, names in {
         (1, 1): "implies",
@@ -31,28 +31,35 @@ _RANGES = {
     for name in names.split()
 }
 """The least and the greatest precedence of each operator in TLC's parser. All other operators are relations."""
-_RELATION = 5, 5
+_RELATION_PRECEDENCE = 5, 5
 _NOT_ASSOCIATIVE = frozenset({
     "implies", "equiv", "iff", "leads_to", "plus_arrow", "map_to", "map_from", "setminus", "dots_2", "dots_3", "excl",
     "wr", "mod", "div", "slash", "slashslash", "oslash", "pow", "powpow",
 })  # fmt: skip
 
 
-def conflict(node: Node) -> tuple[Node, Node] | None:
-    """The symbols of an operation and of an adjacent one that needs parentheses, in the order of the text."""
+def precedence_conflict(node: Node) -> tuple[Node, Node] | None:
+    """Return the symbols of an operation and of an adjacent one that needs parentheses, in the text's order."""
     for side, unary in (("lhs", "bound_prefix_op"), ("rhs", "bound_postfix_op")):
         operand = node.child_by_field_name(side)
         while operand and operand.type in ("bound_infix_op", unary):
-            outer, inner = (each.children_by_field_name("symbol")[0] for each in (node, operand))
-            is_chain = side == "lhs" and inner.type == outer.type in _RANGES and inner.type not in _NOT_ASSOCIATIVE
-            if not is_chain and _RANGES.get(inner.type, _RELATION)[0] <= _RANGES.get(outer.type, _RELATION)[1]:
+            outer, inner = (operation.children_by_field_name("symbol")[0] for operation in (node, operand))
+            is_chain = side == "lhs" and inner.type == outer.type in _PRECEDENCES and inner.type not in _NOT_ASSOCIATIVE
+            if (
+                not is_chain
+                and _PRECEDENCES.get(inner.type, _RELATION_PRECEDENCE)[0]
+                <= _PRECEDENCES.get(outer.type, _RELATION_PRECEDENCE)[1]
+            ):
                 return (inner, outer) if side == "lhs" else (outer, inner)
             operand = operand.child_by_field_name("rhs" if side == "lhs" else "lhs")
     return None
 
 
 def misread_prefix(node: Node) -> Node | None:
-    """The `~` of `~(a) = b`, or a similar operator. The parser takes `~(a)` for a call, but TLC negates the whole."""
+    """Return the `~` of `~(a) = b`, or a similar operator that the parser misreads.
+
+    The parser takes `~(a)` for a call, but TLC negates the whole.
+    """
     if node.type not in ("bound_infix_op", "bound_postfix_op", "function_evaluation", "record_value"):
         return None
     operand, outer = node.named_children[0], node.child_by_field_name("symbol")
@@ -62,4 +69,8 @@ def misread_prefix(node: Node) -> Node | None:
         return None
     prefix = operand.children[0].children[0]
     commutes = outer and outer.type == "prime" and prefix.type in ("lnot", "powerset", "union", "domain")
-    return None if commutes or (outer and _RANGES.get(outer.type, _RELATION)[1] < _RANGES[prefix.type][0]) else prefix
+    return (
+        None
+        if commutes or (outer and _PRECEDENCES.get(outer.type, _RELATION_PRECEDENCE)[1] < _PRECEDENCES[prefix.type][0])
+        else prefix
+    )

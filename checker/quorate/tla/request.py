@@ -16,7 +16,7 @@ class Request:
 
     `invariants` are written in TLA+, and `spec_invariants` in the notation of the translation. `instance` names the
     configuration in reports, and `expected` has the properties that it must violate.
-    A spec that `is_kept` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
+    A spec `for_import` is for the user to edit and prove. Otherwise it has TLC's states, also under symmetry.
     One `for_proof` is only proved, with the `lemmas` in TLA+. Unless it `keeps_limits`, `Nat <- Small` is ignored.
     Unless it `keeps_sets`, a set of strings or numbers can become a sort.
     One that `has_text_order` resumes a search on disk that did not begin with TLC's order of values.
@@ -62,20 +62,20 @@ class Request:
 
     @property
     def proof_name(self) -> str:
-        """That of its proof in reports and settings."""
+        """The name of its proof in reports and settings."""
         return "proof" if self.instance == INSTANCE_OF_MODULES else f"{self.instance} proof"
 
     @property
-    def words(self) -> list[str]:
+    def command_arguments(self) -> list[str]:
         """The arguments that name these files in a command."""
-        pairs = [("--config", each) for each in filter(None, [self.config])]
-        pairs += (("--library", each) for each in self.libraries)
-        pairs += (("--without", each) for each in self.without)
+        pairs = [("--config", file) for file in filter(None, [self.config])]
+        pairs += (("--library", directory) for directory in self.libraries)
+        pairs += (("--without", name) for name in self.without)
         return [self.path, *(word for pair in pairs for word in pair), *["--retranslate"] * self.retranslate]
 
 
 @frozen
-class ModuleChoice:
+class ModuleOptions:
     """What a command or a call says about modules. It adds to the settings of their project."""
 
     configs: Sequence[str] = ()
@@ -89,7 +89,8 @@ class ModuleChoice:
     seed: int = 0
     simulates: bool = False
 
-    def added_to(self, request: Request) -> Request:
+    def apply_to(self, request: Request) -> Request:
+        """Return the request with these options added."""
         request = replace(request, lemmas=(*request.lemmas, *self.lemmas))
         request = replace(request, retranslate=request.retranslate or self.retranslate)
         request = replace(request, seed=self.seed, simulates=self.simulates)

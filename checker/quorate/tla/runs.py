@@ -12,14 +12,14 @@ from typing import Any, TypeVar
 
 from quorate.interpret.replay import span_place
 from quorate.source import Source, Span
-from quorate.tla.comparison import Misfit
+from quorate.tla.comparison import TranslationMismatch
 from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
 from quorate.tla.samples import Row, Samples
-from quorate.tla.shown import shown
+from quorate.tla.shown import to_shown
 from quorate.tla.translate.properties import Kind
 from quorate.tla.translate.translation import Translation
-from quorate.tla.write.spec import Written
+from quorate.tla.write.spec import WrittenSpec
 from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict, show
 from quorate.verdict.agenda import NO_DEADLOCK, Item
 from quorate.verdict.check import ERROR_NAMES
@@ -27,7 +27,7 @@ from quorate.verdict.notes import NoteKind, note_text, notes_in
 from quorate.verdict.trace import ReadPart, Watched
 
 _Named = TypeVar("_Named", PropertyResult, Item)
-_TAKEN = frozenset({NO_DEADLOCK.name, *ERROR_NAMES.values()})
+_RESERVED_NAMES = frozenset({NO_DEADLOCK.name, *ERROR_NAMES.values()})
 
 _ADVICE = {
     NoteKind.DEADLOCK: "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration",
@@ -37,151 +37,180 @@ _ADVICE = {
 
 
 def advise_for_module(text: str) -> str:
-    """A note or a message with its facts, and with the advice for a module."""
+    """Return a note or a message with its facts, and with the advice for a module."""
     return note_text(*(replace(note, advice=_ADVICE.get(note.kind, "")) for note in notes_in(text)))
 
 
-class Runs:
-    def __init__(self, source: Source, written: Written, translation: Translation, samples: Samples) -> None:
+class VerdictMapper:
+    """Replays the counterexamples of a written spec in its module, and gives verdicts the module's names."""
+
+    def __init__(self, source: Source, written: WrittenSpec, translation: Translation, samples: Samples) -> None:
         self._source, self.written, self.translation, self._samples = source, written, translation, samples
         self._reference, self._config = samples.reference, translation.model.config
         self._decoder = Decoder(written, translation)
 
-    def about(self, written: Written, samples: Samples | None = None) -> Runs:
-        """The same for another instance."""
-        return Runs(self._source, written, self.translation, samples or self._samples)
+    def for_instance(self, written: WrittenSpec, samples: Samples | None = None) -> VerdictMapper:
+        """Return a mapper for another instance of the same spec."""
+        return VerdictMapper(self._source, written, self.translation, samples or self._samples)
 
     # --- replay -------------------------------------------------------------------------------------
 
-    def confirmed(self, verdict: Verdict) -> Verdict:
-        """Raises Misfit or Difference. A run that the module does not confirm for a known reason decides nothing."""
+    def confirm_verdict(self, verdict: Verdict) -> Verdict:
+        """Replay each counterexample of a verdict in the module. Raises TranslationMismatch or Difference.
+
+        A run that the module does not confirm for a known reason decides nothing.
+        """
         try:
             results = tuple(
-                self.confirmed_result(each) if each.status is Status.VIOLATED else self._plain(each)
-                for each in verdict.properties
+                self.confirm_violation(result)
+                if result.status is Status.VIOLATED
+                else self._clear_fairness_vacuity(result)
+                for result in verdict.properties
             )
-        except Misfit:
-            if verdict.cut == "interrupted":  # a misfit would start the next search
+        except TranslationMismatch:
+            if verdict.cut == "interrupted":  # a mismatch would start the next search
                 raise KeyboardInterrupt from None
             raise
-        doubts = [
+        unconfirmed = [
             new.message for old, new in zip(verdict.properties, results, strict=True) if new.status is not old.status
         ]
         verdict = replace(verdict, properties=results)
-        if doubts and not verdict.violations:
-            return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=doubts[0])
+        if unconfirmed and not verdict.violations:
+            return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=unconfirmed[0])
         return verdict
 
-    def _plain(self, result: PropertyResult) -> PropertyResult:
-        """A `WF` or an `SF` that holds because its action does not stay enabled is not vacuous."""
-        own = self.written.properties.get(result.name)
-        is_whole = result.vacuous and not result.only_within_bounds and not self.translation.has_temporal_assumptions
-        return replace(result, vacuous=False, message="") if own and own.is_fairness and is_whole else result
+    def _clear_fairness_vacuity(self, result: PropertyResult) -> PropertyResult:
+        """Return the result without a wrong mark of vacuity.
 
-    def confirmed_result(self, result: PropertyResult) -> PropertyResult:
+        A `WF` or an `SF` that holds because its action does not stay enabled is not vacuous.
+        """
+        translated = self.written.properties.get(result.name)
+        is_whole = result.vacuous and not result.only_within_bounds and not self.translation.has_temporal_assumptions
+        return (
+            replace(result, vacuous=False, message="") if translated and translated.is_fairness and is_whole else result
+        )
+
+    def confirm_violation(self, result: PropertyResult) -> PropertyResult:
+        """Replay one counterexample, and return its result for the module.
+
+        Raises TranslationMismatch or Difference.
+        """
         assert result.trace is not None
-        run, reference = self._rows(result.trace), self._reference
+        run, reference = self._decode_states(result.trace), self._reference
         if result.is_error:
-            return self._of_error(result, run)
-        self._follow(run)
-        states, own = [*map(self._samples.state, run)], self.written.properties.get(result.name)
-        if own is not None and own.kind is Kind.LIVENESS:
-            return self._of_liveness(result, own.origin, run)
+            return self._confirm_error(result, run)
+        self._require_module_run(run)
+        states, part = [*map(self._samples.named_state, run)], self.written.properties.get(result.name)
+        if part is not None and part.kind is Kind.LIVENESS:
+            return self._confirm_liveness(result, part.origin, run)
         if result.kind == "deadlock":
             is_real = not self._samples.successors(run[-1])
-        elif own is not None and any(word.text == own.origin for word in self._config.invariants):
-            is_real = not reference.value(own.origin, states[-1])
+        elif part is not None and any(word.text == part.origin for word in self._config.invariants):
+            is_real = not reference.value(part.origin, states[-1])
         else:
-            states = states[-1:] if own and own.is_initial else states
-            is_real = own is None or not reference.satisfies(own.origin, states, len(states) - 1)
+            states = states[-1:] if part and part.is_initial else states
+            is_real = part is None or not reference.satisfies(part.origin, states, len(states) - 1)
         if not is_real:
             raise Difference(f"a counterexample of the translation does not violate `{result.name}` in the module")
-        if own and own.needs_behaviour and not self.translation.is_machine_closed:
-            message = f"a finite run violates `{own.origin}`, but the specification may exclude all that can follow it"
+        if part and part.needs_behaviour and not self.translation.is_machine_closed:
+            message = f"a finite run violates `{part.origin}`, but the specification may exclude all that can follow it"
             return replace(result, status=Status.UNKNOWN, message=message)
         return result
 
-    def _of_liveness(self, result: PropertyResult, name: str, run: Sequence[Row]) -> PropertyResult:
+    def _confirm_liveness(self, result: PropertyResult, name: str, run: Sequence[Row]) -> PropertyResult:
+        """Confirm that a lasso violates a property of the module.
+
+        The result is unknown if it cannot be replayed or is unfair.
+        """
         assert result.trace is not None
         if (start := result.trace.loop_from) is None:
             message = f"`{name}` may be violated by a run that never repeats a state, which cannot be replayed"
             return replace(result, status=Status.UNKNOWN, message=message)
-        states = [*map(self._samples.state, run[: max(start + 1, len(run) - 1)])]
+        states = [*map(self._samples.named_state, run[: max(start + 1, len(run) - 1)])]
         if self._reference.satisfies(name, states, start):
             raise Difference(f"a counterexample of the translation does not violate `{name}` in the module")
-        if self.translation.has_all_fairness and (span := self._reference.unfair(states, start)):
+        if self.translation.has_all_fairness and (span := self._reference.violated_fairness(states, start)):
             message = f"a run violates `{name}`, but also the fairness of an action outside of `Next`, at {span.place}"
             return replace(result, status=Status.UNKNOWN, message=message, trace=None)
         return result
 
-    def _follow(self, run: Sequence[Row]) -> None:
+    def _require_module_run(self, run: Sequence[Row]) -> None:
         samples = self._samples
-        if not self._reference.is_initial(samples.state(run[0])) or any(
+        if not self._reference.is_initial(samples.named_state(run[0])) or any(
             after not in samples.successors(before) for before, after in pairwise(run)
         ):
             raise Difference("a counterexample of the translation is not a run of the module")
 
-    def _of_error(self, result: PropertyResult, run: Sequence[Row]) -> PropertyResult:
-        """The run up to where the module is undefined. That can be before the spec fails, and for another reason."""
+    def _confirm_error(self, result: PropertyResult, run: Sequence[Row]) -> PropertyResult:
+        """Return the result with the run up to where the module is undefined.
+
+        That can be before the spec fails, and for another reason. Raises TranslationMismatch if the module is defined.
+        """
         assert result.trace is not None
-        if self._error(run) is None:
+        if self._find_module_error(run) is None:
             span = Span(self._source, result.place.line, 1, result.place.line, 1) if result.place else None
-            raise Misfit(run[-1], result.code, result.message, span)
-        last = bisect_left(range(len(run) - 1), True, key=lambda end: self._error(run[: end + 1]) is not None)
-        error, trace = self._error(run[: last + 1]), result.trace
+            raise TranslationMismatch(run[-1], result.code, result.message, span)
+        last = bisect_left(
+            range(len(run) - 1), True, key=lambda end: self._find_module_error(run[: end + 1]) is not None
+        )
+        error, trace = self._find_module_error(run[: last + 1]), result.trace
         assert error is not None
         watched = tuple(
-            Watched(each.expression, each.values[: last + 1], tuple(gap for gap in each.undefined if gap[0] <= last))
-            for each in trace.watched
+            Watched(
+                column.expression, column.values[: last + 1], tuple(gap for gap in column.undefined if gap[0] <= last)
+            )
+            for column in trace.watched
         )
         trace = Trace(trace.variables, trace.states[: last + 1], trace.steps[:last], trace.constants, watched=watched)
         at, kind = span_place(error.span) if error.span else None, "undefined"
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else result.status
         return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
 
-    def _error(self, run: Sequence[Row]) -> Undefined | None:
-        """Why TLC would stop on a run. In a state that a constraint cuts, it checks only safety."""
+    def _find_module_error(self, run: Sequence[Row]) -> Undefined | None:
+        """Return why TLC would stop on a run, or None. In a state that a constraint cuts, it checks only safety."""
         samples, config, left_out = self._samples, self._config, self.translation.left_out
-        states = [*map(samples.state, run)]
+        states = [*map(samples.named_state, run)]
         try:
-            self._follow(run)
-            if is_explored := samples.is_explored(run[-1], run[-2] if len(run) > 1 else None):
+            self._require_module_run(run)
+            if is_explored := samples.satisfies_constraints(run[-1], run[-2] if len(run) > 1 else None):
                 for after in samples.successors(run[-1]):  # a constraint is part of its step
-                    samples.is_explored(after, run[-1])
+                    samples.satisfies_constraints(after, run[-1])
             for word in (*config.invariants, *filter(None, [config.view if is_explored else None])):
                 word.text in left_out or self._reference.value(word.text, states[-1])
-            liveness = {each.origin for each in self.translation.properties if each.kind is Kind.LIVENESS}
+            liveness = {part.origin for part in self.translation.properties if part.kind is Kind.LIVENESS}
             for name in (word.text for word in config.properties if word.text not in left_out):
                 is_whole = is_explored or name not in liveness
-                list(self._reference.conjuncts(name, states, len(run) - 1, liveness=is_whole))
+                list(self._reference.conjunct_values(name, states, len(run) - 1, liveness=is_whole))
         except Undefined as error:
             return error
         return None
 
-    def _rows(self, trace: Trace) -> list[Row]:
-        positions = {self.written.variables[each.name]: number for number, each in enumerate(trace.variables)}
+    def _decode_states(self, trace: Trace) -> list[Row]:
+        positions = {self.written.variables[variable.name]: number for number, variable in enumerate(trace.variables)}
         ty, names = self.translation.ty, self._reference.variables
         return [
-            tuple(self._decoder.value(each[positions[name]], ty.variable(name)) for name in names)
-            for each in trace.states
+            tuple(self._decoder.value(state[positions[name]], ty.variable_type(name)) for name in names)
+            for state in trace.states
         ]
 
     # --- the module's names and places --------------------------------------------------------------
 
     def origin(self, line: int) -> Span | None:
-        """The place in the module from which a line of the spec comes."""
+        """Return the place in the module from which a line of the spec comes."""
         return self.written.origins[line - 1] if line <= len(self.written.origins) else None
 
-    def renamed(self, verdict: Verdict) -> Verdict:
-        """The verdict in the words of the module. It omits settings such as `a = a`."""
+    def rename_verdict(self, verdict: Verdict) -> Verdict:
+        """Return the verdict in the words of the module. It omits settings such as `a = a`."""
         order = self.translation.model.order
-        constants = {name: (each.word, order.text(each.value)) for name, each in self.written.constants.items()}
-        settings = (constants.get(name, (name, self._text(value))) for name, value in verdict.sizes)
+        constants = {
+            name: (constant.word, order.text(constant.value)) for name, constant in self.written.constants.items()
+        }
+        settings = (constants.get(name, (name, self._rename_elements(value))) for name, value in verdict.sizes)
         sizes = tuple((name, value) for name, value in settings if name != value)
         notes = tuple(map(advise_for_module, verdict.notes))
-        properties = tuple(map(self.with_own_name, verdict.properties))
-        agenda = tuple(map(self.with_own_name, verdict.agenda))
-        renamed: Verdict = self.renamed_part(
+        properties = tuple(map(self.with_module_name, verdict.properties))
+        agenda = tuple(map(self.with_module_name, verdict.agenda))
+        renamed: Verdict = self.rename_part(
             replace(verdict, sizes=sizes, notes=notes, properties=properties, agenda=agenda)
         )
         return renamed
@@ -190,92 +219,101 @@ class Runs:
     def property_names(self) -> Mapping[str, str]:
         """The names that the spec has changed, with those of the module. Of several parts, the first gets it."""
         parts = [*self.written.properties.items()][::-1]
-        first = {part.word: name for name, part in parts if part.word == part.origin not in _TAKEN}
+        first = {part.word: name for name, part in parts if part.word == part.origin not in _RESERVED_NAMES}
         return {name: word for word, name in first.items() if name != word}
 
     @property
     def left_out_notes(self) -> list[str]:
         return [f"`{name}` of the module is left out" for name in sorted(self.translation.left_out)]
 
-    def with_own_name(self, named: _Named) -> _Named:
+    def with_module_name(self, named: _Named) -> _Named:
         return replace(named, name=self.property_names.get(named.name, named.name))
 
-    def renamed_part(self, part: Any) -> Any:
+    def rename_part(self, part: Any) -> Any:
+        """Return any part of a verdict with the module's places, values and names."""
         match part:
             case Place() if part.file == self._source.name:
                 return span_place(span) if (span := self.origin(part.line)) else None
             case Trace():
-                return self._trace(part)
+                return self._convert_trace(part)
             case Clause():
-                return self._clause(part, is_whole=True)
+                return self._convert_clause(part, is_whole=True)
             case PropertyResult() if part.message and part.code != Undefined.code:  # that one has the module's words
-                inner = self.renamed_part(replace(part, message=""))
-                return replace(inner, message=self._text(advise_for_module(part.message)))
+                inner = self.rename_part(replace(part, message=""))
+                return replace(inner, message=self._rename_elements(advise_for_module(part.message)))
             case str() if self._source.name in part:
-                return re.sub(rf"{re.escape(self._source.name)}:(\d+)", self._line, part)
+                return re.sub(rf"{re.escape(self._source.name)}:(\d+)", self._place_of_line, part)
             case tuple():
-                return tuple(map(self.renamed_part, part))
+                return tuple(map(self.rename_part, part))
             case _ if is_dataclass(part) and not isinstance(part, type):
                 return replace(
-                    part, **{each.name: self.renamed_part(getattr(part, each.name)) for each in fields(part)}
+                    part, **{member.name: self.rename_part(getattr(part, member.name)) for member in fields(part)}
                 )
         return part
 
-    def _line(self, found: re.Match[str]) -> str:
-        return span.place if (span := self.origin(int(found[1]))) else "in a library"
+    def _place_of_line(self, match: re.Match[str]) -> str:
+        return span.place if (span := self.origin(int(match[1]))) else "in a library"
 
-    def _text(self, text: str) -> str:
-        """A text of a report with the model values in place of the elements of sorts."""
+    def _rename_elements(self, text: str) -> str:
+        """Return a text of a report with the model values in place of the elements of sorts."""
         elements, order = self.written.elements, self.translation.model.order
-        return re.sub(r"\w+", lambda found: order.text(elements[found[0]]) if found[0] in elements else found[0], text)
+        return re.sub(r"\w+", lambda word: order.text(elements[word[0]]) if word[0] in elements else word[0], text)
 
-    def _formula(self, text: str) -> str:
-        """A formula of the spec with the literals of the module. A word after `.` or before `:` is not a value."""
+    def _rename_literals(self, text: str) -> str:
+        """Return a formula of the spec with the module's literals. A word after `.` or before `:` is not a value."""
         literals = {"true": True, "false": False, **self.written.types.atoms, **self.written.elements}
-        texts = {word: show(shown(value, self.translation.model.order)) for word, value in literals.items()}
-        return re.sub(r"(?<![\w.])\w+\b(?![:(])", lambda found: texts.get(found[0], found[0]), text)
+        texts = {word: show(to_shown(value, self.translation.model.order)) for word, value in literals.items()}
+        return re.sub(r"(?<![\w.])\w+\b(?![:(])", lambda name: texts.get(name[0], name[0]), text)
 
-    def _value(self, value: ShownValue, expression: str = "") -> ShownValue:
-        """The value of an expression of the spec. Its type in the module is known only if it is a variable."""
+    def _convert_value(self, value: ShownValue, expression: str = "") -> ShownValue:
+        """Return the value of an expression of the spec as the module shows it.
+
+        Its type in the module is known only if it is a variable.
+        """
         variable = self.written.variables.get(expression)
-        type_ = () if variable is None else self.translation.ty.variable(variable)
-        return shown(self._decoder.value(value, type_), self.translation.model.order)
+        type_ = () if variable is None else self.translation.ty.variable_type(variable)
+        return to_shown(self._decoder.value(value, type_), self.translation.model.order)
 
-    def _watched(self, watched: Watched) -> Watched:
+    def _convert_watched(self, watched: Watched) -> Watched:
         gaps = dict(watched.undefined)
-        values = (None if n in gaps else self._value(each, watched.expression) for n, each in enumerate(watched.values))
+        values = (
+            None if n in gaps else self._convert_value(value, watched.expression)
+            for n, value in enumerate(watched.values)
+        )
         return replace(watched, values=tuple(values))
 
-    def _trace(self, trace: Trace) -> Trace:
+    def _convert_trace(self, trace: Trace) -> Trace:
         order, declared = self.translation.model.order, {self.written.variables[v.name]: v for v in trace.variables}
         return replace(
             trace,
             variables=tuple(replace(declared[name], name=name) for name in self._reference.variables),
-            states=tuple(tuple(shown(each, order) for each in row) for row in self._rows(trace)),
-            steps=tuple(map(self._step, trace.steps)),
-            watched=tuple(map(self._watched, trace.watched)),
+            states=tuple(tuple(to_shown(value, order) for value in row) for row in self._decode_states(trace)),
+            steps=tuple(map(self._convert_step, trace.steps)),
+            watched=tuple(map(self._convert_watched, trace.watched)),
             origin=None,
         )
 
-    def _step(self, step: Step) -> Step:
+    def _convert_step(self, step: Step) -> Step:
         case = self.written.actions[step.action]
         pairs = zip(case.parameters, step.arguments, strict=False)
         order, decode = self.translation.model.order, self._decoder.value
-        arguments = tuple((name.word, shown(decode(value, name.type), order)) for (name, _), (_, value) in pairs)
-        return replace(step, action=case.word, arguments=arguments, place=self.renamed_part(step.place))
+        arguments = tuple((name.word, to_shown(decode(value, name.type), order)) for (name, _), (_, value) in pairs)
+        return replace(step, action=case.word, arguments=arguments, place=self.rename_part(step.place))
 
-    def _clause(self, clause: Clause, *, is_whole: bool) -> Clause:
-        """Its parts keep the operators of the spec."""
+    def _convert_clause(self, clause: Clause, *, is_whole: bool) -> Clause:
+        """Return a clause with the module's text and values. Its parts keep the operators of the spec."""
         span = self.origin(clause.place.line) if clause.place and clause.place.file == self._source.name else None
         names = self.written.variables
         return Clause(
-            self.translation.model.modules.code(span) if span and is_whole else self._formula(clause.text),
-            tuple((self._formula(name), self._value(value, name)) for name, value in clause.witnesses),
-            self.renamed_part(clause.place),
-            tuple(self._clause(each, is_whole=False) for each in clause.because),
+            self.translation.model.modules.one_line_text(span)
+            if span and is_whole
+            else self._rename_literals(clause.text),
+            tuple((self._rename_literals(name), self._convert_value(value, name)) for name, value in clause.witnesses),
+            self.rename_part(clause.place),
+            tuple(self._convert_clause(reason, is_whole=False) for reason in clause.because),
             tuple(
-                ReadPart(names[each.variable], tuple(map(self._value, each.keys)), each.old)
-                for each in clause.reads
-                if each.variable in names
+                ReadPart(names[read.variable], tuple(map(self._convert_value, read.keys)), read.old)
+                for read in clause.reads
+                if read.variable in names
             ),
         )

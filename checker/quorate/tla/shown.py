@@ -7,8 +7,8 @@ from quorate.verdict import SetValue, ShownValue
 from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
 
 
-def value_of(shown_value: ShownValue) -> Value:
-    """The inverse of `shown`. Raises ValueError for a value of a spec."""
+def from_shown(shown_value: ShownValue) -> Value:
+    """Return the TLA+ value that a report shows. Raises ValueError for a value of a spec."""
     match shown_value:
         case TlaLiteral(literal):
             return literal
@@ -17,16 +17,16 @@ def value_of(shown_value: ShownValue) -> Value:
         case str():
             return ModelValue(shown_value)
         case SetValue(items):
-            return frozenset(map(value_of, items))
+            return frozenset(map(from_shown, items))
         case TlaSequence(items):
-            return tuple(map(value_of, items))
+            return tuple(map(from_shown, items))
         case TlaFunction(entries):
-            return Function({value_of(key): value_of(each) for key, each in entries})
+            return Function({from_shown(key): from_shown(item) for key, item in entries})
     raise ValueError("this run is not one of a module")
 
 
-def shown(value: Value, order: Order) -> ShownValue:
-    """The value for a trace, a step or a clause. It carries its notation, so each report writes it as TLA+."""
+def to_shown(value: Value, order: Order) -> ShownValue:
+    """Return the value for a trace, a step or a clause. It carries its notation, so reports write it as TLA+."""
     match value:
         case bool() | str():
             return TlaLiteral(value)
@@ -35,7 +35,7 @@ def shown(value: Value, order: Order) -> ShownValue:
         case ModelValue(name):
             return name
         case frozenset():
-            return SetValue(tuple(shown(each, order) for each in order.sorted(value)))
+            return SetValue(tuple(to_shown(item, order) for item in order.sorted(value)))
         case tuple():
-            return TlaSequence(tuple(shown(each, order) for each in value))
-    return TlaFunction(tuple((shown(key, order), shown(value[key], order)) for key in order.sorted(value)))
+            return TlaSequence(tuple(to_shown(item, order) for item in value))
+    return TlaFunction(tuple((to_shown(key, order), to_shown(value[key], order)) for key in order.sorted(value)))

@@ -12,7 +12,7 @@ from quorate.tla.errors import Refusal
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.reads import Part
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import shown
+from quorate.tla.shown import to_shown
 from quorate.tla.values import State
 from quorate.verdict import PropertyResult
 from quorate.verdict.trace import ReadPart
@@ -21,7 +21,7 @@ _WORK = 200_000
 _WORK_PER_STEP = _WORK // 10
 
 
-def sliced(result: PropertyResult, formula: str, model: Model, run: Sequence[State]) -> PropertyResult:
+def add_key_steps(result: PropertyResult, formula: str, model: Model, run: Sequence[State]) -> PropertyResult:
     """Return a result with the key steps in its trace. `formula` names the definition that fails, if there is one."""
     assert result.trace is not None
     reader = partial(ModuleRunReader, result, formula, model, run)
@@ -38,27 +38,29 @@ class ModuleRunReader:
     def __init__(self, result: PropertyResult, formula: str, model: Model, run: Sequence[State]) -> None:
         self._result, self._formula, self._order, self._run = result, formula, model.order, run
         self._reference = Evaluator(model.modules, model.config, model.order, is_exact=True)
-        self._reference.most_work = _WORK
+        self._reference.max_work = _WORK
 
     def read_clause(self) -> Reads:
         parts = [part for clause in self._result.clauses for part in clause.reads]
         if self._formula:
-            parts += self._read(self._run[-1], self._run[-1], self._formula)
+            parts += self._deciding_parts(self._run[-1], self._run[-1], self._formula)
         return Reads(tuple(parts))
 
     def read_obstacles(self) -> Reads:
-        with suppress(Refusal), self._reference.limited(_WORK_PER_STEP):
-            reads = (read for each in self._reference.blocked(self._run[-1]) for read in each.reason.reads)
-            return Reads(self._shown(dict.fromkeys((read.variable, read.keys) for read in reads if not read.is_primed)))
+        with suppress(Refusal), self._reference.work_limit(_WORK_PER_STEP):
+            reads = (read for each in self._reference.disabled_choices(self._run[-1]) for read in each.reason.reads)
+            return Reads(
+                self._to_read_parts(dict.fromkeys((read.variable, read.keys) for read in reads if not read.is_primed))
+            )
         return Reads()
 
     def read_step(self, n: int) -> Reads:
-        return Reads(self._read(self._run[n - 1], self._run[n]))
+        return Reads(self._deciding_parts(self._run[n - 1], self._run[n]))
 
-    def _read(self, before: State, after: State, name: str = "") -> tuple[ReadPart, ...]:
-        with suppress(Refusal), self._reference.limited(_WORK_PER_STEP):
-            return self._shown(self._reference.deciding_parts(before, after, name))
+    def _deciding_parts(self, before: State, after: State, name: str = "") -> tuple[ReadPart, ...]:
+        with suppress(Refusal), self._reference.work_limit(_WORK_PER_STEP):
+            return self._to_read_parts(self._reference.deciding_parts(before, after, name))
         return ()
 
-    def _shown(self, parts: Iterable[Part]) -> tuple[ReadPart, ...]:
-        return tuple(ReadPart(name, tuple(shown(key, self._order) for key in keys)) for name, keys in parts)
+    def _to_read_parts(self, parts: Iterable[Part]) -> tuple[ReadPart, ...]:
+        return tuple(ReadPart(name, tuple(to_shown(key, self._order) for key in keys)) for name, keys in parts)

@@ -25,7 +25,7 @@ class ModelValue:
 
 
 class Function(dict["Value", "Value"]):
-    """A record, or another function that is not a sequence. Make it with `function`, and do not change it."""
+    """A record, or another function that is not a sequence. Make it with `make_function`, and do not change it."""
 
     __slots__ = ("_hash",)
     _hash: int
@@ -60,8 +60,8 @@ ONLY_IN_LIBRARY = (*FOLDS, "IsFunction")
 """The built-in operators that only the library can use."""
 
 
-def function(table: Mapping[Any, Value]) -> Value:
-    """The function with these entries."""
+def make_function(table: Mapping[Any, Value]) -> Value:
+    """Return the function with these entries, which is a tuple if its keys are `1..n`."""
     size = len(table)
     if all(type(key) is int and 1 <= key <= size for key in table):
         return tuple(table[position] for position in range(1, size + 1))
@@ -73,7 +73,7 @@ def entries(value: tuple[Value, ...] | Function) -> Mapping[Value, Value]:
 
 
 def is_same(first: Any, second: Any) -> bool:
-    """Equality that tells 1 from TRUE, and 0 from FALSE, also within a value. That of Python does not."""
+    """Whether two values are equal in TLA+. Unlike Python, it tells 1 from TRUE, also within a value."""
     if first != second or type(first) is not type(second):
         return False
     if isinstance(first, frozenset | Function) and mixes_kinds([*first, *second]):
@@ -84,12 +84,12 @@ def is_same(first: Any, second: Any) -> bool:
 
 
 def mixes_kinds(values: Iterable[Value]) -> bool:
-    """Whether a set of Python would merge two different ones."""
+    """Whether a set of Python would merge two different values, such as 1 and TRUE."""
     seen: dict[Value, Value] = {}
-    return any((first := seen.setdefault(each, each)) is not each and not is_same(first, each) for each in values)
+    return any((first := seen.setdefault(value, value)) is not value and not is_same(first, value) for value in values)
 
 
-def word(atom: Atom) -> str:
+def atom_text(atom: Atom) -> str:
     return atom if isinstance(atom, str) else atom.name
 
 
@@ -117,7 +117,7 @@ class Order:
         has_lazy_unions: bool = True,
         has_k_subsets: bool = False,
     ) -> None:
-        self._positions = {each: position for position, each in enumerate(dict.fromkeys(words))}
+        self._positions = {text: position for position, text in enumerate(dict.fromkeys(words))}
         self.other_ranks, self.has_lazy_unions = other_ranks, has_lazy_unions
         self.has_k_subsets = has_k_subsets
 
@@ -126,22 +126,22 @@ class Order:
         """The strings that come before all others, in their order."""
         return [*self._positions]
 
-    def key(self, value: Value) -> tuple[Any, ...]:
+    def sort_key(self, value: Value) -> tuple[Any, ...]:
         match value:
             case ModelValue() | str():
-                text = word(value)
+                text = atom_text(value)
                 return int(isinstance(value, str)), self._positions.get(text, len(self._positions)), text
             case int():
                 return 2, value
             case frozenset():
-                return 3, len(value), sorted(map(self.key, value))
+                return 3, len(value), sorted(map(self.sort_key, value))
             case _:
                 table = entries(value)
                 keys = self.sorted(table)
-                return 4, len(keys), [self.key(each) for each in keys], [self.key(table[each]) for each in keys]
+                return 4, len(keys), [self.sort_key(key) for key in keys], [self.sort_key(table[key]) for key in keys]
 
     def sorted(self, values: Iterable[Any]) -> list[Any]:
-        return sorted(values, key=self.key)
+        return sorted(values, key=self.sort_key)
 
     def is_known_less(self, lesser: Value, greater: Value) -> bool:
         """Whether TLC is known to put two values in the order that they have here."""
@@ -159,7 +159,7 @@ class Order:
                     return True
                 if self.has_k_subsets:
                     return False
-                least = min(lesser - greater, key=self.key, default=None)
+                least = min(lesser - greater, key=self.sort_key, default=None)
                 return least is not None and all(self.is_known_less(least, item) for item in greater - lesser)
             case tuple() | Function(), tuple() | Function():
                 return self._is_known_less_function(entries(lesser), entries(greater))
@@ -178,7 +178,7 @@ class Order:
         return all(self.is_known_less(*pair) for pair in pairwise(values))
 
     def text(self, value: Value) -> str:
-        """The value in the notation of TLA+."""
+        """Return the value in the notation of TLA+."""
         match value:
             case bool():
                 return str(value).upper()

@@ -111,7 +111,7 @@ class _Loader:
                     ranks[word] = is_complete and word not in unordered and bool(PLAIN_WORD.fullmatch(word))
 
         add(_PARSER_WORDS)
-        for name in dict.fromkeys([self._root, *(each.name for each in imports)]):
+        for name in dict.fromkeys([self._root, *(imported.name for imported in imports)]):
             is_complete &= name not in self._unknown
             add(self._words[name].tokens)
         for name in self._order_of_analysis(self._root, imports, set()):
@@ -135,10 +135,10 @@ class _Loader:
         resolved: dict[_Import, None] = {}
         while True:
             reachable = [*self._reachable_imports(self._root, resolved, set())]
-            missing = [each for each in reachable if each not in resolved]
+            missing = [imported for imported in reachable if imported not in resolved]
             if not missing:
                 return [*resolved]
-            first = min(missing, key=lambda each: each.is_instance)
+            first = min(missing, key=lambda imported: imported.is_instance)
             resolved[first] = None
             self._read_file(first.name)
 
@@ -151,7 +151,7 @@ class _Loader:
         imports = [_Import(name, other, False) for other in words.extends]
         imports += (_Import(name, other, True) for other in words.instances)
         yield from imports
-        for other in (*(each.name for each in imports if each in resolved), *dict(words.nested)):
+        for other in (*(imported.name for imported in imports if imported in resolved), *dict(words.nested)):
             yield from self._reachable_imports(other, resolved, seen)
 
     def _order_of_analysis(self, file: str, imports: list[_Import], seen: set[str]) -> Iterator[str]:
@@ -159,7 +159,7 @@ class _Loader:
         if file in seen:
             return
         seen.add(file)
-        direct = (each for each in imports if self._file_of[each.importer] == file)
-        for each in sorted(direct, key=lambda each: each.is_instance):
-            yield from self._order_of_analysis(self._file_of[each.name], imports, seen)
+        direct = (imported for imported in imports if self._file_of[imported.importer] == file)
+        for imported in sorted(direct, key=lambda imported: imported.is_instance):
+            yield from self._order_of_analysis(self._file_of[imported.name], imports, seen)
         yield file

@@ -7,7 +7,7 @@ from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
 from quorate.tla.direct import acceleration, orbits, runtime
-from quorate.tla.direct.acceleration import Timing
+from quorate.tla.direct.acceleration import CompileMode
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
 
@@ -56,20 +56,23 @@ def summary(verdict):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("timing", "seeds"),
-    [(Timing.NEVER, range(60) if THOROUGH else range(11, 15)), (Timing.AT_ONCE, range(20) if THOROUGH else [18])],
+    [
+        (CompileMode.NEVER, range(60) if THOROUGH else range(11, 15)),
+        (CompileMode.AT_ONCE, range(20) if THOROUGH else [18]),
+    ],
     ids=["evaluated", "generated"],
 )
 @pytest.mark.parametrize("kind", _KINDS)
 def test_a_collection_after_each_state_changes_no_result(kind, timing, seeds, tmp_path, monkeypatch):
     """Such a collection also overwrites what it frees."""
-    monkeypatch.setattr(orbits, "LEAST_STATES", 3)
+    monkeypatch.setattr(orbits, "MIN_STATES", 3)
     (text_of, options), states = _KINDS[kind], []
     for seed in seeds:
         path = written(tmp_path, text_of(seed))
         expected = direct_verdict_of(path, options)
         with monkeypatch.context() as patch:
-            patch.setattr(runtime, "LEAST_COLLECTED", 0)
-            patch.setattr(acceleration, "TIMING", timing)
+            patch.setattr(runtime, "MIN_GROWTH_TO_COLLECT", 0)
+            patch.setattr(acceleration, "COMPILE_MODE", timing)
             assert summary(direct_verdict_of(path, options)) == summary(expected), seed
         states.append(expected.census.states)
     assert max(states) >= 10
@@ -85,13 +88,13 @@ Step == [][Len(s') < 3 \/ s[1] # 2]_s
 
 
 def test_a_finding_keeps_a_state_that_is_not_stored(tmp_path, monkeypatch):
-    monkeypatch.setattr(runtime, "LEAST_COLLECTED", 0)
+    monkeypatch.setattr(runtime, "MIN_GROWTH_TO_COLLECT", 0)
     verdict = direct_verdict_of(written(tmp_path, _CUT), _ALL)
     assert [len(each.trace.steps) for each in verdict.violations] == [2, 2]
 
 
 def test_checkpoints_have_the_states_that_collections_have_kept(tmp_path, monkeypatch):
-    monkeypatch.setattr(runtime, "LEAST_COLLECTED", 0)
+    monkeypatch.setattr(runtime, "MIN_GROWTH_TO_COLLECT", 0)
     path = written(tmp_path, _CUT.replace("INVARIANT Inv PROPERTY Step", "").replace("< 3", "< 4"))
     for depth in (2, None):
         storage = Storage(tmp_path / "states", resume=True, interval=0.0)

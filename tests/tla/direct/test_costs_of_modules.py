@@ -34,8 +34,8 @@ _HUGE = r"(0..2050) \X (0..2050) \X (0..2050)"
 @pytest.fixture
 def own_searches(monkeypatch):
     """Has an entry for each search of the states that liveness has made for itself."""
-    made, searched = [], liveness.searched
-    monkeypatch.setattr(liveness, "searched", lambda *given: made.append(given) or searched(*given))
+    made, searched = [], liveness.run_search
+    monkeypatch.setattr(liveness, "run_search", lambda *given: made.append(given) or searched(*given))
     return made
 
 
@@ -125,8 +125,8 @@ Symmetry == Permutations(Node)
     ],
 )
 def test_a_symmetry_lists_a_union_only_if_its_parts_are_not_symmetric(kinds, states, is_listed, monkeypatch, tmp_path):
-    values, constant = [], Runtime.constant
-    monkeypatch.setattr(Runtime, "constant", lambda *given: values.append(constant(*given)) or values[-1])
+    values, constant = [], Runtime.evaluate_constant
+    monkeypatch.setattr(Runtime, "evaluate_constant", lambda *given: values.append(constant(*given)) or values[-1])
     text = rf"""{_SETS}CONSTANT Node, First
 Init == x = {{}}
 Next == \E n \in Node : x' = x \cup {{[to |-> n]}}

@@ -13,7 +13,7 @@ from quorate.search.problem import Options
 from quorate.support import processes
 from quorate.support.budget import Budget
 from quorate.tla.direct import acceleration, flat, hunting
-from quorate.tla.direct.acceleration import HEADER, Timing, repays
+from quorate.tla.direct.acceleration import HEADER, CompileMode, is_worth_compiling
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.compiler import entries
 from quorate.tla.direct.graph import Graph
@@ -81,15 +81,15 @@ P == []<>(x = 2)
 
 @pytest.fixture
 def at_once(monkeypatch):
-    monkeypatch.setattr(acceleration, "TIMING", Timing.AT_ONCE)
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", CompileMode.AT_ONCE)
 
 
 @pytest.fixture
 def soon(monkeypatch):
     """Each search is long enough, and no code is known."""
-    monkeypatch.setattr(acceleration, "repays", lambda *_: True)
+    monkeypatch.setattr(acceleration, "is_worth_compiling", lambda *_: True)
     monkeypatch.setattr(acceleration, "_libraries", {})
-    monkeypatch.setattr(acceleration, "_cached", lambda _: None)
+    monkeypatch.setattr(acceleration, "_cached_library", lambda _: None)
 
 
 def edit_sources(monkeypatch, edit):
@@ -118,11 +118,11 @@ def verdict_after_swap(directory, threads=1):
 @pytest.mark.parametrize("name", _CASES)
 def test_it_has_the_verdict_and_the_warnings_of_the_evaluator(name, tmp_path, monkeypatch):
     def outcome(timing):
-        monkeypatch.setattr(acceleration, "TIMING", timing)
+        monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
         check = DirectCheck(Request(written(tmp_path, _CASES[name])))
         return replace(check.check(Options(threads=1)), seconds=0), [each.message for each in check.warnings]
 
-    assert outcome(Timing.AT_ONCE) == outcome(Timing.NEVER)
+    assert outcome(CompileMode.AT_ONCE) == outcome(CompileMode.NEVER)
 
 
 @pytest.mark.usefixtures("at_once")
@@ -168,13 +168,13 @@ def test_a_limit_ends_a_long_loop(tmp_path):
 
 def test_a_hunt_takes_the_same_walks_also_with_an_emptied_heap(tmp_path, monkeypatch):
     def census(timing):
-        monkeypatch.setattr(acceleration, "TIMING", timing)
+        monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
         return DirectCheck(Request(written(tmp_path, MAILBOXES))).hunt(Hunt(3, 4, 500), Options(threads=1)).census
 
-    plain = census(Timing.NEVER)
+    plain = census(CompileMode.NEVER)
     monkeypatch.setattr(hunting, "HEAP_BYTES", 0)
     with patch.object(Evaluator, "install", autospec=True, side_effect=Evaluator.install) as install:
-        assert census(Timing.AT_ONCE) == plain
+        assert census(CompileMode.AT_ONCE) == plain
     assert install.call_count > 2
 
 
@@ -203,10 +203,10 @@ def test_it_takes_over_in_a_running_search(tmp_path):
 
 
 def test_code_of_an_earlier_command_takes_over_although_compiling_would_not_pay(tmp_path, monkeypatch):
-    monkeypatch.setattr(acceleration, "repays", lambda *_: True)
+    monkeypatch.setattr(acceleration, "is_worth_compiling", lambda *_: True)
     monkeypatch.setattr(acceleration, "_libraries", {})
     verdict_after_swap(tmp_path)
-    monkeypatch.setattr(acceleration, "repays", lambda *_: False)
+    monkeypatch.setattr(acceleration, "is_worth_compiling", lambda *_: False)
     monkeypatch.setattr(acceleration, "_libraries", {})
     assert verdict_after_swap(tmp_path).cut == "interrupted"
 
@@ -234,7 +234,7 @@ def test_the_compiler_ends_with_the_search(tmp_path, monkeypatch):
     [(0.1, 1.5, 1, False), (0.7, 2, 1, True), (7, 3, 1, False), (7, 20, 1, True), (0.7, 3, 0.1, False)],
 )
 def test_only_a_search_that_repays_it_is_compiled(compiler_seconds, seconds, share_left, is_due):
-    assert repays(compiler_seconds, seconds, share_left) is is_due
+    assert is_worth_compiling(compiler_seconds, seconds, share_left) is is_due
 
 
 def test_the_order_of_a_set_in_python_does_not_change_the_program():
@@ -259,5 +259,5 @@ Init == x = 0
 Next == x' = 1 - x
 Inv == Depth(110000 + x) > 0
 -- INVARIANT Inv"""
-    monkeypatch.setattr(acceleration, "TIMING", Timing.AT_ONCE)
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", CompileMode.AT_ONCE)
     assert result_of(direct_verdict_of(written(tmp_path, text))) == "2"

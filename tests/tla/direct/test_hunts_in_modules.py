@@ -44,9 +44,9 @@ def test_a_deep_violation_is_found_and_shortened(tmp_path):
 
 def test_a_seed_repeats_a_hunt_on_any_threads_and_with_an_emptied_heap(tmp_path, monkeypatch):
     path, plan = written(tmp_path, _TREES.replace("< 25", "< 10000")), Hunt(3, 6, 3000)
-    first, reopen, calls = hunted(path, plan), Runtime.reopen, []
+    first, reopen, calls = hunted(path, plan), Runtime.reset, []
     monkeypatch.setattr(hunting, "HEAP_BYTES", 0)
-    monkeypatch.setattr(Runtime, "reopen", lambda self: calls.append(reopen(self)))
+    monkeypatch.setattr(Runtime, "reset", lambda self: calls.append(reopen(self)))
     assert hunted(path, plan, threads=3).census == first.census and calls
     assert first.cut == "states" and {each.status for each in first.properties} == {Status.UNKNOWN}
 
@@ -148,7 +148,7 @@ def test_a_failed_translation_loses_no_violation_of_safety(tmp_path, monkeypatch
     def fail(*_):
         raise error
 
-    monkeypatch.setattr(translated_modules, "import_instead", fail)
+    monkeypatch.setattr(translated_modules, "import_as_fallback", fail)
     path = written(tmp_path, _RELAY.replace("LIMIT", "5").replace("FORMULA", "<>(x = 9)"))
     verdict = ModuleInstance(Request(path)).hunt(Hunt(1, 4, 3000), Options(threads=1, stop_at_first=False))
     assert [result.name for result in verdict.violations] == ["Low"]

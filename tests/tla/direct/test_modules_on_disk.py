@@ -51,8 +51,8 @@ Once == n # 5 \/ (CHOOSE each \in Node : n > 0) \in Node
 @pytest.fixture
 def from_memory(monkeypatch, tmp_path):
     """Checks a module with a directory. All tests use one size of states, since each is compiled."""
-    monkeypatch.setattr(checkpoints.Checkpoints, "_likely_room", lambda _: ROOM)
-    monkeypatch.setattr(disk, "LEAST_ROOM", ROOM)
+    monkeypatch.setattr(checkpoints.Checkpoints, "_estimate_capacity", lambda _: ROOM)
+    monkeypatch.setattr(disk, "MIN_CAPACITY", ROOM)
 
     def check(text, options=None, directory="states", **storage):
         path = written(tmp_path, text)
@@ -65,7 +65,7 @@ def from_memory(monkeypatch, tmp_path):
 @pytest.fixture
 def on_disk(from_memory, monkeypatch):
     """The same without any room in memory."""
-    monkeypatch.setattr(disk, "searched", lambda *_, **__: nullcontext((None, End.MEMORY)))
+    monkeypatch.setattr(disk, "run_search", lambda *_, **__: nullcontext((None, End.MEMORY)))
     return from_memory
 
 
@@ -135,15 +135,15 @@ def test_a_full_disk_loses_no_checkpoint(on_disk):
 
 
 def test_a_state_without_room_starts_the_search_again(on_disk, monkeypatch):
-    monkeypatch.setattr(disk, "LEAST_ROOM", ROOM // 2)
+    monkeypatch.setattr(disk, "MIN_CAPACITY", ROOM // 2)
     assert result_of(on_disk("VARIABLE s\nInit == s = <<>>\nNext == Len(s) < 90 /\\ s' = Append(s, 1)")) == "91"
 
 
 def test_the_heap_is_emptied_when_it_is_full(on_disk, monkeypatch):
-    loads, load = [], flat.FlatEvaluator._load
-    monkeypatch.setattr(flat.FlatEvaluator, "_load", lambda self: loads.append(load(self)))
-    opened = flat.FlatModel.opened
-    monkeypatch.setattr(flat.FlatModel, "opened", lambda self, _: opened(self, shard.SMALLEST_HEAP // 8))
+    loads, load = [], flat.FlatEvaluator._reload
+    monkeypatch.setattr(flat.FlatEvaluator, "_reload", lambda self: loads.append(load(self)))
+    opened = flat.FlatModel.open_evaluator
+    monkeypatch.setattr(flat.FlatModel, "open_evaluator", lambda self, _: opened(self, shard.SMALLEST_HEAP // 8))
     assert result_of(on_disk(LOGS.replace("Most = 3", "Most = 5"))) == str(63**3)
     assert len(loads) > 2
 
@@ -155,7 +155,7 @@ def test_a_search_that_fits_into_memory_writes_no_states(from_memory, tmp_path):
 
 @pytest.mark.parametrize("section", ["", "SYMMETRY Symmetry", "VIEW Sizes"])
 def test_the_disk_continues_a_checkpoint_from_memory(section, from_memory, monkeypatch, tmp_path):
-    monkeypatch.setattr(checkpoints, "_MOST_BATCH", 16 * ROOM)
+    monkeypatch.setattr(checkpoints, "_MAX_BATCH", 16 * ROOM)
     text = f"{LOGS}-- {section}\n"
     whole = direct_verdict_of(written(tmp_path, text)).census
     from_memory(text, Options(depth=6, threads=2), interval=0.0)
@@ -206,7 +206,7 @@ def test_a_search_with_full_memory_moves_to_disk(from_memory, monkeypatch):
 
 
 def test_a_search_moves_to_disk_if_its_checkpoints_fall_behind(from_memory, monkeypatch):
-    monkeypatch.setattr(checkpoints, "MOST_LEVELS", 2)
+    monkeypatch.setattr(checkpoints, "MAX_LEVELS", 2)
     times = chain(repeat(0.0, 5), repeat(1e6))
     monkeypatch.setattr(checkpoints, "Stopwatch", type("Clock", (), {"seconds": property(lambda _: next(times))}))
     verdict = from_memory(LOGS)
@@ -214,7 +214,7 @@ def test_a_search_moves_to_disk_if_its_checkpoints_fall_behind(from_memory, monk
 
 
 def test_checkpoints_from_memory_get_more_room(from_memory, monkeypatch):
-    monkeypatch.setattr(checkpoints.Checkpoints, "_likely_room", lambda _: ROOM // 2)
+    monkeypatch.setattr(checkpoints.Checkpoints, "_estimate_capacity", lambda _: ROOM // 2)
     text = "VARIABLE s\nInit == s = <<>>\nNext == Len(s) < 90 /\\ s' = Append(s, 1)"
     assert result_of(from_memory(text, interval=0.0)) == result_of(from_memory(text, resume=True)) == "91"
 

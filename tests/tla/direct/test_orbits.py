@@ -7,7 +7,7 @@ from itertools import pairwise, permutations
 import pytest
 from quorate.search.problem import Options
 from quorate.tla.direct import acceleration, orbits
-from quorate.tla.direct.acceleration import Timing
+from quorate.tla.direct.acceleration import CompileMode
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
 
@@ -22,14 +22,15 @@ _ALL = Options(threads=2, stop_at_first=False, ends_early=False)
 
 @pytest.fixture(autouse=True)
 def _from_the_first_level(monkeypatch):
-    monkeypatch.setattr(orbits, "LEAST_STATES", 0)
+    monkeypatch.setattr(orbits, "MIN_STATES", 0)
 
 
 @pytest.fixture(
-    params=[Timing.NEVER, pytest.param(Timing.AT_ONCE, marks=pytest.mark.slow)], ids=["evaluated", "generated"]
+    params=[CompileMode.NEVER, pytest.param(CompileMode.AT_ONCE, marks=pytest.mark.slow)],
+    ids=["evaluated", "generated"],
 )
 def _with_and_without_generated_code(request, monkeypatch):
-    monkeypatch.setattr(acceleration, "TIMING", request.param)
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", request.param)
 
 
 def note_of(verdict):
@@ -56,7 +57,7 @@ def compared(path, options=_ALL):
 def test_random_modules_have_the_results_of_a_plain_search(first, tmp_path, monkeypatch):
     kinds = Counter()
     for seed in range(first, first + 30):
-        monkeypatch.setattr(orbits, "LEAST_STATES", [0, 3, 20][seed % 3])
+        monkeypatch.setattr(orbits, "MIN_STATES", [0, 3, 20][seed % 3])
         verdict = compared(written(tmp_path, random_symmetric_module(seed)), replace(_ALL, depth=[None, 5][seed % 2]))
         kinds[bool(note_of(verdict)), bool(verdict.violations)] += 1
     assert kinds[True, True] and kinds[True, False] and kinds[False, False] + kinds[False, True]
@@ -172,7 +173,7 @@ def test_a_fold_that_overflows_in_some_order_is_an_error(fold, order, tmp_path):
 
 @pytest.mark.parametrize("invariant", ["TRUE", r"\E s \in S : f[s] < 2"])
 def test_a_loop_may_end_early_in_the_levels_before_the_orbits(invariant, tmp_path, monkeypatch):
-    monkeypatch.setattr(orbits, "LEAST_STATES", 3)
+    monkeypatch.setattr(orbits, "MIN_STATES", 3)
     guard = r"ENABLED (\E m \in {<<0, s>>, <<1, s>>} : m[1] = 0 \/ 6 \div Cardinality({o \in S : f[o] > 0}) > 1)"
     assert note_of(compared(counters(tmp_path, invariant, guard)))
 

@@ -3,9 +3,9 @@
 import pytest
 from quorate.search.problem import Options
 from quorate.tla.direct import acceleration
-from quorate.tla.direct.acceleration import Timing
+from quorate.tla.direct.acceleration import CompileMode
 from quorate.tla.errors import TooLarge
-from quorate.tla.loading import LoadedModule, deep_calls
+from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
 
@@ -30,19 +30,19 @@ def levels_of(reference):
 def batches(size, thorough, generated):
     """Seeds for the evaluator, and for generated code from the first state. In CI, that gets fewer."""
     whole = [range(first, first + size) for first in range(0, thorough if THOROUGH else size, size)]
-    cases = [(Timing.NEVER, each) for each in whole]
-    cases += ((Timing.AT_ONCE, each) for each in (whole[:8] if THOROUGH else [range(generated)]))
+    cases = [(CompileMode.NEVER, each) for each in whole]
+    cases += ((CompileMode.AT_ONCE, each) for each in (whole[:8] if THOROUGH else [range(generated)]))
     return [pytest.param(timing, seeds, id=f"{timing.name.lower()}-{seeds[0]}") for timing, seeds in cases]
 
 
 @pytest.mark.parametrize(("timing", "seeds"), batches(30, 240, generated=8))
 def test_states_and_violations_are_those_of_the_reference(timing, seeds, tmp_path, monkeypatch):
-    monkeypatch.setattr(acceleration, "TIMING", timing)
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
     depths = set()
     for seed in seeds:
         path = written(tmp_path, random_module(seed))
         verdict, reference = direct_verdict_of(path, _ALL), LoadedModule(Request(path)).reference
-        with deep_calls(path):
+        with allow_deep_calls(path):
             levels = [[reference.holds("Inv", each) for each in level] for level in levels_of(reference)]
         depth = next((number for number, level in enumerate(levels) if not all(level)), None)
         (result,) = verdict.properties
@@ -64,7 +64,7 @@ def lassos_of(reference, longest):
 @pytest.mark.parametrize(("timing", "seeds"), batches(40, 2000, generated=6))
 def test_a_temporal_property_that_holds_has_no_short_counterexample(timing, seeds, tmp_path, monkeypatch):
     """The check itself replays each violation."""
-    monkeypatch.setattr(acceleration, "TIMING", timing)
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
     statuses = []
     for seed in seeds:
         path = written(tmp_path, random_temporal_module(seed))
@@ -75,5 +75,5 @@ def test_a_temporal_property_that_holds_has_no_short_counterexample(timing, seed
         assert verdict.assurance in (Assurance.EXHAUSTIVE, Assurance.VIOLATED), seed
         statuses.append(status := verdict.properties[0].status)
         for run, start in lassos_of(reference, 6) if status is Status.HOLDS else ():
-            assert reference.unfair(run, start) or reference.satisfies("P", run, start), (seed, run, start)
+            assert reference.violated_fairness(run, start) or reference.satisfies("P", run, start), (seed, run, start)
     assert {*statuses} == {Status.HOLDS, Status.VIOLATED} and len(statuses) > len(seeds) * 7 // 8

@@ -4,7 +4,7 @@ import pytest
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
 from quorate.tla.direct import acceleration
-from quorate.tla.direct.acceleration import Timing
+from quorate.tla.direct.acceleration import CompileMode
 
 from tests.tla.importing import direct_verdict_of, result_of, written
 
@@ -21,10 +21,11 @@ Inv == ({invariant}) /\ v0 < {bound}
 
 
 @pytest.fixture(
-    params=[Timing.NEVER, pytest.param(Timing.AT_ONCE, marks=pytest.mark.slow)], ids=["evaluated", "generated"]
+    params=[CompileMode.NEVER, pytest.param(CompileMode.AT_ONCE, marks=pytest.mark.slow)],
+    ids=["evaluated", "generated"],
 )
 def _with_and_without_generated_code(request, monkeypatch):
-    monkeypatch.setattr(acceleration, "TIMING", request.param)
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", request.param)
 
 
 def chain(first, link, last):

@@ -246,9 +246,9 @@ def test_proofs_and_searches_on_disk_refuse_inputs(value):
 # --- output -----------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("timing", [acceleration.Timing.NEVER, acceleration.Timing.AT_ONCE])
+@pytest.mark.parametrize("timing", [acceleration.CompileMode.NEVER, acceleration.CompileMode.AT_ONCE])
 def test_each_place_prints_each_line_once(timing, quorate, monkeypatch):
-    monkeypatch.setattr(acceleration, "TIMING", timing)
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
     Path("top.json").write_text('{"top": 2}')
     text = f'{COUNTER}ASSUME PrintT(1) /\\ PrintT(1)\nTop == JsonDeserialize("top.json").top\n'
     text += 'Next == x < Top /\\ PrintT(ToJson([a |-> x])) /\\ x\' = Print(x % 1, x + 1) /\\ TLCSet("exit", FALSE)'
@@ -265,7 +265,7 @@ def test_a_check_prints_a_limited_number_of_clean_lines_beside_its_json(capsys):
 
 
 def test_a_found_symmetry_hides_no_printed_line(quorate, monkeypatch):
-    monkeypatch.setattr(orbits, "LEAST_STATES", 0)
+    monkeypatch.setattr(orbits, "MIN_STATES", 0)
     text = f'{HEAD}VARIABLE s\nInit == s = {{}}\nNext == PrintT(s) /\\ \\E n \\in {{"a", "b"}} : s\' = s \\cup {{n}}'
     assert {'{"a"}', '{"b"}'} <= {*quorate("tlc Main", text)[1].split("\n")}
 

@@ -201,9 +201,9 @@ def test_a_function_of_another_form_than_a_set_gets_a_warning(value, among, warn
 
 
 def test_an_ignored_deadlock_is_not_read(tmp_path, monkeypatch):
-    read, run_to = [], searches.Searched.run_to
+    read, run_to = [], searches.FinishedSearch.run_to
     monkeypatch.setattr(
-        searches.Searched, "run_to", lambda search, finding: read.append(finding) or run_to(search, finding)
+        searches.FinishedSearch, "run_to", lambda search, finding: read.append(finding) or run_to(search, finding)
     )
     direct_verdict_of(written(tmp_path, "VARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' = 1"))
     assert read and searches.DEADLOCK not in read

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from quorate.tla.lexical import Text, module_starts, read, separated
+from quorate.tla.lexical import Text, module_starts, read_source, separate_comments
 from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.comparison import module_at, normal_units
 from quorate.tla.pluscal.finding import find_algorithm
@@ -56,8 +56,8 @@ def run_pcal(jar: str, files: Sequence[Path]) -> list[str]:
 
 
 def module_text(file: Path) -> Text:
-    source = read(str(file))
-    return separated(source, module_starts(source)[0])
+    source = read_source(str(file))
+    return separate_comments(source, module_starts(source)[0])
 
 
 def different_definitions(file: Path) -> list[str]:

@@ -10,7 +10,7 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 from quorate.source import Source
 from quorate.tla.errors import Refusal, TooLarge
-from quorate.tla.lexical import separated
+from quorate.tla.lexical import separate_comments
 from quorate.tla.modules import parse_reading
 from quorate.tla.pluscal.comparison import module_at, normal_units
 from quorate.tla.pluscal.loading import read_module
@@ -26,7 +26,7 @@ few = settings(max_examples=25, deadline=None)
 
 def reading(text):
     """An algorithm without a translation is translated, as if a model needed it."""
-    written = read_module(code := separated(Source("M.tla", text), 0))
+    written = read_module(code := separate_comments(Source("M.tla", text), 0))
     return (
         read_module(code, translate=True)
         if written.untranslated and not written.untranslated.has_translation
@@ -328,7 +328,7 @@ def test_an_option_is_inferred_only_if_it_changes_no_verdict(options, algorithm,
             update_translation(source)
     else:
         assert update_translation(source)
-        assert forms(read_module(separated(source, 0), retranslate=True).text.code) == forms(module(algorithm))
+        assert forms(read_module(separate_comments(source, 0), retranslate=True).text.code) == forms(module(algorithm))
 
 
 @pytest.mark.every_commit

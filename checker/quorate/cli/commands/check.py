@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from quorate.language.ir import EngineChoice, InstanceDecl, Spec
     from quorate.native.disk.storage import Storage
     from quorate.search.visited import VisitedStates
-    from quorate.tla.direct.kept import KeptStates
+    from quorate.tla.direct.kept import StoredStates
     from quorate.verdict import StateGraph, Verdict
 
 
@@ -153,11 +153,11 @@ def command(
             budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, arguments=run.arguments, **options
         )
         chosen = replace(chosen, symmetry=bool(chosen.symmetry)) if dump is not None else chosen
-        progress.wanted = module.open_results(chosen, liveness=liveness)
+        progress.wanted = module.undecided_results(chosen, liveness=liveness)
         keep = None if dump is None else kept_of_module.append
         verdict = module.check(chosen, progress, engine=engine, liveness=liveness, storage=storage, keep=keep)
         if not liveness:
-            skipped = [result.name for result in module.open_results(chosen) if result.kind == "liveness"]
+            skipped = [result.name for result in module.undecided_results(chosen) if result.kind == "liveness"]
             verdict = note_skipped_liveness(verdict, skipped)
         explored.append(
             _ExploredInstance(verdict, partial(module_graph, module), partial(state_dump.module_dump, kept_of_module))
@@ -196,7 +196,7 @@ def command(
 
     explored: list[_ExploredInstance] = []
     kept: list[VisitedStates] = []
-    kept_of_module: list[KeptStates] = []
+    kept_of_module: list[StoredStates] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
     afterwards = None if looks is None else looks.run_searches
     with show_prints(run.console.note, MAX_LINES):

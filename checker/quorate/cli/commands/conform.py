@@ -17,7 +17,7 @@ from quorate.cli.spec_task import SpecTask, spec_task
 from quorate.language.ir import Spec
 from quorate.source import is_module
 from quorate.support.resource_limits import ResourceGuard
-from quorate.tla.request import ModuleChoice
+from quorate.tla.request import ModuleOptions
 from quorate.verdict import Conformance, Conforms, Deviation
 
 _IRRELEVANT_WARNINGS = ("Q0802", "Q0803", "Q0804")
@@ -104,7 +104,7 @@ def command(
 
     if not (traces := (*traces, *more_traces)):
         raise click.UsageError("Missing trace: give its file after SPEC, or with '--trace'.")
-    choice = ModuleChoice(configs, libraries, without, overrides=task.overrides, retranslate=retranslate)
+    choice = ModuleOptions(configs, libraries, without, overrides=task.overrides, retranslate=retranslate)
     require_module(choice, [task.path])
     if without:
         raise usage_error(

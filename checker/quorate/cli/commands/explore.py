@@ -65,11 +65,11 @@ def command(
     from quorate.check.steering.saved_runs import read_run
     from quorate.cli.explore_commands import Commands, SessionSetup
     from quorate.cli.load_specs import require_module
-    from quorate.tla.request import ModuleChoice
+    from quorate.tla.request import ModuleOptions
 
     check_run_option(saved, about)
     run = None if saved is None else read_run(saved, about, [instance] if instance else [])
-    require_module(choice := ModuleChoice(configs, libraries, without, retranslate=retranslate), [spec])
+    require_module(choice := ModuleOptions(configs, libraries, without, retranslate=retranslate), [spec])
     commands = Commands(console, SessionSetup(spec, instance, overrides, states, run, invariants, watches, choice))
     try:
         if not sys.stdin.isatty():

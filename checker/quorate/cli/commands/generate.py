@@ -18,7 +18,7 @@ from quorate.cli.spec_task import SpecTask, spec_task
 from quorate.source import SpecError, is_module
 from quorate.support.budget import Budget
 from quorate.support.resource_limits import ResourceGuard
-from quorate.tla.request import ModuleChoice
+from quorate.tla.request import ModuleOptions
 
 if TYPE_CHECKING:
     from quorate.scenarios.generation import CoverageGoal, Scenarios
@@ -67,7 +67,7 @@ def command(
     from quorate.search.interpreted.simulate import Walks
 
     require_module(
-        choice := ModuleChoice(configs, libraries, without, instances, task.overrides, retranslate=retranslate),
+        choice := ModuleOptions(configs, libraries, without, instances, task.overrides, retranslate=retranslate),
         [task.path],
     )
     generated = _generate_for_module if is_module(task.path) else _generate_for_spec
@@ -95,7 +95,7 @@ class _GenerationResult(NamedTuple):
 
 
 def _generate_for_spec(
-    task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str, console: Console
+    task: SpecTask, choice: ModuleOptions, walks: Walks | None, out: str, console: Console
 ) -> _GenerationResult:
     from quorate.interpret.instance import selected_instances
     from quorate.scenarios.documents import to_json
@@ -111,7 +111,7 @@ def _generate_for_spec(
 
 
 def _generate_for_module(
-    task: SpecTask, choice: ModuleChoice, walks: Walks | None, out: str, console: Console
+    task: SpecTask, choice: ModuleOptions, walks: Walks | None, out: str, console: Console
 ) -> _GenerationResult:
     from quorate.scenarios.documents import document
     from quorate.scenarios.modules import ModuleSuite

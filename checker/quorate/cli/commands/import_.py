@@ -43,10 +43,10 @@ def command(
     from quorate.ci.models import chosen_requests
     from quorate.cli.output.progress import SearchProgress
     from quorate.tla.importer import Import
-    from quorate.tla.request import ModuleChoice
+    from quorate.tla.request import ModuleOptions
 
     requests, warnings = chosen_requests(
-        module, ModuleChoice(configs, libraries, without, overrides=overrides, retranslate=retranslate)
+        module, ModuleOptions(configs, libraries, without, overrides=overrides, retranslate=retranslate)
     )
     console.diagnose(warnings)
     request, *others = requests

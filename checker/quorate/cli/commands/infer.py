@@ -27,7 +27,7 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, combine_options, format_options
 from quorate.source import is_module
 from quorate.support.resource_limits import ResourceGuard
-from quorate.tla.request import ModuleChoice
+from quorate.tla.request import ModuleOptions
 
 solver_options = combine_options(
     click.option(
@@ -110,7 +110,7 @@ def command(
         hint = "declare the invariant in the file, since the proofs of the lemmas can need it"
         raise usage_error("Q0713", "`--write` cannot be used with `--invariant`", hint)
     refuse_for_modules(files, {"--guesses": guesses}, "name those that are true with `--lemma`")
-    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
+    choice = ModuleOptions(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
     with ResourceGuard(total or load_time_limit(files, solver["timeout"]), memory):
         found = read_with_modules(files, choice, console, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)

@@ -43,20 +43,20 @@ def command(files: tuple[str, ...], console: Console) -> Exit:
 def _translate(file: str) -> str:
     """Update the translation in a file, and return what to say about it."""
     from quorate.cli.output.spec_files import apply_changes, require_editable
-    from quorate.tla.lexical import read
-    from quorate.tla.loading import deep_calls
+    from quorate.tla.lexical import read_source
+    from quorate.tla.loading import allow_deep_calls
     from quorate.tla.pluscal.updating import update_translation
 
     if not os.path.exists(file) and os.path.isfile(f"{file}.tla"):  # as for `pcal`
         file += ".tla"
-    source = read(file)
-    with deep_calls(file):
+    source = read_source(file)
+    with allow_deep_calls(file):
         changes = update_translation(source)
     if not changes:
         return "the translation is current"
     require_editable(file)
     before = Path(file).read_bytes()
-    if read(file).text != source.text:
+    if read_source(file).text != source.text:
         raise usage_error("Q0715", f"`{file}` is not written, because it has just changed", "run the command again")
     outcome = "translated"
     if any(line.strip() for change in changes for line in source.lines[change.line - 1 : change.end_line - 1]):

@@ -26,7 +26,7 @@ from quorate.cli.options import (
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, check_output_file, format_options
 from quorate.support.resource_limits import ResourceGuard
-from quorate.tla.request import ModuleChoice
+from quorate.tla.request import ModuleOptions
 
 
 @click.command("prove", cls=JsonCommand)
@@ -116,7 +116,7 @@ def command(
 
     _check_repair_options(repair)
     refuse_for_modules(files, {"--finite": instance}, "write one with `quorate import`")
-    choice = ModuleChoice(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
+    choice = ModuleOptions(configs, libraries, without, invariants=invariants, lemmas=lemmas, retranslate=retranslate)
     with ResourceGuard(time_limit or load_time_limit(files, solver["timeout"]), memory):
         found = read_with_modules(files, choice, console, watches, for_proof=True)
     console.diagnose_specs(found.errors, found.warnings)

@@ -29,7 +29,7 @@ from quorate.verdict import Assurance, Outcome, Verdict
 if TYPE_CHECKING:
     from quorate.check.modules import ModuleInstance
     from quorate.search.progress import OnProgress
-    from quorate.tla.direct.kept import KeptStates
+    from quorate.tla.direct.kept import StoredStates
 
 
 class _RawCommand(click.Command):
@@ -95,11 +95,11 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
         warnings
     )  # these are printed after the search, which can add or resolve some
     console.diagnose(each for each in warnings if each not in compatibility)
-    kept: list[KeptStates] = []
+    kept: list[StoredStates] = []
     budget = Budget(arguments.limit_seconds)
     with ExitStack() as searches:
 
-        def keep(states: KeptStates) -> None:
+        def keep(states: StoredStates) -> None:
             searches.enter_context(states.resources)
             kept.append(states)
 
@@ -138,7 +138,7 @@ def _search(
     arguments: TlcArguments,
     budget: Budget,
     progress: OnProgress,
-    keep: Callable[[KeptStates], None] | None,
+    keep: Callable[[StoredStates], None] | None,
 ) -> Verdict:
     from quorate.search.interpreted.simulate import Walks
     from quorate.search.problem import Options
@@ -156,7 +156,7 @@ def _search(
     if verdict.failures or verdict.cut or not model.module.has_behaviour:
         return verdict
     # This refuses a module that needs a translation, whose walks test only the steps that they take.
-    with model.stepping("-simulate", Options()):
+    with model.open_stepper("-simulate", Options()):
         return verdict
 
 

@@ -125,7 +125,7 @@ def _module_entries(instance: ModuleInstance) -> Iterator[Entry]:
     from quorate.search.problem import Options
 
     yield from (Entry("state", name, "", span.line) for name, span in instance.module.model.variables.items())
-    yield from (Entry(p.kind, p.name, "", p.place.line) for p in instance.open_results(Options()) if p.place)
+    yield from (Entry(p.kind, p.name, "", p.place.line) for p in instance.undecided_results(Options()) if p.place)
     yield Entry("instance", instance.request.instance, f"({instance.request.config_path})", 1)
 
 

@@ -29,7 +29,7 @@ from quorate.support.plurals import count
 from quorate.verdict import Outcome, Variable, Verdict, value_to_json
 
 if TYPE_CHECKING:
-    from quorate.tla.direct.kept import KeptStates
+    from quorate.tla.direct.kept import StoredStates
 
 _LINES_PER_WRITE = 1_000  # that are written at once
 _CACHED_TEXTS = 1 << 12  # texts of the values of one variable
@@ -63,7 +63,7 @@ def spec_dump(spec: ir.Spec, kept: list[VisitedStates]) -> Iterator[Dump | None]
 
 
 @contextmanager
-def module_dump(kept: list[KeptStates]) -> Iterator[Dump | None]:
+def module_dump(kept: list[StoredStates]) -> Iterator[Dump | None]:
     """The same for a module. All of its searches end with the block."""
     with ExitStack() as stack:
         for each in kept:

@@ -17,7 +17,7 @@ from quorate.conform.resolve.map_file import NameMap
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.tla.errors import Undefined
-from quorate.tla.loading import LoadedModule, deep_calls
+from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Op
 from quorate.tla.resolve.model import Model
@@ -39,7 +39,7 @@ def conform_module(
     Raises SpecError if the file is invalid, or has something that has no meaning for a module.
     """
     options, renaming = options or ConformanceOptions(), replace(renaming or NameMap(), used=set())
-    with deep_calls(module.sources[0].name):
+    with allow_deep_calls(module.sources[0].name):
         return _conform(module, files, renaming, options, progress or (lambda done, total: None))
 
 
@@ -190,7 +190,7 @@ def _why_incomplete(last: Pass, module: LoadedModule) -> str:
         return f"a step cannot be evaluated at {(error.span or last.error.term.span).place}: {error.message}"
     if last.doubt:
         return last.doubt
-    for name in module.model.outside_subscript():
+    for name in module.model.unsubscripted_variables():
         return f"an event is rejected, but the subscript of `[][Next]_vars` seems to lack `{name}`, which is then free"
     for span in module.reference.ties:
         return f"an event is rejected, but it may fit another result of the choice at {span.place}"
@@ -209,9 +209,9 @@ def _restricting_conjunct(model: Model) -> Span | None:
 
 
 def _is_fairness(formula: Closure) -> bool:
-    whole = formula.unfolded()
+    whole = formula.unfold()
     if whole.op is Op.FORALL:
-        return _is_fairness(whole.inside(*(None for _ in whole.expr.binds)))
+        return _is_fairness(whole.bind(*(None for _ in whole.expr.binds)))
     return whole.op in (Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS) or (
         whole.op is Op.AND and all(map(_is_fairness, whole.parts))
     )

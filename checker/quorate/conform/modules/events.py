@@ -15,7 +15,7 @@ from quorate.conform.read.text_logs import TextFormat
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.stepping.trace_values import InvalidValue, split_place
 from quorate.source import Diagnostic, SpecError, did_you_mean
-from quorate.tla.reference.named_steps import NamedSteps, Wanted
+from quorate.tla.reference.named_steps import NamedSteps, WantedAction
 
 _MAX_LISTED = 12
 _VARIABLE_HINT = "log the variable that has the messages, in `set`"
@@ -35,7 +35,7 @@ class ModuleEvent(NamedTuple):
     """An event with a `doubt` may claim more than the user means."""
 
     event: Event
-    wanted: Wanted
+    wanted: WantedAction
     effects: LoggedEffects
     doubt: str
 
@@ -95,7 +95,7 @@ class ModuleEvents:
             unchanged | self._group_by_variable(event.set, where), self._group_by_variable(event.present, where)
         )
         tests = {name: partial(describes, logged) for name, logged in event.args.items()}
-        return ModuleEvent(event, Wanted(action, tests), effects, doubt_about_unlogged(event, self._renaming))
+        return ModuleEvent(event, WantedAction(action, tests), effects, doubt_about_unlogged(event, self._renaming))
 
     def _group_by_variable(self, places: Mapping[str, Json], where: TraceLine) -> Entries:
         found = Entries()

@@ -14,10 +14,10 @@ from quorate.conform.modules.effects import Difference
 from quorate.conform.modules.events import ModuleEvent
 from quorate.conform.modules.search import Pass, Run
 from quorate.interpret.replay import span_place
-from quorate.tla.clauses import shown_reason
-from quorate.tla.reference.named_steps import Stop, Way
+from quorate.tla.clauses import reason_to_clause
+from quorate.tla.reference.named_steps import DeadEnd, PartialStep
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import shown
+from quorate.tla.shown import to_shown
 from quorate.tla.values import State
 from quorate.verdict import EventAtFault, Obstacle, ShownValue, Step, Trace
 from quorate.verdict.trace import Variable
@@ -37,8 +37,8 @@ class _Stage(IntEnum):
 
 class _Attempt(NamedTuple):
     run: Run
-    way: Way
-    stop: Stop | None = None
+    way: PartialStep
+    stop: DeadEnd | None = None
     differences: Sequence[Difference] = ()
 
     @property
@@ -63,8 +63,8 @@ class Rejection:
         self._closest = closest + [each for each in attempts[len(closest) :] if each.stop and each.stop.error]
 
     def _attempts(self, run: Run) -> Iterator[_Attempt]:
-        stops = list[Stop]()
-        for way in islice(self._steps.ways(run.state, self._rejected.wanted, stops.append), _MAX_WAYS):
+        stops = list[DeadEnd]()
+        for way in islice(self._steps.find_steps(run.state, self._rejected.wanted, stops.append), _MAX_WAYS):
             yield _Attempt(run, way, None, [*self._rejected.effects.differences(run.state, way.after)])
         yield from (_Attempt(run, each.way, each) for each in stops[:_MAX_WAYS])
 
@@ -83,9 +83,14 @@ class Rejection:
     def trace(self) -> Trace:
         names, run = self._model.variables, self.run
         states = (*(state for state, _ in run.last_steps), run.state)
-        rows = tuple(tuple(shown(state[name], self._model.order) for name in names) for state in states)
+        rows = tuple(tuple(to_shown(state[name], self._model.order) for name in names) for state in states)
         steps = (
-            Step(self._steps.name(way), "action", self._arguments(state, way), place=span_place(self._steps.span(way)))
+            Step(
+                self._steps.name(way),
+                "action",
+                self._arguments(state, way),
+                place=span_place(self._steps.action_span(way)),
+            )
             for state, way in run.last_steps
         )
         return Trace(tuple(map(Variable, names)), rows, tuple(steps))
@@ -94,7 +99,11 @@ class Rejection:
         (run, way, stop, differences), order = similar[0], self._model.order
         if stop is not None and stop.others:
             return self._argument_mismatch(stop, similar)
-        name, arguments, at = self._steps.name(way), self._arguments(run.state, way), span_place(self._steps.span(way))
+        name, arguments, at = (
+            self._steps.name(way),
+            self._arguments(run.state, way),
+            span_place(self._steps.action_span(way)),
+        )
         found = Obstacle(name, "effect", arguments, others=len(similar) - 1, place=at)
         if stop is None:
             texts = tuple(each.text(order) for each in differences[:_MAX_SHOWN])
@@ -102,11 +111,11 @@ class Rejection:
         if stop.error is not None:
             at = span_place(stop.error.span or stop.term.span)
             return replace(found, kind="undefined", differences=(stop.error.message,), place=at)
-        clause = shown_reason(self._steps.reason(run.state, stop), self._model, is_of_step=False)
+        clause = reason_to_clause(self._steps.why_false(run.state, stop), self._model, is_of_step=False)
         return replace(found, kind="guard", clause=clause)
 
-    def _argument_mismatch(self, stop: Stop, similar: Sequence[_Attempt]) -> Obstacle:
-        def text(choice: Stop) -> str:
+    def _argument_mismatch(self, stop: DeadEnd, similar: Sequence[_Attempt]) -> Obstacle:
+        def text(choice: DeadEnd) -> str:
             return ", ".join(f"{name} = {self._model.order.text(value)}" for name, value in choice.others)
 
         args = self._rejected.event.args
@@ -119,5 +128,5 @@ class Rejection:
     def _message_obstacle(self, *reasons: str) -> Obstacle:
         return Obstacle(self._rejected.event.action or "Next", "message", differences=reasons)
 
-    def _arguments(self, state: State, way: Way) -> tuple[tuple[str, ShownValue], ...]:
-        return tuple((name, shown(value, self._model.order)) for name, value in self._steps.arguments(state, way))
+    def _arguments(self, state: State, way: PartialStep) -> tuple[tuple[str, ShownValue], ...]:
+        return tuple((name, to_shown(value, self._model.order)) for name, value in self._steps.arguments(state, way))

@@ -12,7 +12,7 @@ from quorate.conform.modules.events import ModuleEvent
 from quorate.conform.modules.values import is_equal
 from quorate.conform.read.events import PAUSE_SECONDS
 from quorate.support.budget import Budget
-from quorate.tla.reference.named_steps import NamedSteps, Stop, Wanted, Way
+from quorate.tla.reference.named_steps import DeadEnd, NamedSteps, PartialStep, WantedAction
 from quorate.tla.values import State, Value
 
 _SHOWN_STEPS = 5
@@ -22,11 +22,11 @@ class Run(NamedTuple):
     """The end of a run: its `state`, the last steps with the states before them, and its numbers of steps."""
 
     state: State
-    last_steps: tuple[tuple[State, Way], ...] = ()
+    last_steps: tuple[tuple[State, PartialStep], ...] = ()
     steps: int = 0
     hidden: int = 0
 
-    def with_step(self, way: Way, *, is_hidden: bool = False) -> Run:
+    def with_step(self, way: PartialStep, *, is_hidden: bool = False) -> Run:
         last_steps = (*self.last_steps[1 - _SHOWN_STEPS :], (self.state, way))
         return Run(way.after, last_steps, self.steps + 1, self.hidden + is_hidden)
 
@@ -56,7 +56,7 @@ class Pass:
         self.runs: list[Run] = []
         self.accepted, self.actions = 0, Counter[str]()
         self.rejected: ModuleEvent | None = None
-        self.error: Stop | None = None
+        self.error: DeadEnd | None = None
         self.doubt = ""
         self.is_narrowed = self.is_finished = False
 
@@ -95,7 +95,7 @@ class Pass:
                 (run, way)
                 for run in level
                 for name in self.search.hidden
-                for way in self._matching_steps(run, Wanted(name))
+                for way in self._matching_steps(run, WantedAction(name))
             )
             level, depth = [], depth + 1
             for each in _runs_with_new_states((run.with_step(way, is_hidden=True) for run, way in ways), known):
@@ -110,11 +110,11 @@ class Pass:
             if not any(event.effects.differences(run.state, way.after)):
                 yield run.with_step(way)
 
-    def _matching_steps(self, run: Run, wanted: Wanted) -> Iterator[Way]:
+    def _matching_steps(self, run: Run, wanted: WantedAction) -> Iterator[PartialStep]:
         self.search.budget.check_time()
-        return self.search.steps.ways(run.state, wanted, self._record_error)
+        return self.search.steps.find_steps(run.state, wanted, self._record_error)
 
-    def _record_error(self, stop: Stop) -> None:
+    def _record_error(self, stop: DeadEnd) -> None:
         if not stop.is_certain:
             self.error = self.error or stop
 

@@ -8,8 +8,8 @@ from quorate.search.engine import Unavailable
 from quorate.source import Span
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.lowering import Lowering
-from quorate.tla.direct.runtime import Kernel, NoValue, Remarks, opened
-from quorate.tla.errors import TooLarge, Unsupported, false_assumption
+from quorate.tla.direct.runtime import FlaggedPlaces, Kernel, NoValue, open_runtime
+from quorate.tla.errors import TooLarge, Unsupported, false_assumption_error
 from quorate.tla.loading import LoadedModule
 
 BRIEF_WORK = 100_000
@@ -17,28 +17,35 @@ BRIEF_WORK = 100_000
 _MAX_SECONDS = 60
 
 
-def check_long_assumptions(module: LoadedModule, remarks: Remarks, budget: Budget) -> None:
-    """Reduce those that are `unchecked`. Raises Undefined if one is false."""
-    module.unchecked = module.reference.check_assumptions(known=_true_assumptions(module, remarks, budget))
+def check_long_assumptions(module: LoadedModule, flagged: FlaggedPlaces, budget: Budget) -> None:
+    """Evaluate the module's `unchecked` assumptions, and drop the true ones from that list.
+
+    Raises Undefined if one is false.
+    """
+    module.unchecked = module.reference.check_assumptions(known_true=_true_assumptions(module, flagged, budget))
 
 
 def refuse_false_assumptions(module: LoadedModule) -> None:
-    """Raise Undefined if one that is `unchecked` is false. Without a compiler, or after some seconds, it stays so."""
+    """Raise Undefined if an `unchecked` assumption is false.
+
+    Without a compiler, or after some seconds, it stays unchecked.
+    """
     if module.unchecked:
         with suppress(Unavailable, Stopped):
-            _true_assumptions(module, Remarks(), Budget(_MAX_SECONDS, None))
+            _true_assumptions(module, FlaggedPlaces(), Budget(_MAX_SECONDS, None))
 
 
-def _true_assumptions(module: LoadedModule, remarks: Remarks, budget: Budget) -> set[Span]:
-    model, true = module.model, set[Span]()
+def _true_assumptions(module: LoadedModule, flagged: FlaggedPlaces, budget: Budget) -> set[Span]:
+    """Evaluate the `unchecked` assumptions in C, and return the spans of the true ones."""
+    model, true_spans = module.model, set[Span]()
     lowering = Lowering(model.config.model_values(model.order))
-    with opened(Kernel.PLAIN, lowering, model.order, budget, remarks) as runtime:
-        for each in (each for each in model.assumptions if each.body.span in module.unchecked):
+    with open_runtime(Kernel.PLAIN, lowering, model.order, budget, flagged) as runtime:
+        for assumption in (assumption for assumption in model.assumptions if assumption.body.span in module.unchecked):
             with suppress(Unsupported, TooLarge, NoValue):
-                if (value := runtime.constant(lowering.node(each.body, {}))) is False:
+                if (value := runtime.evaluate_constant(lowering.lower(assumption.body, {}))) is False:
                     module.unchecked = []  # the error replaces the warnings
-                    raise false_assumption(each.body.span)
-                if value is True and each.body.span:
-                    true.add(each.body.span)
-        remarks.add(runtime)
-    return true
+                    raise false_assumption_error(assumption.body.span)
+                if value is True and assumption.body.span:
+                    true_spans.add(assumption.body.span)
+        flagged.add_from(runtime)
+    return true_spans

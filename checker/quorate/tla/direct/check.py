@@ -18,17 +18,17 @@ from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
 from quorate.support.resource_limits import strict_guard
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
-from quorate.tla.direct.effects import Effects, refuse_uses
+from quorate.tla.direct.effects import EffectLowering, refuse_uses
 from quorate.tla.direct.ordered import OrderedSearch
-from quorate.tla.direct.postconditions import KIND, Postconditions
-from quorate.tla.direct.replay import DEADLOCK_RESULT, open_result
-from quorate.tla.direct.runtime import Kernel, NoValue, Remark, Remarks, opened
+from quorate.tla.direct.postconditions import POSTCONDITION_KIND, Postconditions
+from quorate.tla.direct.replay import DEADLOCK_RESULT, undecided_result
+from quorate.tla.direct.runtime import FlaggedPlaces, Kernel, NodeFlag, NoValue, open_runtime
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.stepping import Stepper
-from quorate.tla.direct.system import Occasion, System
-from quorate.tla.direct.verdicts import as_random_sample, concluded
+from quorate.tla.direct.system import ClaimLevel, System
+from quorate.tla.direct.verdicts import as_random_sample, mark_if_violated
 from quorate.tla.errors import Unsupported
-from quorate.tla.loading import Doubt, LoadedModule, deep_calls
+from quorate.tla.loading import CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, Item, Topic
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from quorate.language.ir import EngineChoice
     from quorate.native.disk.storage import Storage
     from quorate.search.interpreted.simulate import Walks
-    from quorate.tla.direct.kept import KeptStates
+    from quorate.tla.direct.kept import StoredStates
 
 _ENGINE = "native"
 _USE_CHECK = "search all states, as `quorate check` does"
@@ -51,39 +51,43 @@ class DirectCheck:
         if request.spec_invariants:
             raise Unavailable("an expression is in the notation of a spec")
         self._request = request
-        self._remarks = Remarks()
-        with deep_calls(request.path):
+        self._flagged = FlaggedPlaces()
+        with allow_deep_calls(request.path):
             self.module = LoadedModule(request, is_exact=True, work=BRIEF_WORK)
             self._model, config = self.module.model, self.module.model.config
-            self._remarks.places[Remark.AMBIGUOUS] |= dict.fromkeys(self.module.reference.ambiguous)
+            self._flagged.places[NodeFlag.AMBIGUOUS] |= dict.fromkeys(self.module.reference.ambiguous)
             named = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
             if not {*request.without} <= named:
                 raise Unavailable("it leaves out a part of the specification")
             assert self.module.host is not None
             self._host = host = self.module.host
-            self._effects = effects = Effects(self._model, self.module.reference, host)
+            self._effects = effects = EffectLowering(self._model, self.module.reference, host)
             self._system = System(self._model, request.without, effects) if self.module.has_behaviour or named else None
             self._postconditions = Postconditions(self.module, host, request.without)
         self.name = self._model.modules.root.name
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
-        """They are complete after a verdict."""
-        ties, clashes = (self._remarks.places[each] for each in (Remark.AMBIGUOUS, Remark.CLASH))
-        return *self.module.warnings(), *Doubt.TIE.at(ties), *Doubt.CLASH.at(clashes)
+        """The warnings about the module. They are complete after a verdict."""
+        ties, incomparable = (self._flagged.places[flag] for flag in (NodeFlag.AMBIGUOUS, NodeFlag.INCOMPARABLE))
+        return (
+            *self.module.warnings(),
+            *CompatibilityWarning.TIE.at_places(ties),
+            *CompatibilityWarning.INCOMPARABLE.at_places(incomparable),
+        )
 
     @property
     def initial_predicates(self) -> set[str]:
-        claims = self._system.safety if self._system else ()
-        return {each.name for each in claims if each.occasion is Occasion.INITIALLY}
+        claims = self._system.safety_claims if self._system else ()
+        return {each.name for each in claims if each.level is ClaimLevel.INITIALLY}
 
-    def open_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:
-        """The properties on the agenda, all undecided."""
+    def undecided_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:
+        """Return an undecided result for each property on the agenda."""
         if self._system is None:
             return []
         deadlock = [DEADLOCK_RESULT] * (options.deadlock and self._model.config.check_deadlock)
-        of_runs = map(open_result, self._system.liveness * liveness)
-        return [*map(open_result, self._system.safety), *deadlock, *of_runs, *self._postconditions.results]
+        of_runs = map(undecided_result, self._system.liveness_claims * liveness)
+        return [*map(undecided_result, self._system.safety_claims), *deadlock, *of_runs, *self._postconditions.results]
 
     def agenda(self) -> tuple[Item, ...]:
         return self._agenda_for(Options(), liveness=True)
@@ -91,7 +95,7 @@ class DirectCheck:
     def _agenda_for(self, options: Options, *, liveness: bool) -> tuple[Item, ...]:
         items = (
             NO_DEADLOCK if each is DEADLOCK_RESULT else Item(Topic.PROPERTY, each.name, each.place)
-            for each in self.open_results(options, liveness=liveness)
+            for each in self.undecided_results(options, liveness=liveness)
         )
         return *items, NO_ERRORS
 
@@ -103,9 +107,12 @@ class DirectCheck:
         engine: EngineChoice = "auto",
         liveness: bool = True,
         storage: Storage | None = None,
-        keep: Callable[[KeptStates], None] | None = None,
+        keep: Callable[[StoredStates], None] | None = None,
     ) -> Verdict:
-        """Raises a Refusal, Unavailable, and each of `STOPS` if it comes before the search. See `Searches`."""
+        """Search the module and return the verdict; see `Searches`.
+
+        Raises a Refusal, Unavailable, and each of `STOPS` if it comes before the search.
+        """
         if engine not in ("auto", "plain", "native") or options.hash_compact:
             raise Unavailable(f"`{'--hash-compact' if options.hash_compact else f'--engine {engine}'}` is set")
         if options.symmetry and not self._model.config.symmetry:
@@ -119,58 +126,66 @@ class DirectCheck:
         if keep or options.coverage:
             refuse_uses(effects.ordered, "with a dump or with coverage", "remove that option")
 
-        def search(searches: Searches, open_: Verdict) -> Verdict:
+        def search(searches: Searches, undecided: Verdict) -> Verdict:
             if self._system is None or not effects.ordered:
-                return searches.decide(open_, options, progress, post)
-            return OrderedSearch(self._system, self.module.reference, self._host, options).decide(open_, progress, post)
+                return searches.decide(undecided, options, progress, post)
+            return OrderedSearch(self._system, self.module.reference, self._host, options).decide(
+                undecided, progress, post
+            )
 
-        return self._decided(options, liveness, search, storage, keep, post)
+        return self._run_search(options, liveness, search, storage, keep, post)
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for a violation of safety, and leave liveness undecided. Raises as `check`."""
         refuse_uses([*self._effects.ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
         if self._system is None:
             raise Unavailable("it has no behaviour")
-        return self._decided(options, True, lambda searches, open_: searches.hunt(open_, plan, options, progress))
+        return self._run_search(options, True, lambda searches, open_: searches.hunt(open_, plan, options, progress))
 
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for so many rounds, and pass as a sample if that finds nothing new. Raises as `check`."""
         from quorate.hunt.rounds import Hunt
         from quorate.hunt.sampled import accept_as_sample
 
-        if self._system is not None and self._system.liveness:
+        if self._system is not None and self._system.liveness_claims:
             raise Unavailable("it has a liveness property")
         verdict = self.hunt(Hunt(rounds=rounds), replace(options, ends_early=False), progress)
         return accept_as_sample(verdict, rounds, options.known)
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
-        """Raises as `check`."""
+        """Check the module on random walks. Raises as `check`."""
         refuse_uses([*self._effects.ordered, *self._effects.exits], "in a simulation", _USE_CHECK)
-        return self._decided(options, True, lambda searches, open_: searches.simulate(open_, walks, options, progress))
+        return self._run_search(
+            options, True, lambda searches, open_: searches.simulate(open_, walks, options, progress)
+        )
 
     @contextmanager
-    def stepping(self, options: Options) -> Iterator[Stepper]:
-        """Raises as `check`."""
+    def open_stepper(self, options: Options) -> Iterator[Stepper]:
+        """Yield a stepper for the module during a `with` block. Raises as `check`."""
         self._model.behaviour()
         refuse_uses(self._effects.ordered, "in single steps or in a graph", _USE_CHECK)
         assert self._system is not None
-        with opened(Kernel.PLAIN, self._system.lowering, self._model.order, options.budget, self._remarks) as runtime:
-            with deep_calls(self._request.path):
+        with open_runtime(
+            Kernel.PLAIN, self._system.lowering, self._model.order, options.budget, self._flagged
+        ) as runtime:
+            with allow_deep_calls(self._request.path):
                 stepper = Stepper(self._system, self.module.reference, runtime)
             yield stepper
 
-    def _decided(
+    def _run_search(
         self,
         options: Options,
         liveness: bool,
         search: Callable[[Searches, Verdict], Verdict],
         storage: Storage | None = None,
-        keep: Callable[[KeptStates], None] | None = None,
+        keep: Callable[[StoredStates], None] | None = None,
         post: Postconditions | None = None,
     ) -> Verdict:
         """Return the verdict of a `search`, with the postconditions. They stay open unless it decides `post`."""
         clock = Stopwatch()
-        results = [result for result in self.open_results(options, liveness=liveness) if result.kind != KIND]
+        results = [
+            result for result in self.undecided_results(options, liveness=liveness) if result.kind != POSTCONDITION_KIND
+        ]
         notes = [f"`{name}` of the module is left out" for name in sorted({*self._request.without})]
         verdict = Verdict(
             self.name, self._request.instance, _ENGINE, Assurance.INCONCLUSIVE, (*results,), self._model.sizes()
@@ -179,29 +194,31 @@ class DirectCheck:
             verdict, notes=(*notes, *compiler_notes()), agenda=self._agenda_for(options, liveness=liveness)
         )
         try:
-            with deep_calls(self._request.path):
+            with allow_deep_calls(self._request.path):
                 if self.module.unchecked:
                     with strict_guard(options.budget):
-                        check_long_assumptions(self.module, self._remarks, options.budget)
+                        check_long_assumptions(self.module, self._flagged, options.budget)
                 if self._system is None:
-                    verdict = self._of_assumptions(verdict)
+                    verdict = self._assumptions_verdict(verdict)
                 else:
                     hunt = self._hunt_command(options)
-                    with self._host.keeping_registers():
+                    with self._host.restoring_registers():
                         verdict = search(
-                            Searches(self._system, self.module, self._remarks, hunt, storage, keep), verdict
+                            Searches(self._system, self.module, self._flagged, hunt, storage, keep), verdict
                         )
         except NoValue:
             raise Unavailable("its evaluation has failed where the reference has a value") from None
-        verdict = concluded(replace(verdict, properties=(*verdict.properties, *(post or self._postconditions).results)))
+        verdict = mark_if_violated(
+            replace(verdict, properties=(*verdict.properties, *(post or self._postconditions).results))
+        )
         verdict = as_random_sample(verdict, self._host.seed) if self._host.has_drawn else verdict
         return replace(verdict, seconds=clock.seconds)
 
     def _hunt_command(self, options: Options) -> str:
-        return shlex.join(["quorate", "hunt", *self._request.words, *options.arguments])
+        return shlex.join(["quorate", "hunt", *self._request.command_arguments, *options.arguments])
 
-    def _of_assumptions(self, verdict: Verdict) -> Verdict:
-        """The verdict about a configuration without a behaviour. A false assumption has been refused already."""
+    def _assumptions_verdict(self, verdict: Verdict) -> Verdict:
+        """Return the verdict about a configuration without a behaviour. A false assumption was refused earlier."""
         spans, unchecked = [each.span for each in self._model.assumptions if each.span], self.module.unchecked
         result = PropertyResult("ASSUME", "assumption", Status.HOLDS, span_place(spans[0]) if spans else None)
         if unchecked:

@@ -8,18 +8,18 @@ from quorate.interpret.replay import span_place
 from quorate.native.library import Search
 from quorate.source import Span
 from quorate.tla.direct.graph import STATEMENTS, Code, Node
-from quorate.tla.direct.runtime import Remark, Runtime
+from quorate.tla.direct.runtime import NodeFlag, Runtime
 from quorate.tla.direct.system import System
 from quorate.verdict.coverage import BranchCoverage, Spread, VariableSpread
 
-_MOST_STATES = 100_000
-_LONGEST = 60  # characters of a formula in the report
+_MAX_STATES = 100_000
+_MAX_FORMULA_LENGTH = 60  # characters of a formula in the report
 
 _Kind = Literal["then", "else", "disjunct"]
 
 
-class Branches:
-    """The arms and the disjuncts that give variables their values, within the actions that the census counts."""
+class BranchMarker:
+    """Marks the arms and disjuncts that give variables their values, within the actions that are counted."""
 
     def __init__(self, system: System) -> None:
         self._system, self._graph = system, system.graph
@@ -27,12 +27,12 @@ class Branches:
         self._branches: list[tuple[_Kind, Span, Span]] = []
         self._marked: dict[tuple[Node, bool], Node] = {}
 
-    def marked(self, n: Node, *, is_in_action: bool = False) -> Node:
-        """The statement with a mark around each branch."""
+    def mark_branches(self, n: Node, *, is_in_action: bool = False) -> Node:
+        """Return the statement with a mark around each branch."""
         if n.code not in STATEMENTS or n.code is Code.RECUR:
             return n
         if (n, is_in_action) not in self._marked:
-            parts = [self.marked(each, is_in_action=is_in_action or n.code is Code.LABEL) for each in n.parts]
+            parts = [self.mark_branches(each, is_in_action=is_in_action or n.code is Code.LABEL) for each in n.parts]
             if is_in_action and n.span and n.code in (Code.ANY, Code.BRANCH) and len(parts) > 1:
                 parts = [self._with_mark(n, n.span, at, each) for at, each in enumerate(parts)]
             self._marked[n, is_in_action] = self._graph.node(n.code, *parts, detail=n.detail)
@@ -49,24 +49,27 @@ class Branches:
         return self._graph.node(Code.MARK, part, detail=self._numbers[span, at])
 
     def coverage(self, runtime: Runtime) -> tuple[BranchCoverage, ...]:
-        taken = {n.detail for n, found in runtime.remarks() if Remark.TAKEN in found}
-        found = (
+        taken = {n.detail for n, flags in runtime.node_flags() if NodeFlag.TAKEN in flags}
+        branches = (
             BranchCoverage(
-                kind, _shortened(self._system.model.modules.code(formula)), span_place(span), number in taken
+                kind, _truncate(self._system.model.modules.one_line_text(formula)), span_place(span), number in taken
             )
             for number, (kind, formula, span) in enumerate(self._branches)
         )
-        return tuple(sorted(found, key=lambda each: (each.place.file, each.place.line)))
+        return tuple(sorted(branches, key=lambda branch: (branch.place.file, branch.place.line)))
 
 
-def _shortened(text: str) -> str:
-    return text if len(text) <= _LONGEST else text[: _LONGEST - 3] + "..."
+def _truncate(text: str) -> str:
+    return text if len(text) <= _MAX_FORMULA_LENGTH else text[: _MAX_FORMULA_LENGTH - 3] + "..."
 
 
-def spread(system: System, runtime: Runtime, search: Search) -> Spread | None:
-    """That of the first states of a search. The variable without which the fewest states differ comes first."""
-    names, count = [*system.model.variables], min(_MOST_STATES, search.counts().states)
-    rows = [(*runtime.words_in(search.state(number))[: len(names)],) for number in range(count)]
+def variable_spread(system: System, runtime: Runtime, search: Search) -> Spread | None:
+    """Count the values of each variable in the first states of a search.
+
+    The variable without which the fewest states differ comes first.
+    """
+    names, count = [*system.model.variables], min(_MAX_STATES, search.counts().states)
+    rows = [(*runtime.variable_words(search.state(number))[: len(names)],) for number in range(count)]
     variables = (
         VariableSpread(name, len({row[at] for row in rows}), len({row[:at] + row[at + 1 :] for row in rows}))
         for at, name in enumerate(names)

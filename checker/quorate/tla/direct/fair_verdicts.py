@@ -12,8 +12,8 @@ from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, stage_progress
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count
-from quorate.tla.direct.liveness import FairRuns
-from quorate.tla.direct.replay import Replay, open_result
+from quorate.tla.direct.liveness import FairRunSearch
+from quorate.tla.direct.replay import Replay, undecided_result
 from quorate.tla.direct.runtime import Runtime
 from quorate.tla.direct.safety import FIRST_GOAL
 from quorate.tla.direct.sampling import Sampler
@@ -23,7 +23,10 @@ from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict, 
 
 
 class LivenessCheck(NamedTuple):
-    """It uses no view and no symmetry, which can hide fair runs. `replay` and `sampler` make those of a runtime."""
+    """Decides the liveness properties of a module.
+
+    It uses no view and no symmetry, which can hide fair runs. `replay` and `sampler` make those of a runtime.
+    """
 
     system: System
     options: Options
@@ -31,8 +34,8 @@ class LivenessCheck(NamedTuple):
     replay: Callable[[Runtime], Replay]
     sampler: Callable[[Runtime], Sampler]
 
-    def open_claims(self, verdict: Verdict) -> list[Claim]:
-        return [each for each in self.system.liveness if open_result(each) in verdict.properties]
+    def undecided_claims(self, verdict: Verdict) -> list[Claim]:
+        return [each for each in self.system.liveness_claims if undecided_result(each) in verdict.properties]
 
     def decide(
         self, verdict: Verdict, opened: AbstractContextManager[Runtime], stored: Search | None = None
@@ -41,66 +44,75 @@ class LivenessCheck(NamedTuple):
 
         The runtime has `Kernel.FAIR`. `stored` is a complete search in it.
         """
-        system, claims, ignored = self.system, self.open_claims(verdict), self._ignored(verdict)
-        results = {each: open_result(each) for each in claims}
+        system, claims, ignored = self.system, self.undecided_claims(verdict), self._ignored_reductions(verdict)
+        results = {each: undecided_result(each) for each in claims}
         progress = stage_progress(self.progress, f"fair runs without {ignored}" if ignored else "fair runs")
         try:
             with opened as runtime:
-                runs = FairRuns(system, runtime, claims, stored)
+                runs = FairRunSearch(system, runtime, claims, stored)
                 try:
                     runs.search(self.options, progress)
                 except STOPS as stop:
                     verdict = replace(verdict, cut=cause_of(stop))
                 if ignored:
-                    verdict = replace(verdict, notes=(*verdict.notes, self._note(verdict, ignored, runs.own_states)))
+                    verdict = replace(
+                        verdict, notes=(*verdict.notes, self._reductions_note(verdict, ignored, runs.extra_states))
+                    )
                 runtime.load_model(system.root_node(system.roots()), system.variables, FIRST_GOAL)
                 replay = self.replay(runtime)
-                results |= {claim: replay.endless_violation(claim, lasso) for claim, lasso in runs.violations.items()}
+                results |= {
+                    claim: replay.confirm_liveness_violation(claim, lasso) for claim, lasso in runs.violations.items()
+                }
                 if not verdict.cut:
                     held = [each for each in claims if each not in runs.violations]
                     self.sampler(runtime).check_fair_runs(runs.behaviour, held)
-                    met = self._met(verdict.census)
-                    results |= {each: _of_all_runs(each, runs, met) for each in held}
+                    met = self._cutting_constraints_text(verdict.census)
+                    results |= {each: _unviolated_result(each, runs, met) for each in held}
         except STOPS as stop:
             verdict = replace(verdict, cut=cause_of(stop))
-        found = [
-            replace(x, message=x.message or cut_text(verdict.cut)) if x.status is Status.UNKNOWN else x
-            for x in results.values()
+        final = [
+            replace(result, message=result.message or cut_text(verdict.cut))
+            if result.status is Status.UNKNOWN
+            else result
+            for result in results.values()
         ]
-        if open_ := [each for each in found if each.status is Status.UNKNOWN or each.is_error]:
-            reason = "; ".join(f"{each.name} is not decided: {each.message}" for each in open_)
+        if undecided := [each for each in final if each.status is Status.UNKNOWN or each.is_error]:
+            reason = "; ".join(f"{each.name} is not decided: {each.message}" for each in undecided)
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, error_free=None)
-        return with_results(verdict, found)
+        return with_results(verdict, final)
 
-    def _met(self, census: Census) -> str:
-        """The constraints that have cut a step, as the configuration names them."""
+    def _cutting_constraints_text(self, census: Census) -> str:
+        """Return the constraints that have cut a step, as the configuration names them."""
         sections = {each.name: "ACTION_CONSTRAINT" for each in self.system.constraints if each.is_of_steps}
         names = (text.removeprefix("constraint ") for text, _ in census.bounds)
         return " or ".join(f"`{sections.get(name, 'CONSTRAINT')} {name}`" for name in names)
 
-    def _ignored(self, verdict: Verdict) -> str:
-        """The sections of the configuration that have reduced the search for safety."""
+    def _ignored_reductions(self, verdict: Verdict) -> str:
+        """Name the sections of the configuration that have reduced the search for safety."""
         config = self.system.model.config
         sections = {"VIEW": config.view, "SYMMETRY": config.symmetry if verdict.census.symmetry else None}
         return " and ".join(f"`{section} {word.text}`" for section, word in sections.items() if word)
 
-    def _note(self, verdict: Verdict, ignored: str, states: int) -> str:
+    def _reductions_note(self, verdict: Verdict, ignored: str, states: int) -> str:
         extent = f"{'was stopped after' if verdict.cut else 'took'} {count(states, 'state')} of its own"
         note = f"the search for fair runs ignores {ignored}, which could hide one, and {extent}"
-        may_be_endless = verdict.cut and self.system.model.config.view
-        return f"{note}; if the view hides a counter, bound it with a `CONSTRAINT`" if may_be_endless else note
+        may_be_unbounded = verdict.cut and self.system.model.config.view
+        return f"{note}; if the view hides a counter, bound it with a `CONSTRAINT`" if may_be_unbounded else note
 
 
-def _of_all_runs(claim: Claim, runs: FairRuns, met: str) -> PropertyResult:
-    """The result for a property that no fair run within the constraints violates. `met` names those that cut steps."""
+def _unviolated_result(claim: Claim, runs: FairRunSearch, met: str) -> PropertyResult:
+    """Return the result for a property that no fair run within the constraints violates.
+
+    `met` names the constraints that cut steps.
+    """
     is_cut = bool(met)
     if is_cut and runs.behaviour is None:
         fix = "allow more states, or let the fair actions end by guards of their own"
-        return replace(open_result(claim), message=f"every fair run leaves the constraints ({met}); {fix}")
+        return replace(undecided_result(claim), message=f"every fair run leaves the constraints ({met}); {fix}")
     cause = f", perhaps only because of {met}" if is_cut else ""
-    vacuous = f"vacuous: its premise is never true{cause}" if claim in runs.unbegun else ""
+    vacuous = f"vacuous: its premise is never true{cause}" if claim in runs.vacuous else ""
     vacuous = "vacuous: the specification has no behaviour" if runs.behaviour is None else vacuous
     message = "; ".join(filter(None, (vacuous, "only within the constraints" * is_cut)))
     return replace(
-        open_result(claim), status=Status.HOLDS, message=message, vacuous=bool(vacuous), only_within_bounds=is_cut
+        undecided_result(claim), status=Status.HOLDS, message=message, vacuous=bool(vacuous), only_within_bounds=is_cut
     )

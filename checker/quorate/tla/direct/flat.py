@@ -27,9 +27,10 @@ _T = TypeVar("_T")
 
 @frozen
 class FlatModel:
-    """An `EvaluatedModel`. `room` has the bytes for a state, and as many for a view. `source` includes the evaluator.
+    """An `EvaluatedModel` that a shard can load.
 
-    `node_keys` has a number for each node, to which the bits of its remarks are added.
+    `capacity` has the bytes for a state, and as many for a view. `source` includes the evaluator. `node_keys` has a
+    number for each node, to which the bits of its flags are added.
     """
 
     source: str
@@ -40,18 +41,18 @@ class FlatModel:
     permutations: array[int]
     node_keys: Sequence[int]
     has_view: bool
-    room: int
+    capacity: int
 
     @contextmanager
-    def opened(self, memory: int) -> Iterator[FlatEvaluator]:
+    def open_evaluator(self, memory: int) -> Iterator[FlatEvaluator]:
         if include_line(SOURCE) != self.source:
             raise cluster_error("a machine has another version of Quorate", "install the same version on all machines")
-        defines = f"FLAT={self.room}", *[f"VIEW_AT={self.room // 8}"] * self.has_view
+        defines = f"FLAT={self.capacity}", *[f"VIEW_AT={self.capacity // 8}"] * self.has_view
         with private_library(self.source, defines, "-O2", BREADTH_FIRST, UNLIMITED) as library:
             try:
                 evaluator = Evaluator(library, self.atoms, self.known_order)
                 loaded = FlatEvaluator(self, evaluator, memory)
-                with Accelerator(evaluator).running():
+                with Accelerator(evaluator).compile_in_background():
                     yield loaded
             finally:
                 library.module_close()
@@ -63,15 +64,15 @@ class FlatEvaluator:
     def __init__(self, model: FlatModel, evaluator: Evaluator, memory: int) -> None:
         self._model, self._evaluator, self._memory = model, evaluator, memory
         self._changed, self._users, self._is_stopped = threading.Condition(), 0, False
-        self._load()
+        self._reload()
         self.library = Library(evaluator.c, "sized_kernel")
 
     def run(self, task: Callable[[], _T]) -> _T:
-        with self._heap(), ThreadPoolExecutor(1) as thread:  # a thread of Ray has a small stack
+        with self._use_heap(), ThreadPoolExecutor(1) as thread:  # a thread of Ray has a small stack
             return thread.submit(task).result()
 
     def remarks(self) -> tuple[int, ...]:
-        return tuple(self._model.node_keys[number] + found for number, found in self._evaluator.remarks())
+        return tuple(self._model.node_keys[number] + flags for number, flags in self._evaluator.node_flags())
 
     def set_stopped(self, is_stopped: bool) -> None:
         with self._changed:
@@ -79,12 +80,12 @@ class FlatEvaluator:
             self._evaluator.set_stopped(is_stopped)
 
     @contextmanager
-    def _heap(self) -> Iterator[None]:
-        """A block that begins with a quarter of the heap free."""
+    def _use_heap(self) -> Iterator[None]:
+        """Use the heap in a `with` block. If less than a quarter is free, wait for other users and empty it first."""
         with self._changed:
-            self._changed.wait_for(lambda: not (self._users and self._is_full()))
-            if self._is_full():
-                self._load()
+            self._changed.wait_for(lambda: not (self._users and self._needs_reload()))
+            if self._needs_reload():
+                self._reload()
             self._users += 1
         try:
             yield
@@ -93,17 +94,17 @@ class FlatEvaluator:
                 self._users -= 1
                 self._changed.notify_all()
 
-    def _is_full(self) -> bool:
+    def _needs_reload(self) -> bool:
         return not self._is_loaded or bool(4 * self._evaluator.c.module_bytes() > 3 * self._memory)
 
-    def _load(self) -> None:
+    def _reload(self) -> None:
         model, evaluator, self._is_loaded = self._model, self._evaluator, False
         try:
             evaluator.open(self._memory)
             evaluator.load(model.image)
             evaluator.c.module_set_roots(model.findings)
             if model.permutations:
-                evaluator.permute(model.permutations)
+                evaluator.set_permutations(model.permutations)
         except Stopped:
             raise SearchSuspended(End.MEMORY) from None
         evaluator.set_stopped(self._is_stopped)

@@ -25,27 +25,27 @@ from quorate.search.answer import DEADLOCK, ERROR, Answer, End
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget, Stopped
-from quorate.tla.direct.features import MOST_KEYS, Features
+from quorate.tla.direct.features import MAX_KEYS, Features
 from quorate.tla.direct.graph import all_reads
 from quorate.tla.direct.runtime import Row, Runtime
 from quorate.tla.direct.safety import FIRST_GOAL, Goal, with_goals
-from quorate.tla.direct.system import Occasion, System
+from quorate.tla.direct.system import ClaimLevel, System
 
 HEAP_BYTES = 256 << 20
 """The growth of the heap after which it is emptied. Less would make the memos start again more often."""
 
-_KEPT_STARTS = 5 * MAX_STARTS
+_MAX_STORED_STARTS = 5 * MAX_STARTS
 
 
 def sampled_states(runtime: Runtime, search: Search, seed: int) -> list[Row]:
-    """The states of a search, or some of them if they are very many."""
+    """Return the states of a search, or a sample if they are very many."""
     numbers = range(search.counts().states)
-    chosen = numbers if len(numbers) <= _KEPT_STARTS else Random(seed).sample(numbers, _KEPT_STARTS)
-    return [runtime.variables(search.state(number)) for number in chosen]
+    chosen = numbers if len(numbers) <= _MAX_STORED_STARTS else Random(seed).sample(numbers, _MAX_STORED_STARTS)
+    return [runtime.unpack(search.state(number)) for number in chosen]
 
 
-def compiled_searches(budget: Budget) -> ctypes.CDLL:
-    """Raises Unavailable and Stopped."""
+def build_hunt_library(budget: Budget) -> ctypes.CDLL:
+    """Compile and load the C library with the searches of a hunt. Raises Unavailable and Stopped."""
     with compile_errors_as_unavailable():
         return build(kernels.runtime_job(SOURCE), budget)
 
@@ -64,7 +64,7 @@ class ModuleWalks(NoveltyWalks):
         goals: Sequence[Goal],
         deadlock: Stop,
     ) -> None:
-        self.runtime, self.model, self.searches, self.starts = runtime, runtime.functions, searches, starts
+        self.runtime, self.model, self.searches, self.starts = runtime, runtime.c_library, searches, starts
         self._system, self._goals = system, goals
         self._stops = {DEADLOCK: deadlock, ERROR: Stop.ALONE} | {n: each.stop for n, each in enumerate(goals)}
         self._features = Features(starts[0][: len(system.model.variables)], system.model.order)
@@ -79,29 +79,32 @@ class ModuleWalks(NoveltyWalks):
         roots = with_goals(system, system.roots(), self._goals)._replace(actions=system.steps_by_label())
         self.runtime.load_model(system.root_node(roots), system.variables, len(self.subjects))
         parts = (
-            ((x.variable, field, type(x.initial) is int), (x.own, *x.keys, *[None] * (MOST_KEYS - len(x.keys))))
-            for x, field in zip(features.parts, features.fields, strict=True)
+            (
+                (part.variable, field, type(part.initial) is int),
+                (part.owner, *part.keys, *[None] * (MAX_KEYS - len(part.keys))),
+            )
+            for part, field in zip(features.parts, features.fields, strict=True)
         )
-        self.runtime.set_outlines(features.nodes, parts)
+        self.runtime.set_feature_parts(features.nodes, parts)
         self._packed: dict[int, bytes] = {}
-        self.bytes_at_first = self.runtime.bytes_used
+        self.bytes_after_load = self.runtime.bytes_used
 
     def pack_state(self, state: Row) -> bytes:
         if id(state) not in self._packed:  # it is one of the starts
-            self._packed[id(state)] = self.runtime.packed(state)
+            self._packed[id(state)] = self.runtime.pack(state)
         return self._packed[id(state)]
 
     def unpack_run(self, subject: int, packed: Iterable[bytes]) -> tuple[Row, ...]:
-        run = (*map(self.runtime.variables, packed),)
-        if subject == DEADLOCK or self._shows(subject, run):
+        run = (*map(self.runtime.unpack, packed),)
+        if subject == DEADLOCK or self._ends_in_finding(subject, run):
             return run
         longer = ((*run, step.values) for step in self.runtime.successors(run[-1]))
-        return next((each for each in longer if self._shows(subject, each)), run)
+        return next((each for each in longer if self._ends_in_finding(subject, each)), run)
 
-    def _shows(self, subject: int, run: Sequence[Row]) -> bool:
+    def _ends_in_finding(self, subject: int, run: Sequence[Row]) -> bool:
         """Whether the end of a run meets the goal of a subject, or leaves some goal undefined for an `ERROR`."""
         numbers = range(len(self._goals)) if subject == ERROR else [subject]
-        ends = ((number, run[-2 if self._goals[number].occasion is Occasion.IN_STEPS else -1 :]) for number in numbers)
+        ends = ((number, run[-2 if self._goals[number].level is ClaimLevel.IN_STEPS else -1 :]) for number in numbers)
         results = [self.runtime.meets_goal(FIRST_GOAL + number, end) for number, end in ends]
         return None in results if subject == ERROR else any(results)
 
@@ -129,13 +132,13 @@ class ModuleHunter(Hunter):
         self._has_ended = False
 
     def run(self) -> End:
-        with self.walker.runtime.accelerator.running():
+        with self.walker.runtime.accelerator.compile_in_background():
             return super().run()
 
     def prepare(self) -> None:
         free = self.options.budget.memory_left
         self.share_memory(free // 2)
-        self._growth = min(HEAP_BYTES, free // 8)
+        self._max_heap_growth = min(HEAP_BYTES, free // 8)
 
     def sample_starts(self, chance: Random) -> Sequence[Row]:
         return chance.sample(self.walker.starts, SAMPLED_STARTS)
@@ -149,10 +152,13 @@ class ModuleHunter(Hunter):
         return End.MEMORY if result.dropped else None
 
     def may_begin_round(self) -> bool:
-        return self.walker.runtime.bytes_used <= self.walker.bytes_at_first + self._growth
+        return self.walker.runtime.bytes_used <= self.walker.bytes_after_load + self._max_heap_growth
 
     def maintain_walker(self) -> None:
-        """A run is shortened only until the heap has grown, since it cannot be emptied then."""
+        """Empty the heap between rounds if it has grown.
+
+        While a run is shortened, the heap cannot be emptied, so this raises Stopped instead.
+        """
         if self._has_ended and not self.may_begin_round():
             raise Stopped("memory")
         if not self.pending and not self.may_begin_round():
@@ -170,5 +176,5 @@ class ModuleHunter(Hunter):
         return super().build_answer(end)
 
     def _empty_heap(self) -> None:
-        self.walker.runtime.reopen()
+        self.walker.runtime.reset()
         self.walker.load()

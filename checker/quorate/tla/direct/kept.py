@@ -9,13 +9,13 @@ from quorate.search.answer import Answer
 from quorate.support.frozen import frozen
 from quorate.tla.direct.runtime import Row
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import shown
+from quorate.tla.shown import to_shown
 from quorate.verdict import ShownValue
 
 
 @frozen
-class KeptStates:
-    """The search has its memory until `resources` are closed."""
+class StoredStates:
+    """The states of a finished search, which holds its memory until `resources` are closed."""
 
     answer: Answer
     model: Model
@@ -23,6 +23,8 @@ class KeptStates:
     resources: ExitStack
 
     def states(self) -> Iterator[dict[str, ShownValue]]:
-        """Each with the values of the variables. They can be read once."""
+        """Yield the values of the variables in each state. They can be read only once."""
         for row in self.rows:
-            yield {name: shown(each, self.model.order) for name, each in zip(self.model.variables, row, strict=False)}
+            yield {
+                name: to_shown(value, self.model.order) for name, value in zip(self.model.variables, row, strict=False)
+            }

@@ -40,13 +40,13 @@ class LevelBounds:
                     map(self.is_upper_bound, (then, otherwise))
                 )
             case Code.LESS | Code.AT_MOST:
-                return self._rises_above(*parts)
+                return self._compares_level_to_limit(*parts)
             case Code.GREATER | Code.AT_LEAST:
-                return self._rises_above(*parts[::-1])
+                return self._compares_level_to_limit(*parts[::-1])
             case Code.NOT if parts[0].code in (Code.GREATER, Code.AT_LEAST):
-                return self._rises_above(*parts[0].parts)
+                return self._compares_level_to_limit(*parts[0].parts)
             case Code.NOT if parts[0].code in (Code.LESS, Code.AT_MOST):
-                return self._rises_above(*parts[0].parts[::-1])
+                return self._compares_level_to_limit(*parts[0].parts[::-1])
             case Code.IN if parts[1].code is Code.RANGE:
                 first, last = parts[1].parts
                 starts_low = first in (self._graph.literal(0), self._graph.literal(1))
@@ -54,7 +54,7 @@ class LevelBounds:
                 return starts_low and is_level and not self.reads_level(last)
         return False
 
-    def _rises_above(self, number: Node, limit: Node) -> bool:
+    def _compares_level_to_limit(self, number: Node, limit: Node) -> bool:
         """Whether `number` is the level plus an offset, and neither that offset nor the `limit` reads the level."""
         while number.code in (Code.OPAQUE, Code.PRIME, Code.PLUS, Code.MINUS):
             if any(map(self.reads_level, number.parts[1:])):

@@ -1,7 +1,7 @@
 """Looks for a behaviour of the specification that violates a property, with the kernel for fair runs of `native/`.
 
 The specification and the negated property become *cases*: conjunctions, of which a run must satisfy one. The kernel
-answers the usual ones as questions about one graph. For `P ~> Q` with `WF_v(A)`, it looks for a run that begins in a
+answers the usual ones as queries about one graph. For `P ~> Q` with `WF_v(A)`, it looks for a run that begins in a
 state with P, avoids Q, and serves a weak group. Any other case gets an `Automaton`, and a graph of its own.
 """
 
@@ -23,8 +23,8 @@ from quorate.support.frozen import frozen
 from quorate.tla.direct.automaton import Automaton
 from quorate.tla.direct.graph import Code, Graph, Node
 from quorate.tla.direct.runtime import Runtime
-from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, compare_generated_code, searched, with_goals
-from quorate.tla.direct.system import Claim, Occasion, Roots, System
+from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, compare_generated_code, run_search, with_goals
+from quorate.tla.direct.system import Claim, ClaimLevel, Roots, System
 from quorate.tla.direct.temporal import (
     AllOf,
     Always,
@@ -33,12 +33,12 @@ from quorate.tla.direct.temporal import (
     Fairness,
     Formula,
     NormalForm,
-    cases_of,
     conjuncts,
+    dnf_cases,
 )
 from quorate.tla.values import Value, is_same
 
-_MOST_STEP_TESTS = 11
+_MAX_STEP_TESTS = 11
 _ACTIONS = 4095  # as in model.h. The graph has the class of a step as its action: a bit for each test that it fails
 
 
@@ -46,7 +46,7 @@ _ACTIONS = 4095  # as in model.h. The graph has the class of a step as its actio
 class _Case:
     """A run that starts to avoid the states with `avoid` in one with `begin`, which may have to be initial.
 
-    From some point on, all its states are `lasting`, and all its steps `allowed`. It returns to `recurring` forever.
+    From some point on, all its states are `lasting`, and all its steps `allowed`. It never stays in `missed` for good.
     """
 
     fairness: tuple[Fairness, ...] = ()
@@ -60,6 +60,7 @@ class _Case:
 
     @property
     def goals(self) -> list[Node]:
+        """The state predicates that the search must evaluate for this case."""
         return [*self.begin, *self.lasting, *filter(None, (self.avoid, self.missed))]
 
 
@@ -73,26 +74,24 @@ class _Batch:
     goals: dict[Node, None] = field(default_factory=dict)
     allowed: dict[Node, None] = field(default_factory=dict)
 
-    def admits(self, case: _Case) -> bool:
-        has_room = (
-            len({*self.goals, *case.goals}) <= MAX_GOALS and len({*self.allowed, *case.allowed}) <= _MOST_STEP_TESTS
-        )
-        return has_room and (self.fairness, self.others) == (case.fairness, case.others)
+    def can_add(self, case: _Case) -> bool:
+        fits = len({*self.goals, *case.goals}) <= MAX_GOALS and len({*self.allowed, *case.allowed}) <= _MAX_STEP_TESTS
+        return fits and (self.fairness, self.others) == (case.fairness, case.others)
 
     def add(self, claim: Claim | None, case: _Case) -> None:
         self.cases.append((claim, case))
         self.goals |= dict.fromkeys(case.goals)
         self.allowed |= dict.fromkeys(case.allowed)
 
-    def bits(self, *goals: Node | None) -> int:
+    def goal_mask(self, *goals: Node | None) -> int:
         return sum(1 << number for number, each in enumerate(self.goals, FIRST_GOAL) if each in goals)
 
-    def question(self, case: _Case) -> NativeQuery:
+    def query_for(self, case: _Case) -> NativeQuery:
         failed = sum(1 << number for number, each in enumerate(self.allowed) if each in case.allowed)
         excluded = [bool(step_class & failed) for step_class in range(_ACTIONS)]
-        begin, lasting = self.bits(*case.begin), self.bits(*case.lasting)
+        begin, lasting = self.goal_mask(*case.begin), self.goal_mask(*case.lasting)
         return NativeQuery(
-            begin, self.bits(case.avoid), lasting, case.is_initial, False, excluded, self.bits(case.missed)
+            begin, self.goal_mask(case.avoid), lasting, case.is_initial, False, excluded, self.goal_mask(case.missed)
         )
 
 
@@ -111,104 +110,109 @@ class UndefinedInGraph(Exception):
         self.goals = goals
 
 
-class FairRuns:
-    """The results so far: `violations`, the claims that `hold`, and a behaviour of the specification, if there is one.
+class FairRunSearch:
+    """Searches for fair runs that violate some claims.
 
-    The claims that are `unbegun` have a premise that is never true. All graphs without an automaton have the same
-    states, which are `stored` if the search for safety has them. `own_states` is the largest count of another search.
+    The results so far are `violations`, and a `behaviour` of the specification, if there is one. The claims that are
+    `vacuous` have a premise that is never true. All graphs without an automaton have the same states, which are
+    `stored` if the search for safety has them. `extra_states` is the largest count of another search.
     """
 
     def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim], stored: Search | None) -> None:
         self._system, self._runtime, self._graph, self._stored = system, runtime, system.graph, stored
-        self._clock, self.own_states = Stopwatch(), 0
+        self._clock, self.extra_states = Stopwatch(), 0
         self.violations: dict[Claim, Lasso] = {}
         self.behaviour: Lasso | None = None
-        self.unbegun = {*claims}
-        forms = NormalForm(system.graph, system.model.order, runtime.constant)
-        assumed = [forms.of(each, is_positive=True) for each in system.assumed]
+        self.vacuous = {*claims}
+        forms = NormalForm(system.graph, system.model.order, runtime.evaluate_constant)
+        assumed = [forms.convert(each, is_positive=True) for each in system.assumed]
         self._batches: list[_Batch] = []
         for claim in (None, *claims):
-            negated = [forms.of(claim.formula, is_positive=False)] if claim else []
-            for each in cases_of(AllOf((*assumed, *negated))):
-                self._add(claim, _case_of(self._graph, each))
+            negated = [forms.convert(claim.formula, is_positive=False)] if claim else []
+            for each in dnf_cases(AllOf((*assumed, *negated))):
+                self._add_case(claim, _case_of(self._graph, each))
 
-    def _add(self, claim: Claim | None, case: _Case) -> None:
-        if (batch := next((each for each in self._batches if each.admits(case)), None)) is None:
+    def _add_case(self, claim: Claim | None, case: _Case) -> None:
+        if (batch := next((each for each in self._batches if each.can_add(case)), None)) is None:
             self._batches.append(batch := _Batch(case.fairness, case.others))
         batch.add(claim, case)
 
     def is_decided(self, claim: Claim | None) -> bool:
-        """Without a claim: whether it is known if the specification has a behaviour."""
+        """Return whether a claim is decided, or without a claim whether it is known if a behaviour exists."""
         is_found = claim in self.violations if claim else self.behaviour is not None
-        return is_found or all(claim != own for batch in self._batches for own, _ in batch.cases)
+        return is_found or all(claim != case_claim for batch in self._batches for case_claim, _ in batch.cases)
 
     def search(self, options: Options, progress: OnProgress) -> None:
-        """Raises UndefinedInGraph, and `STOPS`."""
+        """Search each batch that has an undecided claim. Raises UndefinedInGraph, and `STOPS`."""
         with ExitStack() as shared:
             while self._batches:
                 batch = self._batches[0]
                 if not all(self.is_decided(claim) for claim, _ in batch.cases):
-                    with self._states_of(batch, shared, options, progress) as search:
-                        self._answer_all(batch, search, progress)
+                    with self._load_batch(batch, shared, options, progress) as search:
+                        self._search_batch(batch, search, progress)
                 del self._batches[0]
 
-    def _answer_all(self, batch: _Batch, search: Search, progress: OnProgress) -> None:
+    def _search_batch(self, batch: _Batch, search: Search, progress: OnProgress) -> None:
+        """Build the graph of a batch, and look in it for a run of each case."""
+
         def report() -> None:
             if progress is not None:
                 progress(Progress(counts.states, counts.transitions, counts.depth, 0, self._clock.seconds))
 
         counts, observed = search.counts(), b"\xff" * self._runtime.library.shape.state_bytes
-        with self._runtime.following(search):
+        with self._runtime.attached_to(search):
             graph = search.fair_graph(observed, (False, True), report)
         with closing(graph):
             if graph.status is FairStatus.UNSUPPORTED and not search.stopped:
-                raise UndefinedInGraph([*self._evaluations(batch)])
+                raise UndefinedInGraph([*self._definedness_goals(batch)])
             check_graph(search, graph)
             compare_generated_code(self._runtime, search)
             for claim, case in batch.cases:
-                self._answer(claim, batch.question(case), search, graph)
+                self._search_case(claim, batch.query_for(case), search, graph)
 
-    def _answer(self, claim: Claim | None, question: NativeQuery, search: Search, graph: NativeFairGraph) -> None:
-        if claim and graph.goals_occur(question.begin):
-            self.unbegun.discard(claim)
-        found = None if self.is_decided(claim) else graph.find_run(question)
+    def _search_case(self, claim: Claim | None, query: NativeQuery, search: Search, graph: NativeFairGraph) -> None:
+        """Look for the run of one case, and record it as a behaviour and as a violation of its claim."""
+        if claim and graph.goals_occur(query.begin):
+            self.vacuous.discard(claim)
+        run = None if self.is_decided(claim) else graph.find_run(query)
         check_graph(search, graph)
-        if found is not None:
-            states = [self._runtime.variables(each)[: len(self._system.variables)] for each in found[0]]
-            self.behaviour = self.behaviour or _without_stuttering(states, found[1])
-            self.violations |= {claim: _without_stuttering(states, found[1])} if claim else {}
+        if run is not None:
+            states = [self._runtime.unpack(packed)[: len(self._system.variables)] for packed in run[0]]
+            self.behaviour = self.behaviour or _remove_stuttering(states, run[1])
+            self.violations |= {claim: _remove_stuttering(states, run[1])} if claim else {}
 
-    def _states_of(
+    def _load_batch(
         self, batch: _Batch, shared: ExitStack, options: Options, progress: OnProgress
     ) -> AbstractContextManager[Search]:
         """Loads the model of a batch, and returns a search with all its states. `shared` closes the `stored` one."""
-        roots, variables = self._model_of(batch)
+        roots, variables = self._batch_model(batch)
         self._runtime.load_model(self._system.root_node(roots), variables, FIRST_GOAL + len(batch.goals))
         if batch.others:
-            return self._searched(batch, options, progress)
-        self._stored = self._stored or shared.enter_context(self._searched(batch, options, progress))
+            return self._explore_states(batch, options, progress)
+        self._stored = self._stored or shared.enter_context(self._explore_states(batch, options, progress))
         return nullcontext(self._stored)
 
     @contextmanager
-    def _searched(self, batch: _Batch, options: Options, progress: OnProgress) -> Iterator[Search]:
+    def _explore_states(self, batch: _Batch, options: Options, progress: OnProgress) -> Iterator[Search]:
         stops = [Stop.ALONE if each == ERROR else Stop.IGNORED for each in range(FIRST_GOAL + len(batch.goals))]
-        with searched(self._runtime, stops, replace(options, depth=None), progress) as (search, end):
-            self.own_states = max(self.own_states, search.counts().states)
+        with run_search(self._runtime, stops, replace(options, depth=None), progress) as (search, end):
+            self.extra_states = max(self.extra_states, search.counts().states)
             if search.finding(ERROR):
-                raise UndefinedInGraph([*self._evaluations(batch)])
+                raise UndefinedInGraph([*self._definedness_goals(batch)])
             if end is not End.COMPLETE:
                 raise stop_for("interrupted" if end is End.INTERRUPTED else "time" if end is End.TIME else "memory")
             yield search
 
-    def _model_of(self, batch: _Batch) -> tuple[Roots, list[Node]]:
+    def _batch_model(self, batch: _Batch) -> tuple[Roots, list[Node]]:
+        """Return the roots and the variables for a batch, with an automaton if it needs one."""
         g, system, fairness = self._graph, self._system, [*batch.fairness]
         roots, variables = (
-            with_goals(system, system.roots(), [Goal(Occasion.IN_STATES, each) for each in batch.goals]),
+            with_goals(system, system.roots(), [Goal(ClaimLevel.IN_STATES, each) for each in batch.goals]),
             [*system.variables],
         )
         if batch.others:
             automaton, stutters = Automaton(g, batch.others), g.unchanged(g.node(Code.TUPLE, *variables))
-            keeps = system.lowering.statements.all_of(g.node(Code.KEEP, each) for each in variables)
+            keeps = system.lowering.statements.sequence(g.node(Code.KEEP, each) for each in variables)
             roots = roots._replace(
                 initial=g.node(Code.ALL, g.node(Code.ASSIGN, automaton.variable, g.literal(0)), roots.initial),
                 next=automaton.product(g.node(Code.ANY, roots.next, keeps)),
@@ -224,11 +228,11 @@ class FairRuns:
         ]
         return roots._replace(fairness=conditions), variables
 
-    def _evaluations(self, batch: _Batch) -> Iterator[Goal]:
-        """Goals that are never found, but evaluate each part of the formulas."""
+    def _definedness_goals(self, batch: _Batch) -> Iterator[Goal]:
+        """Yield goals that are never found, but evaluate each part of the formulas."""
         g, atoms = self._graph, [*_atoms_in(AllOf((*batch.fairness, *batch.others)))]
         for each in (*map(Atom, batch.goals), *(Atom(test, True) for test in batch.allowed), *atoms):
-            occasion = Occasion.IN_STATES if each.on_stuttering is None else Occasion.IN_STEPS
+            occasion = ClaimLevel.IN_STATES if each.on_stuttering is None else ClaimLevel.IN_STEPS
             yield Goal(occasion, g.conjunction([each.test, g.false]))
 
 
@@ -245,6 +249,7 @@ def _atoms_in(formula: Formula) -> Iterator[Atom]:
 
 
 def _case_of(g: Graph, formulas: Sequence[Formula]) -> _Case:
+    """Sort a conjunction of formulas into the fields of a case. Those that fit no field become `others`."""
     case, others = _Case(), list[Formula]()
     for formula in formulas:
         match formula:
@@ -276,7 +281,7 @@ def _case_of(g: Graph, formulas: Sequence[Formula]) -> _Case:
     return replace(case, is_initial=not is_later, begin=begin, avoid=avoid)
 
 
-def _without_stuttering(states: Sequence[tuple[Value, ...]], loop_from: int) -> Lasso:
-    """An automaton can move while the variables stay."""
-    kept = [i for i, each in enumerate(states) if i == 0 or not is_same(each, states[i - 1])]
+def _remove_stuttering(states: Sequence[tuple[Value, ...]], loop_from: int) -> Lasso:
+    """Return the lasso without repeated states. An automaton can move while the variables stay."""
+    kept = [i for i, state in enumerate(states) if i == 0 or not is_same(state, states[i - 1])]
     return Lasso([states[i] for i in kept], sum(i <= loop_from for i in kept) - 1)

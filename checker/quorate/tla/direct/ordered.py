@@ -17,17 +17,17 @@ from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.tla.direct.postconditions import DeepestRun, Postconditions
-from quorate.tla.direct.replay import DEADLOCK_RESULT, Claims, error_result, no_initial_state
+from quorate.tla.direct.replay import DEADLOCK_RESULT, ClaimEvaluator, error_result, no_initial_state_error
 from quorate.tla.direct.runtime import Row
-from quorate.tla.direct.system import Occasion, System
-from quorate.tla.direct.traces import Wording
-from quorate.tla.direct.verdicts import concluded, up_to_error, with_exit, with_reach, with_view
+from quorate.tla.direct.system import ClaimLevel, System
+from quorate.tla.direct.traces import TraceFormatter
+from quorate.tla.direct.verdicts import extent_after_errors, mark_if_violated, with_exit, with_safety_results, with_view
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.printing import format_line
 from quorate.tla.errors import Undefined
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.obstacles import Choice
-from quorate.tla.shown import shown
+from quorate.tla.shown import to_shown
 from quorate.verdict import ActionCount, Census, PropertyResult, Status, Step, Trace, Verdict
 
 ENGINE = "interpreter"
@@ -44,12 +44,12 @@ class _Visit(NamedTuple):
 
 
 class OrderedSearch:
-    """One search."""
+    """One breadth-first search with the reference evaluator, in the order of TLC with one worker."""
 
     def __init__(self, system: System, reference: Evaluator, host: Host, options: Options) -> None:
         self._system, self._reference, self._host, self._options = system, reference, host, options
-        self._config, self._order, self._wording = system.model.config, system.model.order, Wording(system)
-        self._claims = Claims(system, reference, self._wording)
+        self._config, self._order, self._wording = system.model.config, system.model.order, TraceFormatter(system)
+        self._claims = ClaimEvaluator(system, reference, self._wording)
         self._visits: list[_Visit] = []
         self._views: set[str] = set()  # as texts, because Python takes 1 and TRUE to be equal
         self._results: dict[str, PropertyResult] = {}
@@ -58,44 +58,47 @@ class OrderedSearch:
         self._current: _Visit | None = None
 
     def decide(self, verdict: Verdict, progress: OnProgress, post: Postconditions) -> Verdict:
-        """As that of `Searches`. Raises a Refusal, also for an error in the initial states."""
+        """Search the model and return the verdict, as `Searches` does.
+
+        Raises a Refusal, also for an error in the initial states.
+        """
         errors = list[PropertyResult]()
         self._host.has_exited = False
         try:
-            with self._host.printing():
+            with self._host.enable_printing():
                 end = self._search(progress, has_deadlock=DEADLOCK_RESULT in verdict.properties)
         except STOPS as stop:
             end = End.from_exception(stop)
         except Undefined as error:
             if self._current is None:
                 raise
-            end, errors = End.FOUND, [error_result(error, self._trace(self._current))]
-        results, answer = [*self._results.values(), *errors], self._answer(end)
+            end, errors = End.FOUND, [error_result(error, self._trace_to(self._current))]
+        results, answer = [*self._results.values(), *errors], self._current_answer(end)
         has_exited = end is End.DEPTH and self._host.has_exited
-        reach = up_to_error(search_extent(answer, replace(self._options, depth=None)), results)
-        verdict = with_view(with_reach(verdict, results, reach, self._census(answer)), self._system)
+        reach = extent_after_errors(search_extent(answer, replace(self._options, depth=None)), results)
+        verdict = with_view(with_safety_results(verdict, results, reach, self._statistics(answer)), self._system)
         verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
         if self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
             post.evaluate(verdict.census, self._find_deepest_run, may_exit=has_exited)
-        return concluded(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
+        return mark_if_violated(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
 
     def _search(self, progress: OnProgress, *, has_deadlock: bool) -> End:
         for state in self._reference.initial_states():
-            self._report(progress)
-            self._arrive(_Visit((*state.values(), *[1] * self._system.has_level)))
-            if self._has_found():
+            self._report_progress(progress)
+            self._store_and_check(_Visit((*state.values(), *[1] * self._system.has_level)))
+            if self._should_stop():
                 return End.FOUND
         if not self._visits and not self._results:
-            raise no_initial_state(self._system.model)
+            raise no_initial_state_error(self._system.model)
         depth = -1
         for visit in self._visits:  # the list grows
             if visit.depth > depth and (self._host.has_exited or visit.depth == self._options.depth):
                 return End.DEPTH
             depth = visit.depth
             if not self._expand(visit, progress) and has_deadlock:
-                deadlock = replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self._trace(visit))
+                deadlock = replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self._trace_to(visit))
                 self._results.setdefault(deadlock.name, deadlock)
-            if self._has_found():
+            if self._should_stop():
                 return End.FOUND
             self._expanded += 1
         return End.COMPLETE
@@ -104,76 +107,80 @@ class OrderedSearch:
         """Take the steps from a state. Return whether there is one."""
         self._current, has_step = visit, False
         level = [visit.depth + 2] * self._system.has_level
-        for choice, state in self._reference.named_successors(self._claims.state(visit.row)):
-            self._report(progress)
+        for choice, state in self._reference.named_successors(self._claims.state_of(visit.row)):
+            self._report_progress(progress)
             self._current = after = _Visit((*state.values(), *level), visit.depth + 1, visit, choice)
-            self._arrive(after)
+            self._store_and_check(after)
             self._current, has_step = visit, True
-            if self._has_found():
+            if self._should_stop():
                 break
         return has_step
 
-    def _arrive(self, visit: _Visit) -> None:
+    def _store_and_check(self, visit: _Visit) -> None:
         """Store a state if it is new and within the constraints, and check what TLC checks for it."""
         run = [each.row for each in (visit.parent, visit) if each]
         cut = self._claims.cutting_constraint(visit.row, visit.parent and visit.parent.row)
-        is_new = cut is None and self._store(visit)
+        is_new = cut is None and self._store_if_new(visit)
         if visit.choice and cut is None:
             self._taken[visit.choice.action] += 1
             self._discovered[visit.choice.action] += is_new
         elif cut is not None:
             self._cuts[cut] += 1
         is_due = {
-            Occasion.INITIALLY: visit.parent is None,
-            Occasion.IN_STATES: is_new or cut is not None,
-            Occasion.IN_STEPS: visit.parent is not None,
+            ClaimLevel.INITIALLY: visit.parent is None,
+            ClaimLevel.IN_STATES: is_new or cut is not None,
+            ClaimLevel.IN_STEPS: visit.parent is not None,
         }
-        for claim in self._system.safety:
-            is_open = is_due[claim.occasion] and claim.name not in self._results
-            if is_open and (result := self._claims.violated_part(claim, run)):
-                self._results[claim.name] = replace(result, trace=self._trace(visit))
+        for claim in self._system.safety_claims:
+            is_open = is_due[claim.level] and claim.name not in self._results
+            if is_open and (result := self._claims.violation_at_end(claim, run)):
+                self._results[claim.name] = replace(result, trace=self._trace_to(visit))
 
-    def _store(self, visit: _Visit) -> bool:
+    def _store_if_new(self, visit: _Visit) -> bool:
         values = visit.row[: len(self._system.model.variables)]
         if self._config.view:
-            values = (self._reference.value(self._config.view.text, self._claims.state(visit.row)),)
+            values = (self._reference.value(self._config.view.text, self._claims.state_of(visit.row)),)
         if (view := format_line(values, self._order)) in self._views:
             return False
         self._views.add(view)
         self._visits.append(visit)
         return True
 
-    def _has_found(self) -> bool:
+    def _should_stop(self) -> bool:
         return self._options.stop_at_first and not self._results.keys() <= self._options.known
 
-    def _report(self, progress: OnProgress) -> None:
-        """Raises Stopped at a limit."""
+    def _report_progress(self, progress: OnProgress) -> None:
+        """Report the progress. Raises Stopped at a limit."""
         self._options.budget.check()
         if progress is not None:
-            now = self._answer(End.COMPLETE)
+            now = self._current_answer(End.COMPLETE)
             progress(Progress(now.states, now.transitions, now.depth, now.frontier, now.seconds))
 
-    def _answer(self, end: End) -> Answer:
+    def _current_answer(self, end: End) -> Answer:
         states, depth = len(self._visits), self._visits[-1].depth if self._visits else 0
         sizes = states, self._taken.total(), depth, states - self._expanded
         return Answer(end, *sizes, (), (), {}, (), self._clock.seconds)
 
-    def _census(self, answer: Answer) -> Census:
+    def _statistics(self, answer: Answer) -> Census:
         actions = (ActionCount(name, taken, self._discovered[name]) for name, taken in self._taken.items())
         bounds = ((str(Constraint(name)), count) for name, count in self._cuts.items())
         return Census(answer.states, answer.transitions, answer.depth, answer.frontier, (*actions,), (*bounds,))
 
     def _find_deepest_run(self) -> DeepestRun:
         last = self._visits[-1]
-        return DeepestRun(self._trace(last), [self._claims.state(visit.row) for visit in (last.parent, last) if visit])
+        return DeepestRun(
+            self._trace_to(last), [self._claims.state_of(visit.row) for visit in (last.parent, last) if visit]
+        )
 
-    def _trace(self, last: _Visit) -> Trace:
+    def _trace_to(self, last: _Visit) -> Trace:
         run = [last]
         while parent := run[-1].parent:
             run.append(parent)
         choices = (visit.choice for visit in reversed(run) if visit.choice)
         steps = (
-            Step(choice.action, "action", tuple((name, shown(value, self._order)) for name, value in choice.arguments))
+            Step(
+                choice.action, "action", tuple((name, to_shown(value, self._order)) for name, value in choice.arguments)
+            )
             for choice in choices
         )
-        return self._wording.trace_with([visit.row for visit in reversed(run)], [*steps])
+        return self._wording.build_trace([visit.row for visit in reversed(run)], [*steps])

@@ -12,27 +12,27 @@ Permutation: TypeAlias = tuple[Atom, ...]
 
 
 def extend_group(
-    group: Sequence[Permutation], generators: Sequence[Permutation], most: int
+    group: Sequence[Permutation], generators: Sequence[Permutation], max_size: int
 ) -> list[Permutation] | None:
     """Return a group and its products with the generators, or None if these are too many. The identity stays first."""
-    mappings = [dict(zip(group[0], each, strict=True)) for each in generators]
-    found = dict.fromkeys(todo := [*group])
-    for known in todo:
-        for product in (tuple(images[each] for each in known) for images in mappings):
-            todo += [product] * (product not in found)
-            found[product] = None
-        if len(found) > most:
+    mappings = [dict(zip(group[0], generator, strict=True)) for generator in generators]
+    elements = dict.fromkeys(todo := [*group])
+    for element in todo:
+        for product in (tuple(images[atom] for atom in element) for images in mappings):
+            todo += [product] * (product not in elements)
+            elements[product] = None
+        if len(elements) > max_size:
             return None
-    return [*found]
+    return [*elements]
 
 
-def rename(value: Value, images: Mapping[Any, Atom]) -> Value:
+def permute_value(value: Value, images: Mapping[Any, Atom]) -> Value:
     """Return a value with each atom replaced by its image, if it has one."""
     match value:
         case ModelValue() | str():
             return images.get(value, value)
         case frozenset() | tuple():
-            return type(value)(rename(each, images) for each in value)
+            return type(value)(permute_value(each, images) for each in value)
         case Function():
-            return Function({rename(key, images): rename(each, images) for key, each in value.items()})
+            return Function({permute_value(key, images): permute_value(each, images) for key, each in value.items()})
     return value

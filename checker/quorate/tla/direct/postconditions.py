@@ -16,10 +16,10 @@ from quorate.tla.resolve.expressions import Definition
 from quorate.tla.values import LEVEL, Function, State
 from quorate.verdict import Census, PropertyResult, Status, Trace
 
-KIND = "postcondition"
+POSTCONDITION_KIND = "postcondition"
 _NOT_CHECKED = "not checked: it needs a search of all states"
 _AFTER_EXIT = 'not checked: TLC may stop in another state; remove `TLCSet("exit", …)` to search all states'
-_MOST_CHARACTERS = 400
+_MAX_CHARACTERS = 400
 _WORK_OF_EXPLANATION = 5_000_000
 
 
@@ -35,17 +35,21 @@ class Postconditions:
 
     def __init__(self, module: LoadedModule, host: Host, left_out: Sequence[str]) -> None:
         self._model, self._reference, self._host = module.model, module.reference, host
-        self.results = [self._open(word) for word in self._model.config.postcondition if word.text not in left_out]
+        self.results = [
+            self._undecided_result(word) for word in self._model.config.postcondition if word.text not in left_out
+        ]
 
-    def _open(self, word: Word) -> PropertyResult:
-        formula, config = self._model.named(word), self._model.config
+    def _undecided_result(self, word: Word) -> PropertyResult:
+        formula, config = self._model.formula_named(word), self._model.config
         if formula.level:
             message = f"the postcondition `{word.text}` reads a variable"
             raise BadConfiguration(message, word.span, "list it under `INVARIANT` or `PROPERTY`")
         if any(word.text == other.text for other in (*config.invariants, *config.properties)):
             raise BadConfiguration(f"`{word.text}` is in two sections", word.span, "delete one of them")
         span = formula.expr.data.span if isinstance(formula.expr.data, Definition) else None
-        return PropertyResult(word.text, KIND, Status.UNKNOWN, span_place(span or word.span), message=_NOT_CHECKED)
+        return PropertyResult(
+            word.text, POSTCONDITION_KIND, Status.UNKNOWN, span_place(span or word.span), message=_NOT_CHECKED
+        )
 
     def evaluate(self, census: Census, find_deepest: Callable[[], DeepestRun], *, may_exit: bool = False) -> None:
         """Decide them after a search of all states, or one that the module has ended, if it `may_exit`.
@@ -64,7 +68,7 @@ class Postconditions:
         results = [*map(self._evaluate, self.results)]
         self._host.statistics = None
         if any(result.status is Status.VIOLATED for result in results):
-            message = self._describe(run := find_deepest())
+            message = self._describe_violation(run := find_deepest())
             results = [
                 replace(result, trace=run.trace, message=message) if result.status is Status.VIOLATED else result
                 for result in results
@@ -73,7 +77,7 @@ class Postconditions:
 
     def _evaluate(self, result: PropertyResult) -> PropertyResult:
         try:
-            with self._host.printing():
+            with self._host.enable_printing():
                 holds = self._reference.holds(result.name, {})
         except (Undefined, Unsupported, TooLarge) as error:
             at = f" at {error.span.place}" if error.span else ""
@@ -81,10 +85,10 @@ class Postconditions:
             return replace(result, status=Status.UNKNOWN, message=message, code=error.code)
         return replace(result, status=Status.HOLDS if holds else Status.VIOLATED, message="")
 
-    def _describe(self, run: DeepestRun) -> str:
+    def _describe_violation(self, run: DeepestRun) -> str:
         if (line := self._find_unmatched_line(run.last_states)) is None:
             return "it is false after the search; the run leads to a deepest state"
-        text = line.text if len(line.text) <= _MOST_CHARACTERS else line.text[:_MOST_CHARACTERS] + "…"
+        text = line.text if len(line.text) <= _MAX_CHARACTERS else line.text[:_MAX_CHARACTERS] + "…"
         return f"after the longest run that matches the log, no step matches {line.file}:{line.number}: {text}"
 
     def _find_unmatched_line(self, states: Sequence[State]) -> LogLine | None:
@@ -94,7 +98,7 @@ class Postconditions:
         """
         if not self._host.may_read_logs:
             return None
-        with suppress(Refusal), self._reference.limited(_WORK_OF_EXPLANATION):
+        with suppress(Refusal), self._reference.work_limit(_WORK_OF_EXPLANATION):
             self._try_steps(states[-1])  # this computes the constants, which can read all lines
             lines, can_move = self._try_steps(states[-1])
             earlier = self._try_steps(states[0])[0] if len(states) > 1 else set()
@@ -105,7 +109,7 @@ class Postconditions:
     def _try_steps(self, state: State) -> tuple[set[LogLine], bool]:
         """Return the lines that the steps from a state read, and whether one of them changes it."""
         reference, config, lines = self._reference, self._model.config, set[LogLine]()
-        level = {} if (own := state.get(LEVEL)) is None else {LEVEL: int(own) + 1}  # type: ignore[arg-type]
+        level = {} if (current_level := state.get(LEVEL)) is None else {LEVEL: int(current_level) + 1}  # type: ignore[arg-type]
         self._host.lines_read = lines
         try:
             moves = [

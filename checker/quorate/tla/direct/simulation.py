@@ -10,7 +10,7 @@ from quorate.search.interpreted.simulate import WalkProgress, Walks
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS, Stopwatch
-from quorate.tla.direct.replay import no_initial_state
+from quorate.tla.direct.replay import no_initial_state_error
 from quorate.tla.direct.runtime import Row, Successor
 from quorate.tla.direct.safety import DEADLOCK, ERROR, FIRST_GOAL
 from quorate.tla.direct.stepping import Stepper
@@ -31,36 +31,38 @@ class Simulation:
         labels = len(stepper.system.actions.labels)
         self._taken, self._discovered = [0] * labels, [0] * labels
 
-    def answer(self, walks: Walks) -> Answer:
+    def run(self, walks: Walks) -> Answer:
         chance = Random(walks.seed)
         try:
             starts = self._test_initial_states()
-            while self.walks < walks.number and not self._has_ended():
+            while self.walks < walks.number and not self._should_stop():
                 self._walk(chance, [chance.choice(starts)], walks.length)
                 self.walks += 1
-            end = End.FOUND if self._has_ended() else End.COMPLETE
+            end = End.FOUND if self._should_stop() else End.COMPLETE
         except STOPS as stop:
             end = End.from_exception(stop)
         sizes = len(self._seen), sum(self._taken), self._depth, 0
         return Answer(end, *sizes, (*self._taken,), (*self._discovered,), {}, (), self._clock.seconds)
 
-    def _has_ended(self) -> bool:
-        names = {DEADLOCK: "Deadlock"} | {n: x.name for n, x in enumerate(self._stepper.system.safety, FIRST_GOAL)}
+    def _should_stop(self) -> bool:
+        names = {DEADLOCK: "Deadlock"} | {
+            n: x.name for n, x in enumerate(self._stepper.system.safety_claims, FIRST_GOAL)
+        }
         is_new = any(names.get(each) not in self._options.known for each in self.runs)
         return ERROR in self.runs or (is_new and self._options.stop_at_first)
 
     def _test_initial_states(self) -> list[Row]:
-        """Return those in which a walk can begin."""
+        """Record the findings of the initial states, and return the states in which a walk can begin."""
         starts = dict[Row, None]()
-        for row in self._stepper.generated_initial():
-            if self._test_end([], row):
+        for row in self._stepper.raw_initial_states():
+            if self._test_new_state([], row):
                 self._seen.add(row)
                 return []
             if self._stepper.replay.is_within_constraints(row, None):
                 starts[row] = None
             self._report_progress(0)
         if not starts:
-            raise no_initial_state(self._stepper.system.model)
+            raise no_initial_state_error(self._stepper.system.model)
         return [*starts]
 
     def _walk(self, chance: Random, run: list[Row], length: int) -> None:
@@ -68,21 +70,21 @@ class Simulation:
         self._seen.add(run[0])
         while len(run) <= length:
             self._report_progress(len(run) - 1)
-            steps, has_error = stepper.expansion(run[-1])
+            steps, has_error = stepper.expand(run[-1])
             if has_error or (self._has_deadlock and not steps):
                 self.runs.setdefault(ERROR if has_error else DEADLOCK, [*run])
                 return
             if run[-1] not in self._expanded:
                 self._expanded.add(run[-1])
                 if step := self._test_steps(run, steps):
-                    self._take(step, run)
+                    self._take_step(step, run)
                     return
             moves = (each for each in _shuffle_by_action(steps, chance) if each.values != run[-1])
             if (step := next((x for x in moves if not stepper.cutting_constraint(run[-1], x.values)), None)) is None:
                 return
-            self._take(step, run)
+            self._take_step(step, run)
 
-    def _take(self, step: Successor, run: list[Row]) -> None:
+    def _take_step(self, step: Successor, run: list[Row]) -> None:
         self._taken[step.label] += 1
         self._discovered[step.label] += step.values not in self._seen
         self._seen.add(step.values)
@@ -92,19 +94,19 @@ class Simulation:
     def _test_steps(self, run: list[Row], steps: Sequence[Successor]) -> Successor | None:
         """Record the findings of the steps after a run. Return the step that ends the simulation, if there is one."""
         for step in steps:
-            if self._test_end(run, step.values):
+            if self._test_new_state(run, step.values):
                 return step
             if self._has_undefined_constraint(run[-1], step.values):
                 self.runs.setdefault(ERROR, [*run])
                 return step
         return None
 
-    def _test_end(self, run: list[Row], last: Row) -> bool:
+    def _test_new_state(self, run: list[Row], last: Row) -> bool:
         """Record the findings of one more state after a run. Return whether they end the simulation."""
         findings = [*self._stepper.findings([*run[-1:], last])]
         for finding in findings:
             self.runs.setdefault(finding, [*run, last])
-        return bool(findings) and self._has_ended()
+        return bool(findings) and self._should_stop()
 
     def _has_undefined_constraint(self, row: Row, after: Row) -> bool:
         if self._stepper.cutting_constraint(row, after):
@@ -115,7 +117,7 @@ class Simulation:
         return False
 
     def _report_progress(self, depth: int) -> None:
-        """Raises Stopped at a limit."""
+        """Report the progress. Raises Stopped at a limit."""
         self._options.budget.check()
         if self._progress is not None:
             self._progress(WalkProgress(len(self._seen), sum(self._taken), depth, 0, self._clock.seconds))

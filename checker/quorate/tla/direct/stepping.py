@@ -12,11 +12,11 @@ from quorate.search.answer import Answer, SearchFinding
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.tla.direct.graph import Node
-from quorate.tla.direct.replay import Replay, no_initial_state
+from quorate.tla.direct.replay import Replay, no_initial_state_error
 from quorate.tla.direct.runtime import Row, Runtime, Successor
-from quorate.tla.direct.safety import ERROR, FIRST_GOAL, Goal, Searched, searched, with_goals
-from quorate.tla.direct.system import Claim, Occasion, System
-from quorate.tla.direct.traces import Traces
+from quorate.tla.direct.safety import ERROR, FIRST_GOAL, FinishedSearch, Goal, run_search, with_goals
+from quorate.tla.direct.system import Claim, ClaimLevel, System
+from quorate.tla.direct.traces import TraceBuilder
 from quorate.tla.reference import Evaluator
 
 
@@ -28,70 +28,79 @@ class Expansion(NamedTuple):
 
 
 class Stepper:
-    """It loads its model into a runtime with the plain kernel. Its methods raise a Refusal, NoValue and Stopped."""
+    """Takes single steps of a model, which it loads into a runtime with the plain kernel.
+
+    Its methods raise a Refusal, NoValue and Stopped.
+    """
 
     def __init__(self, system: System, reference: Evaluator, runtime: Runtime) -> None:
         self.system, self._reference, self._runtime = system, reference, runtime
-        self.replay = Replay(system, reference, Traces(system, runtime))
+        self.replay = Replay(system, reference, TraceBuilder(system, runtime))
         self._load()
 
     def _load(self) -> None:
         system, roots = self.system, self.system.roots()
-        occasions = (
-            Occasion.IN_STEPS if x.occasion is Occasion.IN_STEPS else Occasion.IN_STATES for x in system.safety
+        levels = (
+            ClaimLevel.IN_STEPS if claim.level is ClaimLevel.IN_STEPS else ClaimLevel.IN_STATES
+            for claim in system.safety_claims
         )
-        goals = [Goal(occasion, each.formula) for occasion, each in zip(occasions, system.safety, strict=True)]
-        goals += (Goal(Occasion.IN_STEPS, each) for each in roots.step_constraints)
+        goals = [Goal(level, each.formula) for level, each in zip(levels, system.safety_claims, strict=True)]
+        goals += (Goal(ClaimLevel.IN_STEPS, each) for each in roots.step_constraints)
         self._runtime.load_model(system.root_node(with_goals(system, roots, goals)), system.variables, FIRST_GOAL)
 
-    def generated_initial(self) -> Iterator[Row]:
-        """The initial states, also those that a constraint cuts. Some can occur twice."""
+    def raw_initial_states(self) -> Iterator[Row]:
+        """Yield the initial states, also those that a constraint cuts. Some can occur twice."""
         return ((*state.values(), *[1] * self.system.has_level) for state in self._reference.initial_states())
 
-    def initial(self) -> Iterator[Row]:
-        """The different initial states within the constraints. Raises Undefined if there is none."""
+    def initial_states(self) -> Iterator[Row]:
+        """Yield the different initial states within the constraints. Raises Undefined if there is none."""
         seen = set[Row]()
-        for row in self.generated_initial():
+        for row in self.raw_initial_states():
             if row not in seen and self.replay.is_within_constraints(row, None):
                 seen.add(row)
                 yield row
         if not seen:
-            raise no_initial_state(self.system.model)
+            raise no_initial_state_error(self.system.model)
 
-    def expansion(self, row: Row) -> Expansion:
+    def expand(self, row: Row) -> Expansion:
         steps = self._runtime.successors(row)
         return Expansion([*dict.fromkeys(steps)], self._runtime.has_failed)
 
     def cutting_constraint(self, row: Row, after: Row) -> str | None:
-        """The name of the first constraint that is not true for a step."""
-        numbered = enumerate(self.system.constraints, FIRST_GOAL + len(self.system.safety))
+        """Return the name of the first constraint that is not true for a step, or None."""
+        numbered = enumerate(self.system.constraints, FIRST_GOAL + len(self.system.safety_claims))
         return next(
             (each.name for number, each in numbered if not self._runtime.meets_goal(number, [row, after])), None
         )
 
     def satisfies(self, claim: Claim, run: Sequence[Row]) -> bool | None:
-        """The value of a claim of safety in the last state or step of a run, or None if it is undefined."""
-        return self._runtime.meets_goal(FIRST_GOAL + self.system.safety.index(claim), _last_rows(run, claim))
+        """Return the value of a claim of safety in the last state or step of a run, or None if it is undefined."""
+        return self._runtime.meets_goal(FIRST_GOAL + self.system.safety_claims.index(claim), _last_rows(run, claim))
 
     def findings(self, run: Sequence[Row]) -> Iterator[int]:
-        """Those of the claims that the last state or step of a run violates, and `ERROR` for each undefined one."""
-        for number, claim in enumerate(self.system.safety, FIRST_GOAL):
-            is_of_step = claim.occasion is Occasion.IN_STEPS
-            if len(run) > 1 if is_of_step else claim.occasion is Occasion.IN_STATES or len(run) == 1:
+        """Yield the finding of each claim that the end of a run violates, and `ERROR` for each undefined one."""
+        for number, claim in enumerate(self.system.safety_claims, FIRST_GOAL):
+            is_of_step = claim.level is ClaimLevel.IN_STEPS
+            if len(run) > 1 if is_of_step else claim.level is ClaimLevel.IN_STATES or len(run) == 1:
                 holds = self._runtime.meets_goal(number, _last_rows(run, claim))
                 yield from () if holds else [ERROR if holds is None else number]
 
-    def nearest(self, start: Row, condition: Node, options: Options, progress: OnProgress) -> tuple[Answer, list[Row]]:
-        """A search from a state, and a shortest run of uncut steps, at least one, after which a condition is true."""
+    def shortest_run_to(
+        self, start: Row, condition: Node, options: Options, progress: OnProgress
+    ) -> tuple[Answer, list[Row]]:
+        """Search from a state for a shortest run after which a condition is true. Return the answer and the run.
+
+        The run has at least one step, and none that a constraint cuts.
+        """
         system, runtime, g = self.system, self._runtime, self.system.graph
         roots = system.roots()
-        goal = Goal(Occasion.IN_STEPS, g.conjunction([*roots.step_constraints, g.primed(condition)]), Stop.ALONE)
+        goal = Goal(ClaimLevel.IN_STEPS, g.conjunction([*roots.step_constraints, g.primed(condition)]), Stop.ALONE)
         stops = [Stop.IGNORED, Stop.NEVER, goal.stop]
         try:
             runtime.load_model(system.root_node(with_goals(system, roots, [goal])), system.variables, len(stops))
-            with searched(runtime, stops, options, progress, [runtime.packed(start)]) as (search, end):
-                counts, found = search.counts(), Searched.in_memory(runtime, search, end)
-                run = found.run_to(FIRST_GOAL) or []
+            with run_search(runtime, stops, options, progress, [runtime.pack(start)]) as (search, end):
+                counts, finished = search.counts(), FinishedSearch.from_memory(runtime, search, end)
+                run = finished.run_to(FIRST_GOAL) or []
                 subjects = {0: run, ERROR_SUBJECT: search.finding(ERROR)}
                 cuts = zip(system.constraints, search.action_counts()[2], strict=False)
                 bounds: dict[Bound, int] = {Constraint(each.name): count for each, count in cuts if count}
@@ -105,4 +114,4 @@ class Stepper:
 
 def _last_rows(run: Sequence[Row], claim: Claim) -> Sequence[Row]:
     """The last step of a run for a claim about steps, or else its last state."""
-    return run[-2 if claim.occasion is Occasion.IN_STEPS else -1 :]
+    return run[-2 if claim.level is ClaimLevel.IN_STEPS else -1 :]

@@ -11,7 +11,7 @@ from quorate.tla.direct.graph import NAMES, PRIMES, Code, Graph, Node
 from quorate.tla.errors import BadModule, TooLarge, Unsupported
 from quorate.tla.values import Order, Value
 
-_MOST_CASES = 2000
+_MAX_CASES = 2000
 
 
 @frozen
@@ -56,42 +56,42 @@ _TRUE, _FALSE = AllOf(()), AnyOf(())
 _Bindings: TypeAlias = tuple[tuple[Node, Node], ...]
 
 
-def on_stuttering(n: Node) -> bool | None:
-    """The value of an action for a step that changes nothing, if its form shows that."""
+def stuttering_value(n: Node) -> bool | None:
+    """Return the value of an action for a step that changes nothing, or None if its form does not show it."""
     match n.code:
         case Code.BOX | Code.ANGLE:
             return n.code is Code.BOX
         case Code.NOT:
-            return None if (inner := on_stuttering(n.parts[0])) is None else not inner
+            return None if (inner := stuttering_value(n.parts[0])) is None else not inner
         case Code.AND | Code.OR:
-            values, decisive = {*map(on_stuttering, n.parts)}, n.code is Code.OR
+            values, decisive = {*map(stuttering_value, n.parts)}, n.code is Code.OR
             return decisive if decisive in values else None if None in values else not decisive
-        case Code.FORALL | Code.EXISTS if on_stuttering(n.parts[2]) is (n.code is Code.FORALL):
+        case Code.FORALL | Code.EXISTS if stuttering_value(n.parts[2]) is (n.code is Code.FORALL):
             return n.code is Code.FORALL
     return None
 
 
 def constant_set(quantifier: Node) -> Node:
-    """The set of a quantifier around a temporal formula."""
+    """Return the set of a quantifier around a temporal formula. Raises Unsupported unless it is constant."""
     if (among := quantifier.parts[1]).reads & ~NAMES:
         raise Unsupported("this set depends on the state", quantifier.span, "quantify over a constant set")
     return among
 
 
 class NormalForm:
-    """`value_of` evaluates a constant."""
+    """Converts nodes to formulas in negation normal form. `value_of` evaluates a constant."""
 
     def __init__(self, graph: Graph, order: Order, value_of: Callable[[Node], Value]) -> None:
         self._graph, self._order, self._value_of = graph, order, value_of
 
-    def of(self, n: Node, *, is_positive: bool) -> Formula:
-        return self._formula(n, is_positive, ())
+    def convert(self, n: Node, *, is_positive: bool) -> Formula:
+        return self._convert(n, is_positive, ())
 
-    def _formula(self, n: Node, is_positive: bool, bindings: _Bindings) -> Formula:
+    def _convert(self, n: Node, is_positive: bool, bindings: _Bindings) -> Formula:
         g, parts = self._graph, n.parts
 
         def inner(part: Node, sign: bool = is_positive) -> Formula:
-            return self._formula(part, sign, bindings)
+            return self._convert(part, sign, bindings)
 
         if not n.is_temporal:
             return self._atom(n, is_positive, bindings)
@@ -110,15 +110,15 @@ class NormalForm:
                 )
                 return _junction((_junction(each, True) for each in cases), False)
             case Code.FORALL | Code.EXISTS:
-                if not isinstance(values := self._value_of(self._bound(constant_set(n), bindings)), frozenset):
+                if not isinstance(values := self._value_of(self._apply_bindings(constant_set(n), bindings)), frozenset):
                     raise BadModule("this is not a set", parts[1].span, "quantify over a constant set")
                 choices = ((*bindings, (parts[0], g.literal(each))) for each in self._order.sorted(values))
-                bodies = (self._formula(parts[2], is_positive, each) for each in choices)
+                bodies = (self._convert(parts[2], is_positive, each) for each in choices)
                 return _junction(bodies, (n.code is Code.FORALL) == is_positive)
             case Code.ALWAYS | Code.EVENTUALLY:
-                return _modal(inner(parts[0]), (n.code is Code.ALWAYS) == is_positive)
+                return _always_or_eventually(inner(parts[0]), (n.code is Code.ALWAYS) == is_positive)
             case Code.FAIR:
-                enabled, taken = (self._bound(each, bindings) for each in parts)
+                enabled, taken = (self._apply_bindings(each, bindings) for each in parts)
                 if is_positive:
                     return Fairness(enabled, taken, bool(n.detail))
                 stays = Always(Eventually(Atom(enabled))) if n.detail else Eventually(Always(Atom(enabled)))
@@ -127,13 +127,13 @@ class NormalForm:
 
     def _atom(self, n: Node, is_positive: bool, bindings: _Bindings) -> Formula:
         n = n if is_positive else self._graph.negation(n)
-        if (value := on_stuttering(n)) is None and n.reads & PRIMES:
+        if (value := stuttering_value(n)) is None and n.reads & PRIMES:
             raise BadModule("an action needs a subscript here", n.span, "write `[][A]_vars` or `<><<A>>_vars`")
-        if not (test := self._bound(n, bindings)).reads and isinstance(constant := self._value_of(test), bool):
+        if not (test := self._apply_bindings(n, bindings)).reads and isinstance(constant := self._value_of(test), bool):
             return _TRUE if constant else _FALSE
         return Atom(test, value)
 
-    def _bound(self, n: Node, bindings: _Bindings) -> Node:
+    def _apply_bindings(self, n: Node, bindings: _Bindings) -> Node:
         for name, value in reversed(bindings):
             n = self._graph.node(Code.LET, name, value, n) if n.reads & name.reads else n
         return n
@@ -144,7 +144,7 @@ def conjuncts(formula: Formula) -> tuple[Formula, ...]:
 
 
 def _junction(parts: Iterable[Formula], is_conjunction: bool) -> Formula:
-    """It takes no more `parts` after a constant that decides it."""
+    """Return a flattened conjunction or disjunction. It reads no more `parts` after a constant that decides it."""
     kind, flat = AllOf if is_conjunction else AnyOf, dict[Formula, None]()
     for part in parts:
         if part == (_FALSE if is_conjunction else _TRUE):
@@ -153,23 +153,23 @@ def _junction(parts: Iterable[Formula], is_conjunction: bool) -> Formula:
     return next(iter(flat)) if len(flat) == 1 else kind(tuple(flat))
 
 
-def _modal(part: Formula, is_always: bool) -> Formula:
-    """`[]` is moved into a conjunction, and `<>` into a disjunction."""
+def _always_or_eventually(part: Formula, is_always: bool) -> Formula:
+    """Return `[]part` or `<>part`. `[]` is moved into a conjunction, and `<>` into a disjunction."""
     if isinstance(part, AllOf if is_always else AnyOf):
-        return _junction((_modal(each, is_always) for each in part.parts), is_always)
+        return _junction((_always_or_eventually(each, is_always) for each in part.parts), is_always)
     if isinstance(part, (Always if is_always else Eventually, Fairness)) or part in (_TRUE, _FALSE):
         return part
     return Always(part) if is_always else Eventually(part)
 
 
-def cases_of(formula: Formula) -> list[tuple[Formula, ...]]:
-    """The disjunctive normal form, outside of the temporal operators."""
+def dnf_cases(formula: Formula) -> list[tuple[Formula, ...]]:
+    """Return the disjunctive normal form, outside of the temporal operators."""
     match formula:
         case AnyOf(parts):
-            return [case for each in parts for case in cases_of(each)]
+            return [case for each in parts for case in dnf_cases(each)]
         case AllOf(parts):
-            choices = [*itertools.islice(itertools.product(*map(cases_of, parts)), _MOST_CASES + 1)]
-            if len(choices) > _MOST_CASES:
-                raise TooLarge(f"a temporal formula has more than {_MOST_CASES:,} cases", None, "check its parts")
+            choices = [*itertools.islice(itertools.product(*map(dnf_cases, parts)), _MAX_CASES + 1)]
+            if len(choices) > _MAX_CASES:
+                raise TooLarge(f"a temporal formula has more than {_MAX_CASES:,} cases", None, "check its parts")
             return [tuple(dict.fromkeys(itertools.chain(*each))) for each in choices]
     return [(formula,)]

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from quorate.search.check import Extent
 from quorate.tla.direct.replay import DEADLOCK_RESULT
-from quorate.tla.direct.system import Occasion, System
+from quorate.tla.direct.system import ClaimLevel, System
 from quorate.tla.effects.operators import Effect
 from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict
 
@@ -18,14 +18,17 @@ _IN_SAMPLE = "not violated with these random values"
 _DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration"
 
 
-def up_to_error(reach: Extent, results: Sequence[PropertyResult]) -> Extent:
+def extent_after_errors(reach: Extent, results: Sequence[PropertyResult]) -> Extent:
+    """Return the extent of a search, which is inconclusive if a result is an error."""
     error = next((each for each in results if each.is_error), None)
     return reach if error is None else Extent(Assurance.INCONCLUSIVE, error.message, cut=reach.cut)
 
 
-def with_reach(verdict: Verdict, results: Sequence[PropertyResult], reach: Extent, census: Census) -> Verdict:
-    """The verdict with the results of a search for safety."""
-    unseen = (_unseen(each, reach) for each in verdict.properties if each.kind != Occasion.IN_RUNS.kind)
+def with_safety_results(verdict: Verdict, results: Sequence[PropertyResult], reach: Extent, census: Census) -> Verdict:
+    """Return the verdict with the results, the extent and the statistics of a search for safety."""
+    unseen = (
+        _result_without_finding(each, reach) for each in verdict.properties if each.kind != ClaimLevel.IN_RUNS.kind
+    )
     notes = [_DEADLOCK_ADVICE] * any(each.kind == DEADLOCK_RESULT.kind for each in results)
     return replace(
         with_results(with_results(verdict, [*unseen]), results),
@@ -39,7 +42,7 @@ def with_reach(verdict: Verdict, results: Sequence[PropertyResult], reach: Exten
     )
 
 
-def _unseen(result: PropertyResult, reach: Extent) -> PropertyResult:
+def _result_without_finding(result: PropertyResult, reach: Extent) -> PropertyResult:
     return (
         replace(result, status=Status.HOLDS)
         if reach.assurance in COVERED
@@ -48,7 +51,7 @@ def _unseen(result: PropertyResult, reach: Extent) -> PropertyResult:
 
 
 def with_results(verdict: Verdict, results: Sequence[PropertyResult]) -> Verdict:
-    """The verdict with these results in place of those for the same properties, and with the first error."""
+    """Return the verdict with these results in place of those for the same properties, and with the first error."""
     new = {(each.name, each.kind): each for each in reversed(results)}
     kept = [new.pop((each.name, each.kind), each) for each in verdict.properties]
     return replace(verdict, properties=(*kept, *new.values()))
@@ -93,5 +96,5 @@ def as_random_sample(verdict: Verdict, seed: int) -> Verdict:
     return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="a property is not decided for the random values")
 
 
-def concluded(verdict: Verdict) -> Verdict:
+def mark_if_violated(verdict: Verdict) -> Verdict:
     return replace(verdict, assurance=Assurance.VIOLATED, reason="") if verdict.violations else verdict

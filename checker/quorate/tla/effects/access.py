@@ -9,7 +9,7 @@ from pathlib import Path
 from quorate.tla.errors import Forbidden, Undefined, Unsupported
 from quorate.tla.request import Request
 
-ALLOW = "QUORATE_ALLOW"
+ALLOW_VARIABLE = "QUORATE_ALLOW"
 """The variable that lists further variables and directories. Unlike the settings, it is not part of a repository."""
 _JSON_SUFFIXES = (".json", ".ndjson", ".jsonl")
 _USE_OF_ENVIRONMENT = re.compile(
@@ -24,12 +24,12 @@ _USE_OF_ENVIRONMENT = re.compile(
 """Each `IOEnv`. It depends only on the variable that it spells out, or it is being defined, or it is an `other` use."""
 
 
-class Access:
-    """Decides for the model of a request. `code` is the text of its modules and its configuration."""
+class AccessPolicy:
+    """Decides what the model of a request may read and write. `code` is the text of its modules and configuration."""
 
     def __init__(self, request: Request, code: str) -> None:
         self._is_tlc, self._code, self._home = request.replaces_tlc, code, Path(request.path).parent
-        allowed = [entry.strip() for entry in os.environ.get(ALLOW, "").split(",")]
+        allowed = [entry.strip() for entry in os.environ.get(ALLOW_VARIABLE, "").split(",")]
         self._variables = {entry for entry in allowed if "/" not in entry}
         self._directories = [Path(), self._home, *(Path(entry) for entry in allowed if "/" in entry)]
 
@@ -47,9 +47,9 @@ class Access:
         named = {name for use in uses for name in use.groups()}
         visible = {name: text for name, text in os.environ.items() if name in named}
         for name in sorted(visible.keys() - self._variables):
-            if not self._names_own_file(visible[name]):
+            if not self._names_project_file(visible[name]):
                 message = f"a module may not read the environment variable `{name}`, which names no file of the project"
-                raise Forbidden(message, None, f"if it is no secret, allow it: `{ALLOW}={name}`")
+                raise Forbidden(message, None, f"if it is no secret, allow it: `{ALLOW_VARIABLE}={name}`")
         return visible
 
     def find_input(self, name: str) -> Path:
@@ -57,7 +57,7 @@ class Access:
         path = self._locate(name)
         if not self._is_tlc and not self._is_in_project(path):
             message = f"a module may not read `{name}`, which is hidden or outside of the project"
-            raise Forbidden(message, None, f"allow its directory: `{ALLOW}={os.path.dirname(name) or '.'}/`")
+            raise Forbidden(message, None, f"allow its directory: `{ALLOW_VARIABLE}={os.path.dirname(name) or '.'}/`")
         if os.path.exists(path) and not os.path.isfile(path):
             raise Undefined(f"`{name}` is not a regular file", None, "save the log in a file")
         return path
@@ -67,7 +67,9 @@ class Access:
         if not self._is_tlc:
             raise Unsupported(f"only `quorate tlc` lets a module write `{name}`", None, "use that command")
         if not self._is_in_project(Path(name)) or not os.path.realpath(name).endswith(_JSON_SUFFIXES):
-            hint = f"write a `.json` or `.ndjson` file in the project, or allow its directory with `{ALLOW}=DIR/`"
+            hint = (
+                f"write a `.json` or `.ndjson` file in the project, or allow its directory with `{ALLOW_VARIABLE}=DIR/`"
+            )
             raise Forbidden(f"a module may not write `{name}`", None, hint)
         return Path(os.path.realpath(name))
 
@@ -76,7 +78,7 @@ class Access:
         is_beside = not self._is_tlc and not os.path.lexists(name) and os.path.lexists(self._home / name)
         return self._home / name if is_beside else Path(name)
 
-    def _names_own_file(self, text: str) -> bool:
+    def _names_project_file(self, text: str) -> bool:
         return os.path.isfile(path := self._locate(text)) and self._is_in_project(path)
 
     def _is_in_project(self, path: Path) -> bool:

@@ -12,14 +12,14 @@ from typing import NamedTuple
 from quorate.files import STANDARD_INPUT, read_text
 from quorate.source import SpecError
 from quorate.tla.configuration import Configuration
-from quorate.tla.effects.access import Access
+from quorate.tla.effects.access import AccessPolicy
 from quorate.tla.effects.json_values import parse_json
 from quorate.tla.effects.operators import Effect
 from quorate.tla.effects.printing import Printer, on_print
 from quorate.tla.errors import Undefined, Unsupported, unknown_statistic
 from quorate.tla.modules import Modules
 from quorate.tla.request import Request
-from quorate.tla.values import Function, Value, function
+from quorate.tla.values import Function, Value, make_function
 
 
 class LogLine(NamedTuple):
@@ -29,7 +29,7 @@ class LogLine(NamedTuple):
 
 
 class Host:
-    """Its methods raise a Refusal without a place.
+    """Serves files, environment variables, registers and random values. Its methods raise a Refusal without a place.
 
     `statistics` are those of a search that has ended. While `lines_read` is a set, the reference evaluator adds each
     line of a log of which it reads a field. It has a `printer` only while it evaluates something in TLC's place.
@@ -37,7 +37,7 @@ class Host:
 
     def __init__(self, request: Request, modules: Modules, config: Configuration) -> None:
         code = "\n".join([_users_code(modules, config), *request.invariants])
-        self._access, self._request = Access(request, code), request
+        self._access, self._request = AccessPolicy(request, code), request
         self.may_draw, self.may_read_logs = "Random" in code, Effect.READ_LOG.value in code
         mode = "simulate" if request.simulates else "bfs"
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
@@ -46,7 +46,7 @@ class Host:
         self.has_exited = self.has_drawn = False
         self.lines_read: set[LogLine] | None = None
         self.printer: Printer | None = None
-        self._chance = Random(request.seed)
+        self._random = Random(request.seed)
         self._files: dict[tuple[Effect, str], Value] = {}
         self._lines: dict[int, LogLine] = {}  # by the identity of their values, which `_files` keeps
 
@@ -55,7 +55,7 @@ class Host:
         return self._request.seed
 
     @contextmanager
-    def printing(self) -> Iterator[None]:
+    def enable_printing(self) -> Iterator[None]:
         """A block in which the reference evaluator prints. A replay does not, because it has an order of its own."""
         self.printer = on_print.get()
         try:
@@ -64,7 +64,7 @@ class Host:
             self.printer = None
 
     @contextmanager
-    def keeping_registers(self) -> Iterator[None]:
+    def restoring_registers(self) -> Iterator[None]:
         """A block after which the registers have their values from before, for the next search."""
         before = dict(self.registers)
         try:
@@ -72,15 +72,16 @@ class Host:
         finally:
             self.registers = before
 
-    def take_chance(self) -> Random:
+    def use_random(self) -> Random:
+        """Return the random generator, and record that a value was drawn."""
         self.has_drawn = True
-        return self._chance
+        return self._random
 
     # --- files and variables ------------------------------------------------------------------------
 
     @cached_property
     def environment(self) -> Value:
-        return function(self._access.read_environment())
+        return make_function(self._access.read_environment())
 
     def read_file(self, effect: Effect, name: str) -> Value:
         """Return the value of a JSON file or of a log. Each is read once."""
@@ -103,7 +104,7 @@ class Host:
                 self._lines[id(value)] = line
         return values
 
-    def note_access(self, table: object) -> None:
+    def record_line_access(self, table: object) -> None:
         """Record that the module looks into a value, if that is a line of a log."""
         if self.lines_read is not None and (line := self._lines.get(id(table))):
             self.lines_read.add(line)
@@ -120,7 +121,7 @@ class Host:
 
     # --- TLCGet and TLCSet --------------------------------------------------------------------------
 
-    def get(self, key: Value) -> Value:
+    def tlc_get(self, key: Value) -> Value:
         statistics: Mapping[Value, Value] = self.statistics or {}
         match key:
             case int() if type(key) is int and key in self.registers:
@@ -128,7 +129,7 @@ class Host:
             case "config":
                 return self.settings
             case "all":  # each has the value of the only worker
-                return function({number: (value,) for number, value in self.registers.items()})
+                return make_function({number: (value,) for number, value in self.registers.items()})
             case "stats" if self.statistics:
                 return self.statistics
             case "diameter" | "distinct" | "queue" if key in statistics:
@@ -137,7 +138,7 @@ class Host:
                 raise unknown_statistic(f'TLCGet("{key}")', None)
         raise Undefined("this register has no value", None, "give it one, as in `ASSUME TLCSet(1, 0)`")
 
-    def set(self, key: Value, value: Value) -> None:
+    def tlc_set(self, key: Value, value: Value) -> None:
         if type(key) is int and key >= 0:
             self.registers[key] = value
         elif key == "exit":
@@ -145,7 +146,7 @@ class Host:
         else:
             raise Unsupported("this `TLCSet` is not supported", None, 'set a register with a number, or `"exit"`')
 
-    def refusal_of_field(self, record: object, key: Value) -> Unsupported | None:
+    def missing_field_error(self, record: object, key: Value) -> Unsupported | None:
         """Return the error for a missing field of the settings or the statistics, which TLC may have."""
         name = "config" if record is self.settings else "stats" if record is self.statistics else None
         return unknown_statistic(f'TLCGet("{name}").{key}', None) if name else None

@@ -8,9 +8,9 @@ from typing import Any
 
 from quorate.tla.effects.operators import Effect
 from quorate.tla.errors import Undefined, Unsupported
-from quorate.tla.values import Function, ModelValue, Order, Value, function, has_one_text
+from quorate.tla.values import Function, ModelValue, Order, Value, has_one_text, make_function
 
-_MOST_DIGITS = 100
+_MAX_DIGITS = 100
 
 
 def parse_json(text: str) -> Value:
@@ -26,7 +26,7 @@ def parse_json(text: str) -> Value:
 
 def _to_integer(text: str) -> int:
     """TLC drops the fraction and keeps 32 bits. Logs often have such numbers in fields that no module reads."""
-    if len(text) > _MOST_DIGITS or len(text.lower().partition("e")[2].lstrip("+-0")) > 3:
+    if len(text) > _MAX_DIGITS or len(text.lower().partition("e")[2].lstrip("+-0")) > 3:
         raise ValueError("has a number that is too long")
     return (int(Decimal(text)) + (1 << 31)) % (1 << 32) - (1 << 31)
 
@@ -34,7 +34,7 @@ def _to_integer(text: str) -> int:
 def _to_value(data: Any) -> Value:
     match data:
         case dict():
-            return function({key: _to_value(item) for key, item in data.items()})
+            return make_function({key: _to_value(item) for key, item in data.items()})
         case list():
             return tuple(map(_to_value, data))
         case int() | str():

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from tree_sitter import Node
 
 _JUNCTIONS = {"conj_list": "and", "disj_list": "or", "land": "and", "lor": "or"}
-_TRANSPARENT = ("parentheses", "conj_item", "disj_item")
+_WRAPPER_NODES = ("parentheses", "conj_item", "disj_item")
 _DECLARATIONS = ("variable_declaration", "constant_declaration")
 _NOT_UNITS = ("header_line", "single_line", "double_line", "identifier", "extends", "module")
 _BULLETS = ("bullet_conj", "bullet_disj")
@@ -53,14 +53,14 @@ def module_at(tree: Node, row: int = -1) -> Node:
 
 
 def declared_variables(module: Node) -> set[str]:
-    return _declared_by(module, "variable_declaration")
+    return _names_declared_by(module, "variable_declaration")
 
 
 def declared_constants(module: Node) -> set[str]:
-    return _declared_by(module, "constant_declaration")
+    return _names_declared_by(module, "constant_declaration")
 
 
-def _declared_by(module: Node, node_type: str) -> set[str]:
+def _names_declared_by(module: Node, node_type: str) -> set[str]:
     declarations = (node for node in _units(module) if node.type == node_type)
     return {_text(name) for node in declarations for name in node.named_children}
 
@@ -94,13 +94,14 @@ def _normal_body(name: str, body: Form, units: dict[str, Form]) -> Form:
         return body
     if name == "Next":  # earlier versions have no name for the last disjunct
         parts = (units.pop(p.text).parts[-1] if p.text == "Terminating" and p.text in units else p for p in body.parts)
-        return _compose(body.kind, _sorted(parts))
+        return _compose(body.kind, _sort_by_text(parts))
     names = (part.parts[0].text if part.kind == "bound_op" else part.text for part in body.parts)
     is_action = all(name in units and "bound_postfix_op(pc ')" in units[name].text for name in names)
-    return _compose(body.kind, _sorted(body.parts)) if is_action else body
+    return _compose(body.kind, _sort_by_text(body.parts)) if is_action else body
 
 
 def _normal_form(root: Node, definition: str = "") -> Form:
+    """Return the normal form of a syntax tree. `Init` and `Spec` have further rules, so it needs the `definition`."""
     nodes, child_counts = [root], list[int]()
     for node in nodes:
         children = [] if node.type == "string" else [x for x in node.named_children if x.type not in _BULLETS]
@@ -111,7 +112,7 @@ def _normal_form(root: Node, definition: str = "") -> Form:
         start = end - child_counts[index]
         form = _simplify(nodes[index], forms[start:end])
         if definition == "Spec" and form.kind == "and":
-            form = _compose(form.kind, _sorted(form.parts))
+            form = _compose(form.kind, _sort_by_text(form.parts))
         elif definition == "Init" and _is_start_of_only_process(nodes[index]):
             form = form.parts[0].parts[-1]
         forms[index] = form
@@ -120,22 +121,25 @@ def _normal_form(root: Node, definition: str = "") -> Form:
 
 
 def _simplify(node: Node, parts: list[Form]) -> Form:
+    """Return the normal form of one node from those of its children."""
     kind, texts = node.type, [part.text for part in parts]
     if not parts:
         return Form(kind, _text(node) if kind == "string" else _without_blanks(node), (), (node,))
-    if kind in _TRANSPARENT and len(parts) == 1:
+    if kind in _WRAPPER_NODES and len(parts) == 1:
         return parts[0]
     if kind in _JUNCTIONS:
-        return _join(_JUNCTIONS[kind], parts)
+        return _flatten_junction(_JUNCTIONS[kind], parts)
     if kind == "bound_infix_op" and len(parts) == 3:
         if _is_product(node):  # without parentheses, it continues a product to its left
             return _compose("product", [*(parts[0].parts if _is_product(node.named_child(0)) else parts[:1]), parts[2]])
         if parts[1].kind in _JUNCTIONS:
-            return _join(_JUNCTIONS[parts[1].kind], [parts[0], parts[2]])
+            return _flatten_junction(_JUNCTIONS[parts[1].kind], [parts[0], parts[2]])
         if parts[2].kind == "identifier_ref" and texts[:2] == [f"bound_postfix_op({texts[2]} ')", "="]:
             return _compose("UNCHANGED", [parts[2]])
     if kind == "bound_prefix_op" and parts[0].kind == "unchanged":
-        return _compose("UNCHANGED", _sorted(parts[-1].parts[1:-1] if parts[-1].kind == "tuple_literal" else parts[1:]))
+        return _compose(
+            "UNCHANGED", _sort_by_text(parts[-1].parts[1:-1] if parts[-1].kind == "tuple_literal" else parts[1:])
+        )
     if kind == "bound_op" and texts[0] == "Assert" and texts[-1].startswith('"Failure of assertion at '):
         return _compose("assertion", parts[1:-1])._replace(leaves=(*parts[0].leaves, *parts[1].leaves))
     if kind == "if_then_else" and texts[0] == "TRUE" and len(parts) == 3:
@@ -160,16 +164,16 @@ def _compose(kind: str, parts: Sequence[Form], keywords: str = "") -> Form:
     return Form(kind, text, tuple(parts), tuple(leaf for part in parts for leaf in part.leaves))
 
 
-def _sorted(forms: Iterable[Form]) -> list[Form]:
+def _sort_by_text(forms: Iterable[Form]) -> list[Form]:
     return sorted(forms, key=lambda form: form.text)
 
 
-def _join(kind: str, operands: Sequence[Form]) -> Form:
+def _flatten_junction(kind: str, operands: Sequence[Form]) -> Form:
     """Flatten a conjunction or a disjunction. In a conjunction, adjacent `UNCHANGED` become one."""
     parts = list[Form]()
     for part in (part for operand in operands for part in (operand.parts if operand.kind == kind else [operand])):
         if kind == "and" and parts and parts[-1].kind == part.kind == "UNCHANGED":
-            parts[-1] = _compose("UNCHANGED", _sorted([*parts[-1].parts, *part.parts]))
+            parts[-1] = _compose("UNCHANGED", _sort_by_text([*parts[-1].parts, *part.parts]))
         else:
             parts.append(part)
     return parts[0] if len(parts) == 1 else _compose(kind, parts)

@@ -22,7 +22,7 @@ _PREFIXES = frozenset({"IF", "THEN", "ELSE", "CASE", "IN", "SUBSET", "UNION", "D
 
 
 class Cursor:
-    """All methods raise BadAlgorithm at an unexpected token."""
+    """A position in a list of tokens. All methods raise BadAlgorithm at an unexpected token."""
 
     def __init__(self, tokens: Iterable[Token]) -> None:
         self._tokens = list(tokens)
@@ -43,7 +43,7 @@ class Cursor:
 
     def expect(self, *texts: str) -> Token:
         if not self.is_at(*texts):
-            raise self.unexpected(" or ".join(f"`{text}`" for text in texts if text.isascii()))
+            raise self.unexpected_token_error(" or ".join(f"`{text}`" for text in texts if text.isascii()))
         return self.take()
 
     @property
@@ -52,10 +52,10 @@ class Cursor:
 
     def read_name(self, what: str) -> Token:
         if not self.is_at_name:
-            raise self.unexpected(what)
+            raise self.unexpected_token_error(what)
         return self.take()
 
-    def unexpected(self, expected: str, hint: str | None = None) -> BadAlgorithm:
+    def unexpected_token_error(self, expected: str, hint: str | None = None) -> BadAlgorithm:
         token = self.peek()
         found = f"`{token.text}`" if token.text else "the end of the comment"
         return BadAlgorithm(f"expected {expected}, but found {found}", token.span, hint)
@@ -70,27 +70,27 @@ class Cursor:
                 binder_ends.pop()
             self._skip_token_or_brackets()
         if self._position == start:
-            raise self.unexpected("an expression")
+            raise self.unexpected_token_error("an expression")
         if self.is_at(":=", "≔"):
-            raise self._missing_semicolon(start)
-        return self._since(start)
+            raise self._missing_semicolon_error(start)
+        return self._expression_since(start)
 
     def read_selector(self) -> Expression:
         """Read `.field` or `[key]`."""
         start = self._position
         if self.accept(".") and not self.peek().is_name:
-            raise self.unexpected("a field")
+            raise self.unexpected_token_error("a field")
         self._skip_token_or_brackets()
-        return self._since(start)
+        return self._expression_since(start)
 
     def read_definitions(self) -> Expression | None:
         """Read up to `end define` or to a closing brace."""
         start = self._position
         while not self.is_at("", ";", *CLOSING) and (self.peek().text, self.peek(1).text) != ("end", "define"):
             self._skip_token_or_brackets()
-        return self._since(start) if self._position > start else None
+        return self._expression_since(start) if self._position > start else None
 
-    def _since(self, start: int) -> Expression:
+    def _expression_since(self, start: int) -> Expression:
         return Expression(tuple(self._tokens[start : self._position]))
 
     def _ends_expression(self, *, is_in_binder: bool, is_first: bool) -> bool:
@@ -118,10 +118,12 @@ class Cursor:
             if not brackets:
                 return
 
-    def _missing_semicolon(self, start: int) -> BadAlgorithm:
+    def _missing_semicolon_error(self, start: int) -> BadAlgorithm:
         """Return the error for an expression that runs into the next assignment."""
         line = self.peek().span.line
         earlier = [token for token in self._tokens[start : self._position] if token.span.line < line]
         if earlier:
             return BadAlgorithm(f"expected `;` after `{earlier[-1].text}`", earlier[-1].span, "add it")
-        return self.unexpected("the end of the expression", "put `;` between statements, and compare with `=`")
+        return self.unexpected_token_error(
+            "the end of the expression", "put `;` between statements, and compare with `=`"
+        )

@@ -22,17 +22,17 @@ from quorate.tla.pluscal.parser import parse_algorithm
 from quorate.tla.pluscal.reading import DEFAULT_VALUE, Reading
 from quorate.tla.pluscal.syntax import Algorithm
 from quorate.tla.pluscal.tokens import Token, read_tokens
-from quorate.tla.pluscal.translator import has_done_step, is_endless, translate
-from quorate.tla.precedence import conflict, misread_prefix
+from quorate.tla.pluscal.translator import has_done_step, never_terminates, translate
+from quorate.tla.precedence import misread_prefix, precedence_conflict
 
-_BEHAVIOUR = frozenset({"Init", "Next", "Spec"})
-_GENERATED = _BEHAVIOUR | {"pc", "stack", "vars", "ProcSet", "Terminating", "Termination", DEFAULT_VALUE}
+_BEHAVIOUR_NAMES = frozenset({"Init", "Next", "Spec"})
+_GENERATED_NAMES = _BEHAVIOUR_NAMES | {"pc", "stack", "vars", "ProcSet", "Terminating", "Termination", DEFAULT_VALUE}
 
 
 class EmbeddedAlgorithm:
     """An algorithm at its `header`. `markers` has the lines of `BEGIN TRANSLATION` and `END TRANSLATION`.
 
-    With a `doubt` that this text is the algorithm, it is treated as an algorithm with that error.
+    If it is not clear that this text is the algorithm, it is treated as one with the `header_error`.
     """
 
     def __init__(
@@ -45,13 +45,13 @@ class EmbeddedAlgorithm:
         doubt: BadAlgorithm | None,
     ) -> None:
         self.header, self.markers = header, markers
-        self._text, self._offset, self._comment, self._doubt = text, offset, comment, doubt
+        self._text, self._offset, self._comment, self._header_error = text, offset, comment, doubt
         self._code_lines = text.code.split("\n")
 
     @cached_property
     def _algorithm(self) -> Algorithm:
-        if self._doubt:
-            raise self._doubt
+        if self._header_error:
+            raise self._header_error
         return parse_algorithm(read_tokens(self._text.source, self._offset))
 
     @cached_property
@@ -60,7 +60,7 @@ class EmbeddedAlgorithm:
 
     @cached_property
     def tokens(self) -> list[Token]:
-        """Those up to the end of its comment."""
+        """The tokens of the algorithm, up to the end of its comment."""
         return list(read_tokens(self._text.source, self._offset))
 
     @property
@@ -68,12 +68,12 @@ class EmbeddedAlgorithm:
         return [token.text for token in self.tokens]
 
     @cached_property
-    def names(self) -> set[str]:
+    def fresh_names(self) -> set[str]:
         """The names that its translation declares. For an invalid algorithm, all that it may be meant to declare."""
         try:
             return declared_names(self._parse_translation(read_options(self._text.source))[1])
         except Refusal:
-            return {*_GENERATED, *self.words}
+            return {*_GENERATED_NAMES, *self.words}
 
     @property
     def has_marked_translation(self) -> bool:
@@ -81,16 +81,19 @@ class EmbeddedAlgorithm:
 
     @cached_property
     def has_translation(self) -> bool:
-        """A module with the algorithm's variables is taken for one. Without markers, so is one with a behaviour."""
-        if self.has_marked_translation or (not self.markers and _BEHAVIOUR & declared_names(self._module)):
+        """Whether the module has a translation of the algorithm.
+
+        A module with the algorithm's variables is taken for one. Without markers, so is one with a behaviour.
+        """
+        if self.has_marked_translation or (not self.markers and _BEHAVIOUR_NAMES & declared_names(self._module)):
             return True
         variables = declared_variables(self._module)
-        return bool(variables and variables & self.names)
+        return bool(variables and variables & self.fresh_names)
 
     # --- a new translation --------------------------------------------------------------------------
 
     def translate(self) -> Block:
-        """Raises a Refusal."""
+        """Return a new translation with the options of the file. Raises a Refusal."""
         return translate(self._algorithm, read_options(self._text.source))
 
     def replaced_rows(self) -> range:
@@ -112,6 +115,7 @@ class EmbeddedAlgorithm:
         return range(line, line)
 
     def insert_translation(self) -> Reading:
+        """Return the module's text with a new translation in place. The file does not change. Raises a Refusal."""
         block, rows = self.translate(), self.replaced_rows()
         self._check_nesting(block)
         if definitions := self._algorithm.definitions:  # an error at their end would be found in the next definition
@@ -145,7 +149,7 @@ class EmbeddedAlgorithm:
     @property
     def is_current(self) -> bool:
         """Whether the file has the translation that its own options give. Raises a Refusal."""
-        return not self._differences(self._written_units, self._expected_units(read_options(self._text.source))[1])
+        return not self._differing_units(self._written_units, self._expected_units(read_options(self._text.source))[1])
 
     def compare(self) -> Reading:
         """Compare the translation in the file with the algorithm. If they agree, map its places to the algorithm."""
@@ -153,17 +157,17 @@ class EmbeddedAlgorithm:
         try:
             options = self._infer_options(written)
             block, expected = self._expected_units(options)
-            different = self._differences(written, expected)
+            different = self._differing_units(written, expected)
             if different == ["Spec"] and options.fairness is None:
                 for fairness in FairnessOption:
-                    if not self._differences(written, self._expected_units(replace(options, fairness=fairness))[1]):
+                    if not self._differing_units(written, self._expected_units(replace(options, fairness=fairness))[1]):
                         mismatch = Mismatch(self.header, fairness=fairness)
                         return Reading(self._text, self._map_leaves(written, expected, block), mismatch)
         except Refusal as error:
-            fix = error.hint if error is self._doubt else None
+            fix = error.hint if error is self._header_error else None
             return Reading(self._text, mismatch=Mismatch(error.span or self.header, error=error.message, fix=fix))
         if different:
-            return Reading(self._text, mismatch=self._describe(different[0], expected, block))
+            return Reading(self._text, mismatch=self._mismatch_in(different[0], expected, block))
         return Reading(self._text, self._map_leaves(written, expected, block))
 
     def _infer_options(self, written: dict[str, Form]) -> Options:
@@ -172,7 +176,7 @@ class EmbeddedAlgorithm:
         These are labels without which the algorithm is invalid, a constant `pc`, and a last step that is never enabled.
         """
         options = replace(read_options(self._text.source), adds_labels=True)
-        has_idle_step = is_endless(self._algorithm) and "Next" in written and '"Done"' in written["Next"].text
+        has_idle_step = never_terminates(self._algorithm) and "Next" in written and '"Done"' in written["Next"].text
         return replace(
             options,
             keeps_pc=options.keeps_pc or "variable_declaration pc" in written,
@@ -188,8 +192,11 @@ class EmbeddedAlgorithm:
         block, module = self._parse_translation(options)
         return block, normal_units(module)
 
-    def _differences(self, written: dict[str, Form], expected: dict[str, Form]) -> list[str]:
-        """Only some versions of `pcal` define `Termination` for an endless algorithm, so one side can lack it."""
+    def _differing_units(self, written: dict[str, Form], expected: dict[str, Form]) -> list[str]:
+        """Return the names of the units in which two translations differ.
+
+        Only some versions of `pcal` define `Termination` for an algorithm that never ends, so one side can lack it.
+        """
         return [
             name
             for name in ({**expected, **written} if self.markers else expected)
@@ -200,13 +207,14 @@ class EmbeddedAlgorithm:
             )
         ]
 
-    def _describe(self, name: str, expected: dict[str, Form], block: Block) -> Mismatch:
+    def _mismatch_in(self, name: str, expected: dict[str, Form], block: Block) -> Mismatch:
         origin_of = _origin_by_point(block)
         leaves = expected[name].leaves if name in expected else ()
         span = next((origin_of[leaf.start_point] for leaf in leaves if leaf.start_point in origin_of), self.header)
         return Mismatch(span, name=name.split()[-1] if "(" not in name else "")
 
     def _map_leaves(self, written: dict[str, Form], expected: dict[str, Form], block: Block) -> Origins:
+        """Return the place in the algorithm of each token of the written units that are as expected."""
         origin_of = _origin_by_point(block)
         pairs = (
             pair
@@ -259,7 +267,7 @@ def _find_ambiguous_operator(tree: Node) -> Node | None:
     """Return an operator whose operands in the tree may not be those that TLA+ gives it."""
     nodes = [tree]
     for node in nodes:
-        if operator := symbols[1] if (symbols := conflict(node)) else misread_prefix(node):
+        if operator := symbols[1] if (symbols := precedence_conflict(node)) else misread_prefix(node):
             return operator
         nodes += node.named_children
     return None

@@ -61,11 +61,11 @@ class Expression:
                 return True
         return False
 
-    def names(self) -> Iterator[Token]:
+    def fresh_names(self) -> Iterator[Token]:
         """Yield each name that is not a field of a record."""
         for item, is_name in self._items_with_names():
             if isinstance(item, Group):
-                yield from item.inner.names()
+                yield from item.inner.fresh_names()
             elif is_name:
                 yield item
 
@@ -99,18 +99,18 @@ class Expression:
 def _align(spans: list[Span], blocks: list[Block]) -> Block:
     """Put blocks where the spans are, and move them to the right as far as wider blocks make necessary.
 
-    The first item of a line keeps its distance to its anchor: the last earlier item that does not begin to its right.
-    No distance shrinks, so the item is still left of, below or right of the same bullets.
+    The first item of a line keeps its distance to its reference point: the last earlier item that does not begin to its
+    right. No distance shrinks, so the item is still left of, below or right of the same bullets.
     """
     is_one_line = spans[0].line == spans[-1].line
     margin = min(span.column for span in spans)
     lines = list[list[Piece]]()
-    anchors = list[tuple[int, int]]()  # old and new columns, both increasing
+    references = list[tuple[int, int]]()  # old and new columns, both increasing
     width, previous = 0, None
     for span, block in zip(spans, blocks, strict=True):
-        while anchors and anchors[-1][0] > span.column:
-            anchors.pop()
-        old_column, new_column = anchors[-1] if anchors else (margin, 0)
+        while references and references[-1][0] > span.column:
+            references.pop()
+        old_column, new_column = references[-1] if references else (margin, 0)
         column = new_column + span.column - old_column
         if previous is None or previous.line != span.line:
             lines.append([])
@@ -120,6 +120,6 @@ def _align(spans: list[Span], blocks: list[Block]) -> Block:
             column = after_gap if is_one_line else max(column, after_gap)
         lines[-1] += Piece(" " * (column - width)), *block.lines[0]
         lines += ([Piece(" " * column), *line] for line in block.lines[1:])
-        anchors.append((span.column, column))
+        references.append((span.column, column))
         width, previous = column + block.last_width, span
     return Block(tuple(map(tuple, lines)))

@@ -24,7 +24,7 @@ _MENTION = re.compile(rf"(?P<header>{_HEADER})|(?i:{_HEADER}|\bend\s+algorithm|\
 _STATEMENT = re.compile(r":=|≔|;\s*(?:\}|end\b)")
 _LOOSE_HEADER = re.compile(rf"{_MENTION.pattern}|(?i:(?<![\w-])(?:--\s*|[-\u2013\u2014])(?:fair\s+)?algorithm\b)")
 _LOOSE_STATEMENT = re.compile(rf"{_STATEMENT.pattern}|(?:\{{|\bbegin\s)\s*\w+:\s*(?:skip|assert|await|while|print)\b")
-_DROPPED = re.compile(
+_STATEMENT_START = re.compile(
     r":=|≔|process (?:\( )?\w+ (?:=|\\in|∈) |procedure \w+ \(|\w+ : (?:assert|await|when|goto|call|skip)\b"
 )
 """The start of a statement or a declaration, with a space between its tokens."""
@@ -55,8 +55,8 @@ def find_algorithm(text: Text) -> EmbeddedAlgorithm | None:
     rival = next((x for x in mentions if x.offset < end and (x.is_start or has_statements)), None)
     if (chosen := start or rival) is None:
         return None
-    doubt = _describe_doubt(rival, start) if rival else None
-    algorithm = EmbeddedAlgorithm(text, chosen.span, chosen.offset + 2, chosen.comment, markers, doubt)
+    error = _unclear_header_error(rival, start) if rival else None
+    algorithm = EmbeddedAlgorithm(text, chosen.span, chosen.offset + 2, chosen.comment, markers, error)
     return algorithm if chosen.is_in_place or markers or algorithm.has_translation else None
 
 
@@ -77,7 +77,7 @@ def find_lookalikes(text: Text) -> list[Span]:
         end = tokens[-1].span
     places = Places(source)
     rest = [token for token in tokens if (token.span.line, token.span.column) > (end.line, end.column)]
-    dropped = (span for span in _find_statements(rest) if _is_own_prose(text, places.offset(span.line, span.column)))
+    dropped = (span for span in _find_statements(rest) if _is_outside_code(text, places.offset(span.line, span.column)))
     return [
         *(start.span for start in starts),
         *_find_loose_algorithm(text, 0, starts[0].offset),
@@ -89,7 +89,7 @@ def find_lookalikes(text: Text) -> list[Span]:
 def _find_loose_algorithm(text: Text, start: int, end: int, *, needs_header: bool = True) -> list[Span]:
     """Return the place of the first text between two offsets that looks like an algorithm, if there is one."""
     statement, header = (
-        next((x for x in pattern.finditer(text.source.text, start, end) if _is_own_prose(text, x.start())), None)
+        next((x for x in pattern.finditer(text.source.text, start, end) if _is_outside_code(text, x.start())), None)
         for pattern in (_LOOSE_STATEMENT, _LOOSE_HEADER)
     )
     if statement and (header or not needs_header):
@@ -102,23 +102,26 @@ def _find_statements(tokens: list[Token]) -> Iterator[Span]:
     depth = 0
     for index, token in enumerate(tokens):
         depth += (token.text == "{") - (token.text == "}")
-        if depth < 0 or _DROPPED.match(" ".join(each.text for each in tokens[index : index + 5])):
+        if depth < 0 or _STATEMENT_START.match(" ".join(following.text for following in tokens[index : index + 5])):
             yield token.span
 
 
 def _find_mentions(text: Text, *, has_markers: bool) -> Iterator[_Mention]:
-    """Yield those outside of code and of other modules. Without markers, only what `pcal` takes for a header counts."""
+    """Yield the mentions outside of code and of other modules.
+
+    Without markers, only what `pcal` takes for a header counts.
+    """
     source, places = text.source, Places(text.source)
     for match in _MENTION.finditer(source.text):
         offset, span = match.start(), places.span(*match.span())
-        if (match["header"] or has_markers) and _is_own_prose(text, offset):
+        if (match["header"] or has_markers) and _is_outside_code(text, offset):
             comment = next((comment for comment in text.comments if _contains(comment.span, span)), None)
             is_start = bool(match["header"]) and is_start_of_algorithm(read_tokens(source, offset + 2))
             is_in_place = bool(comment) and "\\*" not in source.line(span.line)[: span.column - 1]
             yield _Mention(span, offset, comment, is_start, is_in_place)
 
 
-def _describe_doubt(rival: _Mention, start: _Mention | None) -> BadAlgorithm:
+def _unclear_header_error(rival: _Mention, start: _Mention | None) -> BadAlgorithm:
     if start:
         message = f"it is not clear whether this or line {start.span.line} belongs to the algorithm"
         return BadAlgorithm(message, rival.span, "if this is the algorithm, correct its header; or else reword it")
@@ -142,7 +145,7 @@ def _find_markers(text: Text) -> tuple[int, int] | None:
     return None
 
 
-def _is_own_prose(text: Text, offset: int) -> bool:
+def _is_outside_code(text: Text, offset: int) -> bool:
     """Whether an offset is outside of code and of other modules."""
     if text.code[offset] != " ":
         return False

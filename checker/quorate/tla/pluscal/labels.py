@@ -29,7 +29,7 @@ def add_labels(algorithm: s.Algorithm, options: Options) -> s.Algorithm:
 
     def label_routine(routine: s.Routine) -> s.Body:
         labeller = _Labeller(algorithm, routine, names if may_add else None)
-        return labeller.label(routine.body, frozenset(), "it is the first statement", is_in_with=False)[0]
+        return labeller.label_body(routine.body, frozenset(), "it is the first statement", is_in_with=False)[0]
 
     return algorithm.with_bodies(label_routine)
 
@@ -44,7 +44,7 @@ class _Labeller:
         is_main = routine is algorithm.main and algorithm.procedures
         self._recursive = algorithm.procedures[-1] if is_main else routine  # as `pcal` takes it
 
-    def label(
+    def label_body(
         self, body: s.Body, assigned: frozenset[str], reason: str | None, *, is_in_with: bool
     ) -> tuple[s.Body, frozenset[str]]:
         """Return the labelled body, and the variables that its last step may have assigned.
@@ -54,7 +54,7 @@ class _Labeller:
         statements = list[s.Statement]()
         assigned_at_entry = assigned
         for statement in body:
-            targets = self._targets(statement)
+            targets = self._assigned_variables(statement)
             if isinstance(statement, s.While):
                 reason = "it is a loop"
             elif not reason and (repeated := assigned & targets):
@@ -68,13 +68,13 @@ class _Labeller:
             if isinstance(statement, s.With):
                 statement, assigned = self._label_with(statement, assigned_at_entry, is_in_with=is_in_with)
             elif isinstance(statement, s.Compound):
-                branches = [self.label(inner, assigned, None, is_in_with=is_in_with) for inner in statement.bodies]
+                branches = [self.label_body(inner, assigned, None, is_in_with=is_in_with) for inner in statement.bodies]
                 statement = replace(statement, bodies=tuple(inner for inner, _ in branches))
                 if not isinstance(statement, s.While):
                     assigned = frozenset[str]().union(*(variables for _, variables in branches))
             else:
                 assigned |= targets
-            reason = _reason_after(statement)
+            reason = _label_reason_after(statement)
             statements.append(statement)
         return tuple(statements), assigned
 
@@ -86,7 +86,7 @@ class _Labeller:
         It is compared only with what was assigned before the body that contains it, even if a label lies between them.
         """
         before = assigned_at_entry if is_in_with else frozenset()
-        body, assigned = self.label(statement.bodies[0], before, None, is_in_with=True)
+        body, assigned = self.label_body(statement.bodies[0], before, None, is_in_with=True)
         statement = replace(statement, bodies=(body,))
         if is_in_with or not (repeated := assigned_at_entry & assigned):
             return statement, assigned
@@ -108,7 +108,7 @@ class _Labeller:
             message = f"this statement needs a label, because {reason}, but `with` cannot contain one"
             raise BadAlgorithm(message, statement.span, hint)
 
-    def _targets(self, statement: s.Statement) -> frozenset[str]:
+    def _assigned_variables(self, statement: s.Statement) -> frozenset[str]:
         """Return the variables that a simple statement counts as assigning."""
         match statement:
             case s.Assign(assignments=assignments):
@@ -124,12 +124,12 @@ class _Labeller:
                     raise BadAlgorithm(f"there is no procedure `{name.text}`", name.span, hint)
                 check_argument_count(name, len(procedure.parameters), len(statement.arguments))
                 if isinstance(then, s.Return):
-                    return self._targets(then)
+                    return self._assigned_variables(then)
                 return self._procedure_variables | {"stack"} if procedure is self._recursive else frozenset({"stack"})
         return frozenset()
 
 
-def _reason_after(statement: s.Statement) -> str | None:
+def _label_reason_after(statement: s.Statement) -> str | None:
     """Return why the next statement needs a label, if it does."""
     if isinstance(statement, s.While) or not s.may_end_step(statement):
         return None

@@ -55,19 +55,20 @@ def beside(*parts: Block | str) -> Block:
 
 
 def above(*parts: Block | str) -> Block:
+    """Put the parts one below the other."""
     return Block(tuple(line for part in parts for line in (word(part) if isinstance(part, str) else part).lines))
 
 
-def bulleted(bullet: str, items: Iterable[Block | str]) -> Block:
+def bullet_list(bullet: str, items: Iterable[Block | str]) -> Block:
     return above(*(beside(f"{bullet} ", item) for item in items))
 
 
 def conjunction(items: Sequence[Block]) -> Block:
     """Return a bulleted list, or the only item."""
-    return items[0] if len(items) == 1 else bulleted("/\\", items)
+    return items[0] if len(items) == 1 else bullet_list("/\\", items)
 
 
-def listed(items: Sequence[Block | str], separator: str = ",") -> Block:
+def join_wrapped(items: Sequence[Block | str], separator: str = ",") -> Block:
     """Join items, with as many on each line as fit."""
     rows: list[Block] = []
     for number, item in enumerate(items, 1):
@@ -79,6 +80,6 @@ def listed(items: Sequence[Block | str], separator: str = ",") -> Block:
     return above(*rows)
 
 
-def stacked(items: Sequence[Block]) -> Block:
+def join_vertically(items: Sequence[Block]) -> Block:
     """Join items with commas, one below the other."""
     return above(*(beside(item, ",") for item in items[:-1]), items[-1])

@@ -49,7 +49,7 @@ class _Expander:
         """Expand a body that is inside the `calls`, of which the last has these arguments."""
         statements = list[s.Statement]()
         for original in body:
-            self._count(1, depth, original.span)
+            self._check_limits(1, depth, original.span)
             statement = s.map_expressions(original, lambda expression: self._substitute(expression, arguments))
             match statement:
                 case s.MacroCall():
@@ -84,10 +84,11 @@ class _Expander:
             return Token(argument.only_token.text, name.span) if argument.only_token else Group(argument, name.span)
 
         result = expression.substitute(replace_parameter) if arguments else expression
-        self._count(result.size, 0, expression.span)
+        self._check_limits(result.size, 0, expression.span)
         return result
 
-    def _count(self, tokens: int, depth: int, span: Span) -> None:
+    def _check_limits(self, tokens: int, depth: int, span: Span) -> None:
+        """Count these tokens. Raises TooLarge if the expansion is too long or too deep."""
         self._token_count += tokens
         if self._token_count > MAX_TOKENS or depth > MAX_DEPTH:
             limit = f"{MAX_DEPTH} levels" if depth > MAX_DEPTH else f"{MAX_TOKENS:,} tokens"

@@ -12,7 +12,7 @@ from quorate.verdict.translations import Staleness, StaleTranslation
 
 @frozen
 class Mismatch:
-    """At most one of the details is given.
+    """How a translation differs from its algorithm. At most one of the details is given.
 
     `name` is the first definition or variable that differs. If only the `fairness` differs, and is that of this option,
     `pcal` may have had the option on its command line. `error` says why the two cannot be compared.

@@ -35,14 +35,14 @@ class _Kind(IntEnum):
 
 @frozen
 class _Symbol:
-    """`owner` is the name of the routine that declares it, or is empty."""
+    """A declared name. `owner` is the name of the routine that declares it, or is empty."""
 
     kind: _Kind
     name: Token
     owner: str
 
 
-def rename(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[str]]:
+def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[str]]:
     """Return the algorithm with unique names, and a sentence for each change. Raises BadAlgorithm."""
     symbols = _list_symbols(algorithm)
     _check_declarations(symbols, {*algorithm.control_variables, *(["self"] if algorithm.processes else [])})
@@ -111,7 +111,7 @@ class _Renamer:
         declarations = Counter(symbol.name.text for symbol in new_names if _is_variable(symbol))
         self._ambiguous = {name for name in self._assignable if declarations[name] > 1}
         self._assignable.update(["stack"] if algorithm.procedures else [])
-        self._procedures = {each.name.text: self._declared[each.name] for each in algorithm.procedures}
+        self._procedures = {procedure.name.text: self._declared[procedure.name] for procedure in algorithm.procedures}
         labels = {label.name for label in routine.labels}
         self._labels = {s.DONE: s.DONE, s.ERROR: s.ERROR}
         self._labels.update((symbol.name.text, name) for symbol, name in new_names.items() if symbol.name in labels)
@@ -119,13 +119,13 @@ class _Renamer:
     def rename_routine(self, routine: _AnyRoutine) -> _AnyRoutine:
         name = Token(self._declared.get(routine.name, routine.name.text), routine.name.span)
         routine = replace(
-            routine, name=name, variables=self._bindings(routine.variables), body=self._body(routine.body)
+            routine, name=name, variables=self._rename_bindings(routine.variables), body=self._rename_body(routine.body)
         )
         if isinstance(routine, s.Procedure):
-            return replace(routine, parameters=self._bindings(routine.parameters))
+            return replace(routine, parameters=self._rename_bindings(routine.parameters))
         return routine
 
-    def _variable(self, name: Token) -> Token:
+    def _rename_variable(self, name: Token) -> Token:
         if name.text in self._variables:
             return Token(self._variables[name.text], name.span)
         if name.text in self._ambiguous:
@@ -133,39 +133,44 @@ class _Renamer:
             raise BadAlgorithm(message, name.span, "rename all but one, or pass it as a parameter")
         return name
 
-    def _expression(self, expression: Expression) -> Expression:
-        return expression.substitute(self._variable)
+    def _rename_expression(self, expression: Expression) -> Expression:
+        return expression.substitute(self._rename_variable)
 
-    def _bindings(self, bindings: tuple[s.Binding, ...]) -> tuple[s.Binding, ...]:
-        return tuple(replace(b, name=self._variable(b.name)) for b in s.map_bindings(bindings, self._expression))
+    def _rename_bindings(self, bindings: tuple[s.Binding, ...]) -> tuple[s.Binding, ...]:
+        return tuple(
+            replace(b, name=self._rename_variable(b.name)) for b in s.map_bindings(bindings, self._rename_expression)
+        )
 
-    def _label(self, name: Token) -> Token:
+    def _rename_label(self, name: Token) -> Token:
         if name.text not in self._labels:
             hint = did_you_mean(name.text, self._labels) or "`goto` cannot leave its process or procedure"
             raise BadAlgorithm(f"there is no label `{name.text}` here", name.span, hint)
         return Token(self._labels[name.text], name.span)
 
-    def _target(self, name: Token) -> Token:
-        if (variable := self._variable(name)).text not in self._assignable:
+    def _rename_assigned(self, name: Token) -> Token:
+        if (variable := self._rename_variable(name)).text not in self._assignable:
             hint = did_you_mean(name.text, {*self._variables, *self._assignable}) or "declare it after `variables`"
             raise BadAlgorithm(f"`{name.text}` is not a variable of the algorithm", name.span, hint)
         return variable
 
-    def _body(self, body: s.Body) -> s.Body:
-        return tuple(map(self._statement, body))
+    def _rename_body(self, body: s.Body) -> s.Body:
+        return tuple(map(self._rename_statement, body))
 
-    def _statement(self, statement: s.Statement) -> s.Statement:
-        label = statement.label and replace(statement.label, name=self._label(statement.label.name))
-        statement = replace(s.map_expressions(statement, self._expression), label=label)
+    def _rename_statement(self, statement: s.Statement) -> s.Statement:
+        label = statement.label and replace(statement.label, name=self._rename_label(statement.label.name))
+        statement = replace(s.map_expressions(statement, self._rename_expression), label=label)
         match statement:
             case s.Compound(bodies=bodies):
-                return replace(statement, bodies=tuple(map(self._body, bodies)))
+                return replace(statement, bodies=tuple(map(self._rename_body, bodies)))
             case s.Assign(assignments=assignments):
-                renamed = (replace(each, variable=self._target(each.variable)) for each in assignments)
+                renamed = (
+                    replace(assignment, variable=self._rename_assigned(assignment.variable))
+                    for assignment in assignments
+                )
                 return replace(statement, assignments=tuple(renamed))
             case s.Goto(target=target):
-                return replace(statement, target=self._label(target))
+                return replace(statement, target=self._rename_label(target))
             case s.Call(procedure=name, then=then):
-                then = replace(then, target=self._label(then.target)) if isinstance(then, s.Goto) else then
+                then = replace(then, target=self._rename_label(then.target)) if isinstance(then, s.Goto) else then
                 return replace(statement, procedure=Token(self._procedures[name.text], name.span), then=then)
         return statement

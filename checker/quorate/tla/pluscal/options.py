@@ -15,7 +15,7 @@ _STATEMENT = re.compile(r"(?<!\S)PlusCal(?![^\W\d])\S*\s+options\b(?:\s*\(([^()]
 """As in `pcal`, a blank must precede it, and only the first `PlusCal options` counts, even if no list follows."""
 _WITHOUT_EFFECT = ("nocfg", "unixEOL", "debug")
 _WITH_VALUE = ("labelRoot", "lineWidth", "version")
-_OTHERS = ("termination", "label", "reportLabels", "noDoneDisjunct")
+_OTHER_OPTIONS = ("termination", "label", "reportLabels", "noDoneDisjunct")
 
 
 class FairnessOption(Enum):
@@ -27,7 +27,10 @@ class FairnessOption(Enum):
 
 @frozen
 class Options:
-    """Unless it `keeps_pc`, the translation of endless loops has no `pc`. By default, `has_done_step` is derived."""
+    """The options of a translation.
+
+    Unless it `keeps_pc`, the translation of infinite loops has no `pc`. By default, `has_done_step` is derived.
+    """
 
     fairness: FairnessOption | None = None
     termination: bool = False
@@ -66,6 +69,6 @@ def read_options(source: Source) -> Options:
         elif name == "version":
             options = replace(options, keeps_pc=float(value) < 1.5 and not re.fullmatch(r"1\.1\d", value))
         elif name not in (*_WITHOUT_EFFECT, *_WITH_VALUE):
-            hint = did_you_mean(name, (*fairness_options, *_WITH_VALUE, *_OTHERS)) or "delete it"
+            hint = did_you_mean(name, (*fairness_options, *_WITH_VALUE, *_OTHER_OPTIONS)) or "delete it"
             raise BadAlgorithm(f"`{name}` is not an option of PlusCal that a file can have", span, hint)
     return options

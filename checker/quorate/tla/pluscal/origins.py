@@ -42,6 +42,7 @@ class Origins:
     extra_lines: int = 0
 
     def locate(self, span: Span) -> MappedSpan:
+        """Return the place in the file that is shown for a place in the code."""
         start, end = (span.line, span.column), (span.end_line, span.end_column)
         spans = self.spans[bisect_left(self.positions, start) : bisect_left(self.positions, end)]
         if spans and len(spans) < len(self.spans):
@@ -50,8 +51,14 @@ class Origins:
         elif span.line in self.inserted or span.end_line in self.inserted:
             shown = self.header
         else:
-            shown = Span(span.source, self._line(span.line), span.column, self._line(span.end_line), span.end_column)
+            shown = Span(
+                span.source,
+                self._line_in_file(span.line),
+                span.column,
+                self._line_in_file(span.end_line),
+                span.end_column,
+            )
         return MappedSpan(span.source, shown.line, shown.column, shown.end_line, shown.end_column, span)
 
-    def _line(self, line_of_code: int) -> int:
+    def _line_in_file(self, line_of_code: int) -> int:
         return line_of_code - self.extra_lines * (line_of_code >= self.inserted.stop)

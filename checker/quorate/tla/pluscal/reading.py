@@ -17,8 +17,8 @@ class UntranslatedAlgorithm(Protocol):
     """An algorithm without a translation between markers."""
 
     @property
-    def names(self) -> set[str]:
-        """Those that its translation would declare."""
+    def fresh_names(self) -> set[str]:
+        """The names that its translation would declare."""
 
 
 @frozen

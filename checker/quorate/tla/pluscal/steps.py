@@ -12,7 +12,7 @@ from quorate.tla.pluscal.tokens import Token
 
 @frozen
 class Step:
-    """Its body has no labels and no loops, and each path through it ends with one jump."""
+    """The statements that run from a label. The body has no labels or loops, and each path ends with one jump."""
 
     label: Token
     body: s.Body
@@ -24,7 +24,7 @@ def split_steps(body: s.Body, successor: str) -> Iterator[Step]:
         rest = body[position + 1 :]
         if statement.label:
             label = statement.label.name
-            yield Step(label, _until_label((replace(statement, label=None), *rest), successor, label))
+            yield Step(label, _statements_until_label((replace(statement, label=None), *rest), successor, label))
         if isinstance(statement, s.While):
             assert statement.label is not None
             yield from _split_branches(statement.bodies, statement.label.name.text)
@@ -40,7 +40,7 @@ def _split_branches(bodies: tuple[s.Body, ...], successor: str) -> Iterator[Step
 
     This is the order of `pcal`. It matters because TLC orders strings, and so breaks ties, by their first occurrence.
     """
-    starts = [next((index for index, each in enumerate(body) if each.label), len(body)) for body in bodies]
+    starts = [next((index for index, statement in enumerate(body) if statement.label), len(body)) for body in bodies]
     for body, start in zip(bodies, starts, strict=True):
         yield from split_steps(body[start:], successor)
     for body, start in zip(bodies, starts, strict=True):
@@ -52,7 +52,7 @@ def _next_label(rest: s.Body, successor: str) -> str:
     return rest[0].label.name.text if rest and rest[0].label else successor
 
 
-def _until_label(body: s.Body, successor: str, step: Token) -> s.Body:
+def _statements_until_label(body: s.Body, successor: str, step: Token) -> s.Body:
     """Return the statements before the first label, with a jump at the end of each path."""
 
     def goto(label: str) -> s.Goto:
@@ -63,14 +63,18 @@ def _until_label(body: s.Body, successor: str, step: Token) -> s.Body:
         if statement.label:
             return *before, goto(statement.label.name.text)
         if isinstance(statement, s.While):
-            iteration = _until_label(statement.bodies[0], step.text, step)
+            iteration = _statements_until_label(statement.bodies[0], step.text, step)
             if statement.condition.is_true:
                 return iteration
-            return (s.If(statement.span, (iteration, _until_label(rest, successor, step)), statement.condition),)
+            return (
+                s.If(statement.span, (iteration, _statements_until_label(rest, successor, step)), statement.condition),
+            )
         if s.may_end_step(statement):
             after = _next_label(rest, successor)
             if isinstance(statement, s.Compound):
-                statement = replace(statement, bodies=tuple(_until_label(b, after, step) for b in statement.bodies))
+                statement = replace(
+                    statement, bodies=tuple(_statements_until_label(b, after, step) for b in statement.bodies)
+                )
             elif isinstance(statement, s.Call) and not statement.then:
                 statement = replace(statement, then=goto(after))
             return *before, statement

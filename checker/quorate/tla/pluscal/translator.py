@@ -6,13 +6,13 @@ from collections.abc import Iterable, Iterator
 
 from quorate.tla.errors import BadAlgorithm
 from quorate.tla.pluscal import syntax as s
-from quorate.tla.pluscal.actions import ActionWriter, Scope, first_label, quoted
+from quorate.tla.pluscal.actions import ActionWriter, Scope, first_label, quote_label
 from quorate.tla.pluscal.calls import refuse_lost_parameters
 from quorate.tla.pluscal.fairness import write_fairness
 from quorate.tla.pluscal.labels import add_labels
-from quorate.tla.pluscal.layout import Block, above, beside, bulleted, conjunction, listed, word
+from quorate.tla.pluscal.layout import Block, above, beside, bullet_list, conjunction, join_wrapped, word
 from quorate.tla.pluscal.macros import expand_macros
-from quorate.tla.pluscal.names import rename
+from quorate.tla.pluscal.names import make_names_unique
 from quorate.tla.pluscal.options import Options
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.pluscal.steps import split_steps
@@ -23,7 +23,7 @@ def translate(algorithm: s.Algorithm, options: Options) -> Block:
     """Return the declarations and definitions. Raises a Refusal."""
     algorithm = add_labels(expand_macros(algorithm), options)
     refuse_lost_parameters(algorithm)
-    algorithm, renamings = rename(algorithm)
+    algorithm, renamings = make_names_unique(algorithm)
     units = _Translator(algorithm, options).write_units()
     return above(*(f"\\* {note}" for note in renamings), *(part for unit in units for part in (unit, "")))
 
@@ -33,11 +33,11 @@ def has_done_step(algorithm: s.Algorithm, options: Options) -> bool:
     return _Translator(add_labels(expand_macros(algorithm), options), options).has_done_step
 
 
-def is_endless(algorithm: s.Algorithm) -> bool:
+def never_terminates(algorithm: s.Algorithm) -> bool:
     """Whether no run can end, whatever the constants are. A set of processes may be empty. Raises a Refusal."""
     algorithm = expand_macros(algorithm)
     threads = (thread for thread in algorithm.threads if not (isinstance(thread, s.Process) and thread.is_set))
-    return s.DONE not in _goto_targets(algorithm) and any(map(_is_endless_loop, threads))
+    return s.DONE not in _goto_targets(algorithm) and any(map(_is_infinite_loop, threads))
 
 
 def _goto_targets(algorithm: s.Algorithm) -> set[str]:
@@ -48,7 +48,7 @@ def _goto_targets(algorithm: s.Algorithm) -> set[str]:
     return {jump.target.text for jump in jumps if isinstance(jump, s.Goto)}
 
 
-def _is_endless_loop(routine: s.Routine) -> bool:
+def _is_infinite_loop(routine: s.Routine) -> bool:
     first = routine.body[0]
     return len(routine.body) == 1 and isinstance(first, s.While) and first.condition.is_true
 
@@ -62,10 +62,10 @@ class _Translator:
         self._algorithm, self._options, self._span = algorithm, options, algorithm.name.span
         targets = _goto_targets(algorithm)
         self._has_pc = bool(options.keeps_pc or targets or algorithm.procedures) or not all(
-            _is_endless_loop(thread) and [label.fairness for label in thread.labels] == [None]
+            _is_infinite_loop(thread) and [label.fairness for label in thread.labels] == [None]
             for thread in algorithm.threads
         )
-        self._may_end = options.keeps_pc or s.DONE in targets or not any(map(_is_endless_loop, algorithm.threads))
+        self._may_end = options.keeps_pc or s.DONE in targets or not any(map(_is_infinite_loop, algorithm.threads))
         self.has_done_step = self._may_end if options.has_done_step is None else options.has_done_step and self._has_pc
         self._globals = [Token("pc", self._span)] if self._has_pc else []
         self._globals += _names(algorithm.variables)
@@ -93,33 +93,33 @@ class _Translator:
         if unset := [binding.name for binding in bindings if binding.value is None]:
             yield beside("CONSTANT ", word(DEFAULT_VALUE, unset[0].span))
         if algorithm.definitions:
-            yield from self._declare(self._globals)
+            yield from self._declare_variables(self._globals)
             yield algorithm.definitions.lay_out()
-            yield from self._declare(self._locals)
+            yield from self._declare_variables(self._locals)
         else:
-            yield from self._declare(self._globals + self._locals)
-        yield self._define("vars", beside("<< ", listed(self._scope(None).variables or [""]), " >>"))
+            yield from self._declare_variables(self._globals + self._locals)
+        yield self._define("vars", beside("<< ", join_wrapped(self._scope(None).variables or [""]), " >>"))
         if algorithm.processes:
             brackets = [("()" if process.is_set else "{}", process.identity) for process in algorithm.processes]
             sets = [beside(pair[0], identity.lay_out(), pair[1]) for pair, identity in brackets]
-            yield self._define("ProcSet", listed(sets, " \\cup"))
-        yield self._define("Init", bulleted("/\\", [*self._initial_conditions()] or ["TRUE"]))
+            yield self._define("ProcSet", join_wrapped(sets, " \\cup"))
+        yield self._define("Init", bullet_list("/\\", [*self._initial_conditions()] or ["TRUE"]))
         for routine in algorithm.routines:
-            yield from self._actions(routine)
+            yield from self._write_actions(routine)
         is_done = '\\A self \\in ProcSet: pc[self] = "Done"' if algorithm.processes else 'pc = "Done"'
         if self.has_done_step:
-            yield self._define("Terminating", bulleted("/\\", [is_done, "UNCHANGED vars"]))
+            yield self._define("Terminating", bullet_list("/\\", [is_done, "UNCHANGED vars"]))
         if self._has_pc or algorithm.processes:
-            yield self._define("Next", bulleted("\\/", self._next_disjuncts()))
+            yield self._define("Next", bullet_list("\\/", self._next_disjuncts()))
         fairness = write_fairness(algorithm, self._options, self._scope_of)
         yield self._define("Spec", conjunction([word("Init /\\ [][Next]_vars", self._span), *fairness]))
         if self._may_end:
             yield self._define("Termination", f"<>({is_done})")
 
     @staticmethod
-    def _declare(names: list[Token]) -> Iterator[Block]:
+    def _declare_variables(names: list[Token]) -> Iterator[Block]:
         if names:
-            yield beside("VARIABLES ", listed([word(name.text, name.span) for name in names]))
+            yield beside("VARIABLES ", join_wrapped([word(name.text, name.span) for name in names]))
 
     # --- the initial predicate ----------------------------------------------------------------------
 
@@ -134,10 +134,12 @@ class _Translator:
         if algorithm.procedures:
             yield self._for_all_processes("stack", word("<< >>"))
         if self._has_pc and len(algorithm.threads) == 1:
-            yield self._for_all_processes("pc", quoted(first_label(algorithm.threads[0])))
+            yield self._for_all_processes("pc", quote_label(first_label(algorithm.threads[0])))
         elif self._has_pc:
             first, *others = (
-                beside("self \\in " if p.is_set else "self = ", p.identity.lay_out(), " -> ", quoted(first_label(p)))
+                beside(
+                    "self \\in " if p.is_set else "self = ", p.identity.lay_out(), " -> ", quote_label(first_label(p))
+                )
                 for p in algorithm.processes
             )
             yield self._for_all_processes("pc", above(beside("CASE ", first), *(beside("  [] ", x) for x in others)))
@@ -162,43 +164,45 @@ class _Translator:
 
     def _refuse_choice_by_process(self, binding: s.Binding) -> None:
         """Raise BadAlgorithm if the set of initial values can differ by process, since all choose from the same."""
-        for name in binding.value.names() if binding.value else ():
+        for name in binding.value.fresh_names() if binding.value else ():
             if name.text in self._per_process:
                 message = f"`pcal` would choose `{binding.name.text}` by the `{name.text}` of another process"
                 raise BadAlgorithm(message, name.span, "choose the value in the first step, with `with`")
 
     # --- the next-state relation --------------------------------------------------------------------
 
-    def _applied(self, name: Token, routine: s.Routine) -> Block:
+    def _action_name(self, name: Token, routine: s.Routine) -> Block:
         """Return the name of an action of a routine, with its parameter if it has one."""
         has_self = routine.is_set if isinstance(routine, s.Process) else bool(self._algorithm.processes)
         return word(name.text + "(self)" * has_self, name.span)
 
-    def _actions(self, routine: s.Routine) -> Iterator[Block]:
+    def _write_actions(self, routine: s.Routine) -> Iterator[Block]:
         writer = ActionWriter(self._algorithm, routine, self._scope_of(routine))
         steps = list(split_steps(routine.body, s.ERROR if isinstance(routine, s.Procedure) else s.DONE))
         is_main = routine is self._algorithm.main
         if not self._has_pc:
             name = Token("Next", steps[0].label.span) if is_main else routine.name
-            yield beside(self._applied(name, routine), " == ", writer.write_action(steps[0]))
+            yield beside(self._action_name(name, routine), " == ", writer.write_action(steps[0]))
             return
         for step in steps:
-            yield beside(self._applied(step.label, routine), " == ", writer.write_action(step))
+            yield beside(self._action_name(step.label, routine), " == ", writer.write_action(step))
         if not is_main:
-            actions = listed([self._applied(step.label, routine) for step in steps], " \\/")
-            yield beside(self._applied(routine.name, routine), " == ", actions)
+            actions = join_wrapped([self._action_name(step.label, routine) for step in steps], " \\/")
+            yield beside(self._action_name(routine.name, routine), " == ", actions)
 
     def _next_disjuncts(self) -> Iterator[Block]:
         algorithm = self._algorithm
-        procedures = [self._applied(procedure.name, procedure) for procedure in algorithm.procedures]
+        procedures = [self._action_name(procedure.name, procedure) for procedure in algorithm.procedures]
         if algorithm.main:
-            labels = [self._applied(label.name, algorithm.main) for label in algorithm.main.labels]
-            yield listed(procedures + labels, " \\/")
-        yield from (self._applied(process.name, process) for process in algorithm.processes if not process.is_set)
+            labels = [self._action_name(label.name, algorithm.main) for label in algorithm.main.labels]
+            yield join_wrapped(procedures + labels, " \\/")
+        yield from (self._action_name(process.name, process) for process in algorithm.processes if not process.is_set)
         if procedures and algorithm.processes:
-            yield beside("\\E self \\in ProcSet: ", listed(procedures, " \\/"))
+            yield beside("\\E self \\in ProcSet: ", join_wrapped(procedures, " \\/"))
         for process in algorithm.processes:
             if process.is_set:
-                yield beside("\\E self \\in ", process.identity.lay_out(), ": ", self._applied(process.name, process))
+                yield beside(
+                    "\\E self \\in ", process.identity.lay_out(), ": ", self._action_name(process.name, process)
+                )
         if self.has_done_step:
             yield word("Terminating", self._span)

@@ -7,7 +7,7 @@ from itertools import accumulate
 
 from quorate.source import Source, Span
 from quorate.tla.errors import BadAlgorithm, Refusal
-from quorate.tla.lexical import Text, module_starts, separated
+from quorate.tla.lexical import Text, module_starts, separate_comments
 from quorate.tla.modules import parse_reading
 from quorate.tla.nesting import check_nesting
 from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
@@ -24,14 +24,14 @@ _CHECKSUMS = re.compile(
 def update_translation(source: Source) -> list[TextChange]:
     """Return the changes in order, or none if the translation is current. Raises a Refusal."""
     for start in module_starts(source):
-        check_nesting(text := separated(source, start))
+        check_nesting(text := separate_comments(source, start))
         if algorithm := find_algorithm(text):
             if algorithm.has_translation and algorithm.is_current:
                 return []
             _check_markers(text)
             changes = _replace_translation(source, algorithm)
-            if not _is_safe(text, algorithm, _apply_changes(source, changes), start):
-                raise _unsafe_markers(algorithm)
+            if not _changes_only_translation(text, algorithm, _apply_changes(source, changes), start):
+                raise _unsafe_markers_error(algorithm)
             return changes
     hint = "begin one in a comment of the module, with `(* --algorithm Name`"
     raise BadAlgorithm(f"`{source.name}` has no algorithm of PlusCal", Span(source, 1, 1, 1, 1), hint)
@@ -76,29 +76,29 @@ def _apply_changes(source: Source, changes: list[TextChange]) -> Source:
     return Source(source.name, text)
 
 
-def _is_safe(text: Text, algorithm: EmbeddedAlgorithm, new_source: Source, start: int) -> bool:
+def _changes_only_translation(text: Text, algorithm: EmbeddedAlgorithm, new_source: Source, start: int) -> bool:
     """Whether the new module parses, has a current translation of the same algorithm, and is otherwise the same."""
     try:
-        check_nesting(new_text := separated(new_source, start))
+        check_nesting(new_text := separate_comments(new_source, start))
         parse_reading(Reading(new_text))
         new = find_algorithm(new_text)
         if new is None or new.markers is None or new.words != algorithm.words or not new.is_current:
             return False
         new_rows = new.replaced_rows() if algorithm.markers else range(new.markers[0] - 1, new.markers[1])
-        is_rest_same = _outside(text, algorithm.replaced_rows()) == _outside(new_text, new_rows)
+        is_rest_same = _text_outside(text, algorithm.replaced_rows()) == _text_outside(new_text, new_rows)
         return is_rest_same and read_options(new_source) == read_options(text.source)
     except Refusal:
         return False
 
 
-def _outside(text: Text, rows: range) -> tuple[list[str], list[str]]:
+def _text_outside(text: Text, rows: range) -> tuple[list[str], list[str]]:
     """Return the lines of code and the whole comments that are not within some rows, without checksums."""
     code = [line.rstrip() for row, line in enumerate(text.code.split("\n")) if row not in rows]
     comments = (x.text for x in text.comments if x.span.line - 1 not in rows or x.span.end_line - 1 not in rows)
     return code, [_CHECKSUMS.sub("", comment) for comment in comments]
 
 
-def _unsafe_markers(algorithm: EmbeddedAlgorithm) -> BadAlgorithm:
+def _unsafe_markers_error(algorithm: EmbeddedAlgorithm) -> BadAlgorithm:
     line = algorithm.markers[0] if algorithm.markers else algorithm.header.line
     message = "a new translation would change more than the translation, so the file is not written"
     hint = (

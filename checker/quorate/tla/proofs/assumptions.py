@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from itertools import chain, islice, permutations, product
 from typing import TypeAlias
 
-from quorate.tla.runs import Runs
+from quorate.tla.runs import VerdictMapper
 from quorate.tla.translate.terms import Constant
 from quorate.tla.values import Function, ModelValue, Value
 
@@ -16,10 +16,12 @@ Alternatives: TypeAlias = tuple[str, ...]
 """Formulas about the same constants, the weakest first. The last one is assumed until a proof is found."""
 
 
-def propose_assumptions(runs: Runs) -> Iterator[Alternatives]:
+def propose_assumptions(runs: VerdictMapper) -> Iterator[Alternatives]:
     """Yield that each switch is as configured, and that each number has the sign of its configured value."""
     root = runs.translation.model.root
-    for name, value in ((each.word, each.value) for each in runs.written.constants.values() if root.find(each.word)):
+    for name, value in (
+        (constant.word, constant.value) for constant in runs.written.constants.values() if root.find(constant.word)
+    ):
         if isinstance(value, bool):
             yield (f"{name} = {str(value).upper()}",)
         elif isinstance(value, int) and root.find("\\geq"):
@@ -34,21 +36,30 @@ def unconfigured_constants(values: Mapping[Constant, Value], sorts: Mapping[Cons
 
     Those with model values differ together, unless a renaming within the `sorts` gives each its configured value.
     """
-    if unlike := [each for each, value in values.items() if not _is_like(value, each.value)]:
+    if unlike := [constant for constant, value in values.items() if not _resembles_configured(value, constant.value)]:
         return unlike
-    related = {each: value for each, value in values.items() if _model_values((value, each.value))}
+    related = {constant: value for constant, value in values.items() if _model_values((value, constant.value))}
     renamings = islice(_renamings(related, sorts), _MAX_RENAMINGS)
-    is_renamed = any(all(_rename(value, names) == each.value for each, value in related.items()) for names in renamings)
-    return [each for each, value in values.items() if (not is_renamed if each in related else value != each.value)]
+    is_renamed = any(
+        all(_rename(value, names) == constant.value for constant, value in related.items()) for names in renamings
+    )
+    return [
+        constant
+        for constant, value in values.items()
+        if (not is_renamed if constant in related else value != constant.value)
+    ]
 
 
 def _renamings(values: Mapping[Constant, Value], sorts: Mapping[Constant, Value]) -> Iterator[dict[Value, Value]]:
     """Yield the bijections from the elements that the values mention to those that the configured values mention."""
-    found, configured = _model_values(tuple(values.values())), _model_values(tuple(each.value for each in values))
-    sources = [sorted(found & _model_values(members), key=repr) for members in sorts.values()]
+    mentioned, configured = (
+        _model_values(tuple(values.values())),
+        _model_values(tuple(constant.value for constant in values)),
+    )
+    sources = [sorted(mentioned & _model_values(members), key=repr) for members in sorts.values()]
     targets = [sorted(configured & _model_values(sort.value), key=repr) for sort in sorts]
     if [*map(len, sources)] == [*map(len, targets)]:
-        for orders in product(*(islice(permutations(each), _MAX_RENAMINGS) for each in targets)):
+        for orders in product(*(islice(permutations(target), _MAX_RENAMINGS) for target in targets)):
             yield dict(zip(chain(*sources), chain(*orders), strict=True))
 
 
@@ -56,7 +67,7 @@ def _model_values(value: Value) -> set[Value]:
     if isinstance(value, Function):
         return _model_values(tuple(value.items()))
     if isinstance(value, frozenset | tuple):
-        return {each for part in value for each in _model_values(part)}
+        return {atom for part in value for atom in _model_values(part)}
     return {value} if isinstance(value, ModelValue) else set()
 
 
@@ -68,7 +79,8 @@ def _rename(value: Value, names: Mapping[Value, Value]) -> Value:
     return names.get(value, value)
 
 
-def _is_like(value: Value, configured: Value) -> bool:
+def _resembles_configured(value: Value, configured: Value) -> bool:
+    """Whether a value has the truth or the sign of the configured one, or is a quorum system if that is one."""
     if isinstance(configured, bool):
         return value == configured
     if isinstance(configured, int) and isinstance(value, int):
@@ -77,6 +89,7 @@ def _is_like(value: Value, configured: Value) -> bool:
 
 
 def _are_quorums(value: Value) -> bool:
+    """Whether a value is a set of sets of which any two intersect."""
     if not isinstance(value, frozenset) or not value:
         return False
     return all(isinstance(p, frozenset) and isinstance(q, frozenset) and p & q for p, q in product(value, repeat=2))

@@ -13,7 +13,7 @@ from quorate.language.ir import build
 from quorate.language.traverse import rewrite_bottom_up, substitute, subterms, with_fresh_uids
 
 
-def expand(formula: ir.Expr, analysis: Analysis, is_kept: Callable[[str], bool]) -> ir.Expr:
+def expand(formula: ir.Expr, analysis: Analysis, keeps_call: Callable[[str], bool]) -> ir.Expr:
     """Return the formula without `let`, without calls that are not kept, and without lookups in computed maps.
 
     A `forall` over several kinds of values becomes one for each kind, unless they are only used as keys.
@@ -21,7 +21,7 @@ def expand(formula: ir.Expr, analysis: Analysis, is_kept: Callable[[str], bool])
 
     def reduce(part: ir.Expr) -> ir.Expr:
         match part:
-            case ir.Call(name) if not is_kept(name):
+            case ir.Call(name) if not keeps_call(name):
                 return rewrite_bottom_up(analysis.unfold_call(part), reduce)
             case ir.LetIn(binder, value, body):
                 return rewrite_bottom_up(substitute(body, {binder.uid: value}), reduce)
@@ -51,17 +51,19 @@ def _split_cases(formula: ir.Quantified, spec: ir.Spec) -> list[ir.Expr]:
     uses = Counter(part.uid for part in parts if isinstance(part, ir.Local))
     uses -= Counter(part.key.uid for part in parts if isinstance(part, ir.At) and isinstance(part.key, ir.Local))
     for binder in formula.binders:
-        if binder.domain is None and uses[binder.uid] and (cases := [*_cases(binder, spec)]):
-            return [with_fresh_uids(substitute(_with_names(formula, binder, new), {binder.uid: x})) for new, x in cases]
+        if binder.domain is None and uses[binder.uid] and (cases := [*_value_cases(binder, spec)]):
+            return [
+                with_fresh_uids(substitute(_replace_binder(formula, binder, new), {binder.uid: x})) for new, x in cases
+            ]
     return []
 
 
-def _with_names(formula: ir.Quantified, old: ir.Binder, new: Sequence[ir.Binder]) -> ir.Expr:
-    names = tuple(name for each in formula.binders for name in (new if each is old else [each]))
+def _replace_binder(formula: ir.Quantified, old: ir.Binder, new: Sequence[ir.Binder]) -> ir.Expr:
+    names = tuple(name for binder in formula.binders for name in (new if binder is old else [binder]))
     return replace(formula, binders=names) if names else formula.body
 
 
-def _cases(binder: ir.Binder, spec: ir.Spec) -> Iterator[tuple[list[ir.Binder], ir.Expr]]:
+def _value_cases(binder: ir.Binder, spec: ir.Spec) -> Iterator[tuple[list[ir.Binder], ir.Expr]]:
     """Yield the value of each case of an option or a union, after the names that it has."""
     type_, span = binder.type, binder.span
     if isinstance(type_, ty.Option):
@@ -73,7 +75,7 @@ def _cases(binder: ir.Binder, spec: ir.Spec) -> Iterator[tuple[list[ir.Binder], 
         for position, member in enumerate(union.members.values()):
             name = ir.Binder(binder.name, member, None, span)
             fields: list[ir.Expr] = [ir.NoneValue(type=ty.erase_ranges(option), span=span) for _, option in options]
-            is_single = any(ty.Enum(each.name) == member and len(each.values) == 1 for each in spec.enums)
+            is_single = any(ty.Enum(enum.name) == member and len(enum.values) == 1 for enum in spec.enums)
             value = ir.Const(0, type=member, span=span) if is_single else build.use(name)
             fields[position] = ir.Lift(value, type=fields[position].type, span=span)
             yield (

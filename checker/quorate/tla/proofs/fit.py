@@ -7,15 +7,15 @@ from dataclasses import replace
 
 from quorate.tla.direct.assumptions import BRIEF_WORK
 from quorate.tla.errors import BadConfiguration, Unsupported
-from quorate.tla.loading import LoadedModule, deep_calls
+from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.model import Model
-from quorate.tla.resolve.scopes import origin
+from quorate.tla.resolve.scopes import definition_key
 
 
-def require_fit(saved: Request) -> None:
-    """Raises a Refusal if the configuration names what a saved proof cannot see, or falsifies its assumptions."""
-    with deep_calls(saved.path):
+def require_matching_config(saved: Request) -> None:
+    """Raise a Refusal if the configuration names what a saved proof cannot see, or falsifies its assumptions."""
+    with allow_deep_calls(saved.path):
         try:
             model = LoadedModule(replace(saved, for_proof=False), work=BRIEF_WORK).model
         except Unsupported:  # a proof does without some settings that no check accepts
@@ -29,5 +29,8 @@ def require_fit(saved: Request) -> None:
 def _is_hidden(name: str, model: Model) -> bool:
     """Whether a module that the root extends has a meaning for a name, and the root has none or another one."""
     bases = (base for base in model.modules.bases(model.modules.root) if not base.in_library)
-    meanings, own = (model.scope_of(base).find(name) for base in bases), model.root.find(name)
-    return any(each and (not own or origin(each, name) != origin(own, name)) for each in meanings)
+    meanings, in_root = (model.scope_of(base).find(name) for base in bases), model.root.find(name)
+    return any(
+        meaning and (not in_root or definition_key(meaning, name) != definition_key(in_root, name))
+        for meaning in meanings
+    )

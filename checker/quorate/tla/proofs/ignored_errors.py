@@ -6,18 +6,18 @@ evaluates many of these. Any operator can have an operand of the wrong kind ther
 
 from __future__ import annotations
 
-from quorate.tla.resolve.expressions import Expr, Op, reachable_from
+from quorate.tla.resolve.expressions import Expr, Op, walk_reachable
 from quorate.tla.translate.clashes import has_mixed_collections
 from quorate.tla.translate.translation import Translation
 
 
 def find_ignored_errors(translation: Translation) -> list[str]:
     """Return the words for each kind of error that the module may have."""
-    reachable = reachable_from([formula.expr for formula in translation.translated_formulas()])
-    ty, parts = translation.ty, [each for each in reachable if isinstance(each, Expr)]
+    reachable = walk_reachable([formula.expr for formula in translation.translated_formulas()])
+    ty, parts = translation.ty, [part for part in reachable if isinstance(part, Expr)]
     kinds = {
         "errors in fairness": translation.has_guarded_properties and not translation.has_all_fairness,
-        "comparisons of different kinds": bool(ty.clashes) or ty.has_mixed_tests or has_mixed_collections(ty),
+        "comparisons of different kinds": bool(ty.incomparable_at) or ty.has_mixed_tests or has_mixed_collections(ty),
         "errors in unused values": True,
         "32-bit overflow": any(map(_may_overflow, parts)),
     }

@@ -51,7 +51,7 @@ def keys_of(whole: ir.Expr) -> ir.Expr:
     return build.set_where(key, build.compare(value, "!=", ir.NoneValue(type=value.type, span=whole.span)))
 
 
-def keyed_by(expr: ir.Expr) -> ir.Expr | None:
+def map_of_key_set(expr: ir.Expr) -> ir.Expr | None:
     """Return the map if the expression is the set of its keys."""
     match expr:
         case ir.SetOf((key,), ir.Binary("!=", ir.At(whole, ir.Local() as used), ir.NoneValue()), ir.Local() as item):
@@ -73,7 +73,7 @@ def conjunction(items: Sequence[ir.Expr]) -> ir.Expr:
     return build.all_of([item for item in items if _truth_of(item) is not True] or items[:1])
 
 
-def choice(test: ir.Expr, then: ir.Expr, otherwise: ir.Expr) -> ir.Expr:
+def conditional(test: ir.Expr, then: ir.Expr, otherwise: ir.Expr) -> ir.Expr:
     """Return `if test then … else …` in its simplest form."""
     if (truth := _truth_of(test)) is not None:
         return then if truth else otherwise

@@ -14,11 +14,11 @@ from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.language.traverse import binders, subterms
 from quorate.support.frozen import frozen
-from quorate.tla.proofs.module_terms import keyed_by
-from quorate.tla.translate.types import Indexed, Map, Record, SetOf, Tuple, Type, Types, find
+from quorate.tla.proofs.module_terms import map_of_key_set
+from quorate.tla.translate.types import Indexed, Map, Record, SetOf, Tuple, Type, Types, find_member
 from quorate.tla.values import Atom, ModelValue
 from quorate.tla.write.names import field_name
-from quorate.tla.write.spec import Written
+from quorate.tla.write.spec import WrittenSpec
 
 
 @frozen
@@ -64,13 +64,13 @@ def function_notation(keys: Notation, values: Notation, *, is_partial: bool = Fa
 class Notations:
     """The notations of the expressions about one translation. `bound` has those of bound names, by uid."""
 
-    def __init__(self, spec: ir.Spec, written: Written, types: Types) -> None:
+    def __init__(self, spec: ir.Spec, written: WrittenSpec, types: Types) -> None:
         self._spec, self._written, self._ty = spec, written, types
         self.bound: dict[int, Notation] = {}
 
     def atoms(self, enum: ty.Enum) -> list[Atom | bool]:
         """Return the values that the module has for those of an enum."""
-        names = next(each.values for each in self._spec.enums if each.name == enum.name)
+        names = next(declared.values for declared in self._spec.enums if declared.name == enum.name)
         return [self._written.types.atoms[name] for name in names]
 
     def has_only_model_values(self, type_: ty.Type) -> bool:
@@ -79,80 +79,80 @@ class Notations:
             return all(isinstance(atom, ModelValue) for atom in self.atoms(type_))
         return isinstance(type_, ty.Sort)
 
-    def _of_variable(self, name: str) -> Notation:
-        """Return that of a variable of the spec. A constant is plain."""
+    def _variable_notation(self, name: str) -> Notation:
+        """Return the notation of a variable of the spec. A constant is plain."""
         variables = self._written.variables
-        return self._of_type(self._ty.variable(variables[name])) if name in variables else PLAIN
+        return self._type_notation(self._ty.variable_type(variables[name])) if name in variables else PLAIN
 
-    def of_field(self, record: ty.Type, field: str) -> Notation:
+    def field_notation(self, record: ty.Type, field: str) -> Notation:
         product = self._written.types.products[ty.show(record)]
         key = field_key(product, field)
         if isinstance(product, Record):
-            return self._of_type(self._ty.field(product, str(key)))
-        return self._of_type(product.items[int(key) - 1])
+            return self._type_notation(self._ty.field_type(product, str(key)))
+        return self._type_notation(product.items[int(key) - 1])
 
     def sentinel(self, option: ty.Type, notation: Notation) -> Atom:
         """Return the value for none. If the notation has none, any value outside of the option's item type will do."""
         assert isinstance(option, ty.Option)
         if notation.sentinel is not None:
             return notation.sentinel
-        known, taken = self._written.types.sentinels, self._written.types.atoms.values()
+        sentinels, taken = self._written.types.sentinels, self._written.types.atoms.values()
         words = (f"none{'_' * length}" for length in count())
-        others = (atom for atom in chain(known.values(), words) if atom not in taken)
-        return known.get(ty.show(option.item)) or next(others)
+        others = (atom for atom in chain(sentinels.values(), words) if atom not in taken)
+        return sentinels.get(ty.show(option.item)) or next(others)
 
-    def of(self, expr: ir.Expr) -> Notation:
+    def notation_of(self, expr: ir.Expr) -> Notation:
         """Return the notation in which the expression needs no conversion."""
         match expr:
             case ir.Read(name):
-                return self._of_variable(name)
+                return self._variable_notation(name)
             case ir.Local(uid=uid):
                 return self.bound.get(uid, PLAIN)
             case ir.Lift(part) | ir.Unwrap(part):
-                return replace(self.of(part), sentinel=None)
+                return replace(self.notation_of(part), sentinel=None)
             case ir.Old(part) | ir.Prefix(part) | ir.Suffix(part) | ir.Append(part) | ir.WithAt(part):
-                return self.of(part)
+                return self.notation_of(part)
             case ir.At(whole):
-                return self.of(whole).values
+                return self.notation_of(whole).values
             case ir.FieldOf(whole) if ty.union_decl(self._spec, whole.type):
-                return replace(self.of(whole), sentinel=None)
+                return replace(self.notation_of(whole), sentinel=None)
             case ir.FieldOf(whole, field):
-                return self.of_field(whole.type, field)
+                return self.field_notation(whole.type, field)
             case (
                 ir.If(_, left, right) | ir.Concat(left, right) | ir.Binary("union" | "intersect" | "minus", left, right)
             ):
-                return self.common(left, right)
+                return self.common_notation(left, right)
             case ir.SetLiteral(items):
-                return set_notation(self.common(*items))
+                return set_notation(self.common_notation(*items))
             case ir.SeqLiteral(items):
-                return function_notation(PLAIN, self.common(*items))
-            case ir.SetOf() if (function := keyed_by(expr)) is not None:
-                return set_notation(self.of(function).keys)
+                return function_notation(PLAIN, self.common_notation(*items))
+            case ir.SetOf() if (function := map_of_key_set(expr)) is not None:
+                return set_notation(self.notation_of(function).keys)
             case ir.SetOf(item=item):
-                self.note_binders(expr)
-                return set_notation(self.of(item))
+                self.choose_for_binders(expr)
+                return set_notation(self.notation_of(item))
             case ir.MapOf(key, body):
-                self.note_binders(expr)
+                self.choose_for_binders(expr)
                 is_partial = key.sparse and isinstance(body.type, ty.Option)
-                return function_notation(self.bound[key.uid], self.of(body), is_partial=is_partial)
+                return function_notation(self.bound[key.uid], self.notation_of(body), is_partial=is_partial)
             case ir.Subsets(whole):
-                return set_notation(self.of(whole))
+                return set_notation(self.notation_of(whole))
             case ir.First(whole):
-                return self.of(whole).elements
+                return self.notation_of(whole).elements
             case ir.Extreme(binder=binder):
-                self.note_binders(expr)
+                self.choose_for_binders(expr)
                 return self.bound[binder.uid]
         return PLAIN
 
-    def common(self, *values: ir.Expr) -> Notation:
+    def common_notation(self, *values: ir.Expr) -> Notation:
         """Return the first notation of these values that is not plain."""
-        return next(filter(None, map(self.of, values)), PLAIN)
+        return next(filter(None, map(self.notation_of, values)), PLAIN)
 
-    def note_binders(self, expr: ir.Expr) -> None:
+    def choose_for_binders(self, expr: ir.Expr) -> None:
         """Choose the notations of the names that the expression binds."""
         for binder in binders(expr):
             if binder.domain is not None:
-                self.bound[binder.uid] = self.of(binder.domain).elements
+                self.bound[binder.uid] = self.notation_of(binder.domain).elements
             elif isinstance(binder.type, ty.Option):
                 sentinel = self.sentinel(binder.type, self._notation_of_use(binder, expr))
                 self.bound[binder.uid] = Notation(sentinel)
@@ -162,18 +162,18 @@ class Notations:
     def _notation_of_use(self, binder: ir.Binder, scope: ir.Expr) -> Notation:
         """Return the notation of the first function that the name is a key of. It spares a conversion there."""
         lookups = (part for part in subterms(scope) if isinstance(part, ir.At) and isinstance(part.key, ir.Local))
-        return next((self.of(x.operand).keys for x in lookups if x.key == build.use(binder)), PLAIN)
+        return next((self.notation_of(x.operand).keys for x in lookups if x.key == build.use(binder)), PLAIN)
 
-    def _of_type(self, type_: Type) -> Notation:
-        sentinel, set_, function = self._ty.sentinel(type_), find(type_, SetOf), find(type_, Indexed)
+    def _type_notation(self, type_: Type) -> Notation:
+        sentinel, set_, function = self._ty.sentinel(type_), find_member(type_, SetOf), find_member(type_, Indexed)
         if isinstance(function, Tuple):  # it is a record in the translation
             function = None
         return Notation(
             sentinel.atom if sentinel else None,
             isinstance(function, Map) and not self._ty.is_total(function),
-            (set_ and self._of_type(set_.item)) or None,
-            (function and self._of_type(self._ty.keys(function))) or None,
-            (function and self._of_type(self._ty.values(function))) or None,
+            (set_ and self._type_notation(set_.item)) or None,
+            (function and self._type_notation(self._ty.key_type(function))) or None,
+            (function and self._type_notation(self._ty.value_type(function))) or None,
         )
 
 

@@ -29,7 +29,7 @@ from quorate.tla.translate.translation import Translation
 from quorate.tla.translate.types import Record, Tuple
 from quorate.tla.values import Value
 from quorate.tla.write.names import field_name
-from quorate.tla.write.spec import Written
+from quorate.tla.write.spec import WrittenSpec
 
 _TOP, _TRUE, _FALSE = TlaScope(), Tla("TRUE"), Tla("FALSE")
 
@@ -37,12 +37,12 @@ _TOP, _TRUE, _FALSE = TlaScope(), Tla("TRUE"), Tla("FALSE")
 class ModulePrinter(TlaExpressions):
     """Prints formulas about `spec`, which is the translation with total maps. A union is printed as its member."""
 
-    def __init__(self, spec: ir.Spec, written: Written, translation: Translation) -> None:
+    def __init__(self, spec: ir.Spec, written: WrittenSpec, translation: Translation) -> None:
         self._written, self._ty, self._model = written, translation.ty, translation.model
-        words = {**written.variables, **{name: each.word for name, each in written.constants.items()}}
+        words = {**written.variables, **{name: constant.word for name, constant in written.constants.items()}}
         given = {("value", name): word for name, word in words.items()}
         given |= {("type", name): sort.word for name, sort in written.sorts.items()}
-        given |= {("taken", word): word for word in self._model.root.names}
+        given |= {("taken", word): word for word in self._model.root.fresh_names}
         super().__init__(with_total_maps(spec), Names(self._model.modules.root.name, given))
         self._notations = Notations(self.spec, written, translation.ty)
 
@@ -54,7 +54,7 @@ class ModulePrinter(TlaExpressions):
         """Return the lines of a list of the formulas, without those that are trivially true."""
         wholes = map(self._formula, formulas)
         printed = dict.fromkeys(part for whole in wholes for part in _operands(AND, whole))
-        return terms.bullets(AND, (each.lines() for each in printed if each != _TRUE))
+        return terms.bullets(AND, (conjunct.lines() for conjunct in printed if conjunct != _TRUE))
 
     def _formula(self, formula: ir.Expr) -> Tla:
         finite = FiniteDomains(self.analysis).restrict(expand(formula, self.analysis, self._is_in_module))
@@ -62,18 +62,19 @@ class ModulePrinter(TlaExpressions):
 
     def _is_in_module(self, name: str) -> bool:
         """Whether the root module has this definition, and a call needs no conversion of options."""
-        own, translated = self._model.root.find(name), self.analysis.definitions[name]
+        original, translated = self._model.root.find(name), self.analysis.definitions[name]
         types = [translated.type, *(parameter.type for parameter in translated.parameters)]
         return (
-            isinstance(own, Definition)
-            and own.span == self._written.origins[translated.span.line - 1]
-            and len(own.parameters) == len(translated.parameters)
+            isinstance(original, Definition)
+            and original.span == self._written.origins[translated.span.line - 1]
+            and len(original.parameters) == len(translated.parameters)
             and not any(isinstance(part, ty.Option) for type_ in types for part in ty.types_in(type_))
         )
 
     # --- types --------------------------------------------------------------------------------------
 
     def type_set(self, type_: ty.Type, notation: Notation = PLAIN) -> Tla:
+        """Return the set of all values of a type."""
         match type_:
             case ty.Range(low, high) if type_bounds_read(high):
                 return Tla("Int" if type_bounds_read(low) else "Nat")
@@ -101,9 +102,9 @@ class ModulePrinter(TlaExpressions):
                 return _union([self.type_set(member, notation) for member in union.members.values()])
             case ty.Record(name):
                 fields = ty.fields(self.spec, type_)
-                sets = [self.type_set(part, self._notations.of_field(type_, field)) for field, part in fields]
+                sets = [self.type_set(part, self._notations.field_notation(type_, field)) for field, part in fields]
                 if isinstance(product := self._written.types.products[name], Tuple):
-                    return Tla("({})".format(" \\X ".join(each.atom.text for each in sets)))
+                    return Tla("({})".format(" \\X ".join(factor.atom.text for factor in sets)))
                 return join_rows(
                     *list_rows("[", [(f"{x}: ", y) for x, y in zip(product.fields, sets, strict=True)], "]")
                 )
@@ -128,11 +129,13 @@ class ModulePrinter(TlaExpressions):
             case ir.Not(IsMember() as test):
                 return self._member_test(test, scope, is_wanted=False)
             case ir.And(items) | ir.Or(items):
-                return _junction(AND if isinstance(expr, ir.And) else OR, [self.term(each, scope) for each in items])
+                return _junction(
+                    AND if isinstance(expr, ir.And) else OR, [self.term(operand, scope) for operand in items]
+                )
             case ir.Binary("=>", left, right) if self.term(right, scope) == _FALSE:
                 *others, last = conjuncts(left)
                 denial = self.term(build.negate(last), scope)
-                return _implication(_junction(AND, [self.term(each, scope) for each in others]), denial)
+                return _implication(_junction(AND, [self.term(operand, scope) for operand in others]), denial)
             case ir.Binary("=>", left, right):
                 return _implication(self.term(left, scope), self.term(right, scope))
             case ir.Quantified("forall", where=None):
@@ -142,7 +145,9 @@ class ModulePrinter(TlaExpressions):
             case Field(whole, record, field):
                 return join_rows(Row("", self.term(whole, scope).atom, self._selector(record, field)))
             case ir.Construct(fields, type=ty.Record(name)):
-                return _product(self._written.types.products[name], [self.term(each, scope) for each in fields])
+                return _record_or_tuple(
+                    self._written.types.products[name], [self.term(operand, scope) for operand in fields]
+                )
             case ir.WithField(whole, field, value):
                 return self._except(whole, self._selector(expr.type, field), value, scope)
             case ir.WithAt(whole, key, value):
@@ -156,7 +161,7 @@ class ModulePrinter(TlaExpressions):
                 sign = "%" if operator == "%" else "\\div"
                 return infix(self.term(left, scope).atom, sign, self.term(right, scope).atom).atom
             case ir.Call(name, arguments):
-                return call(name, *(self.term(each, scope) for each in arguments))
+                return call(name, *(self.term(operand, scope) for operand in arguments))
         return super().term(expr, scope)
 
     def _selector(self, record: ty.Type, field: str) -> str:
@@ -200,7 +205,9 @@ class ModulePrinter(TlaExpressions):
                 for binder in binders:
                     name, inner = self.bind(binder, inner)
                     parameters.append(name)
-                return _recursion(again, parameters, self.term(body, inner), [self.term(x, outer) for x in arguments])
+                return _let_recursive(
+                    again, parameters, self.term(body, inner), [self.term(x, outer) for x in arguments]
+                )
             case ir.Recur(arguments) if scope.recursion:
                 return call(scope.recursion[0], *(self.term(each, scope) for each in arguments))
         raise AssertionError(f"no translation has a {type(expr).__name__}")
@@ -222,21 +229,21 @@ class ModulePrinter(TlaExpressions):
             Row(f"ELSE LET {last} == CHOOSE {last} \\in {rest} : {is_last} IN ", step),
             level=OPEN,
         )
-        return _recursion(again, [rest], body, [self._set_of((element,), expr.where, build.use(element), outer)])
+        return _let_recursive(again, [rest], body, [self._set_of((element,), expr.where, build.use(element), outer)])
 
     # --- unions -------------------------------------------------------------------------------------
 
     def _member_test(self, test: IsMember, scope: TlaScope, *, is_wanted: bool) -> Tla:
         """Return a test that compares no values of different kinds, except model values, as TLC demands."""
         value, member, members = self.term(test.operand, scope), test.member, test.members
-        model_values = [each for each in members if self._notations.has_only_model_values(each)]
-        rivals = [each for each in members if each != member and each not in model_values]
-        products = [self._written.types.products.get(ty.show(each)) for each in (member, *rivals)]
+        model_values = [other for other in members if self._notations.has_only_model_values(other)]
+        rivals = [other for other in members if other != member and other not in model_values]
+        products = [self._written.types.products.get(ty.show(other)) for other in (member, *rivals)]
         if member in model_values or (isinstance(member, ty.Enum) and not rivals):
             return self._is_in(value, [member], is_wanted=is_wanted)
         if isinstance(member, ty.Enum) or not rivals:
-            return self._is_in(value, [each for each in members if each != member], is_wanted=not is_wanted)
-        records = tuple(each for each in products if isinstance(each, Record))
+            return self._is_in(value, [other for other in members if other != member], is_wanted=not is_wanted)
+        records = tuple(product for product in products if isinstance(product, Record))
         if len(records) < len(products):
             return self._is_in(value, [member], is_wanted=is_wanted)
         guard = self._is_in(value, model_values, is_wanted=not is_wanted)
@@ -261,14 +268,14 @@ class ModulePrinter(TlaExpressions):
 
     def _record_test(self, value: Tla, records: tuple[Record, ...], *, is_wanted: bool) -> Tla:
         """Return the test for the first of the records: by a field such as `type`, if all have it, or by its fields."""
-        own = records[0]
-        for name in own.fields:
-            tags = self._ty.tags(own, name)
-            is_common = all(name in each.fields for each in records)
-            if tags and is_common and all(self._ty.tagged(records, name, tag) for tag in tags):
-                field = join_rows(Row("", value.atom, f".{field_key(own, field_name(name))}"))
+        wanted = records[0]
+        for name in wanted.fields:
+            tags = self._ty.field_literals(wanted, name)
+            is_common = all(name in record.fields for record in records)
+            if tags and is_common and all(self._ty.record_with_tag(records, name, tag) for tag in tags):
+                field = join_rows(Row("", value.atom, f".{field_key(wanted, field_name(name))}"))
                 return self._is_one_of(field, tags, is_wanted=is_wanted)
-        fields = terms.set_of([*map(self._literal, own.fields)])
+        fields = terms.set_of([*map(self._literal, wanted.fields)])
         return infix(Tla(f"DOMAIN {value.atom.text}"), "=" if is_wanted else "#", fields)
 
 
@@ -284,8 +291,8 @@ def _junction(operator: str, items: Sequence[Tla]) -> Tla:
     """Return a conjunction or disjunction without repeated items: the tests for a member and for its tag look alike."""
     neutral, decisive = (_TRUE, _FALSE) if operator == AND else (_FALSE, _TRUE)
     flat = (part for item in items for part in _operands(operator, item))
-    kept = [each for each in dict.fromkeys(flat) if each != neutral]
-    return decisive if decisive in kept else terms.junction(operator, kept or [neutral])
+    operands = [operand for operand in dict.fromkeys(flat) if operand != neutral]
+    return decisive if decisive in operands else terms.junction(operator, operands or [neutral])
 
 
 def _implication(premise: Tla, conclusion: Tla) -> Tla:
@@ -294,13 +301,13 @@ def _implication(premise: Tla, conclusion: Tla) -> Tla:
     return conclusion if premise == _TRUE else infix(premise, "=>", conclusion)
 
 
-def _product(product: Record | Tuple, values: Sequence[Tla]) -> Tla:
+def _record_or_tuple(product: Record | Tuple, values: Sequence[Tla]) -> Tla:
     if isinstance(product, Tuple):
-        return join_rows(*list_rows("<<", [("", each) for each in values], ">>"))
+        return join_rows(*list_rows("<<", [("", value) for value in values], ">>"))
     return join_rows(*list_rows("[", [(f"{x} |-> ", y) for x, y in zip(product.fields, values, strict=True)], "]"))
 
 
-def _recursion(name: str, parameters: Sequence[str], body: Tla, arguments: Sequence[Tla]) -> Tla:
+def _let_recursive(name: str, parameters: Sequence[str], body: Tla, arguments: Sequence[Tla]) -> Tla:
     return join_rows(
         Row("LET RECURSIVE ", call(name, *(Tla("_") for _ in parameters))),
         Row(f"    {call(name, *map(Tla, parameters)).text} == ", body),

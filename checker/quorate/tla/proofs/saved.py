@@ -18,12 +18,12 @@ from pathlib import Path
 from quorate.source import Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule
-from quorate.tla.lexical import Places, module_starts, read, separated
-from quorate.tla.request import ModuleChoice, Request
+from quorate.tla.lexical import Places, module_starts, read_source, separate_comments
+from quorate.tla.request import ModuleOptions, Request
 from quorate.verdict.repair import TextChange
 
-_MARK = "\\* quorate: prove"
-_OPTIONS_LINE = re.compile(rf"^{re.escape(_MARK)}\b(.*)$", re.MULTILINE)
+_OPTIONS_MARK = "\\* quorate: prove"
+_OPTIONS_LINE = re.compile(rf"^{re.escape(_OPTIONS_MARK)}\b(.*)$", re.MULTILINE)
 _OPTIONS, _RETRANSLATE = ("--config", "--lemma", "--without"), "--retranslate"
 _HEADING = "\\* `quorate infer --write` has saved this proof, and replaces it only while its checksum is "
 _CHECKSUM = re.compile(rf"(?<={re.escape(_HEADING)})\w*")
@@ -36,7 +36,7 @@ class Additions:
 
     libraries: Sequence[str]
     declarations: Sequence[str]
-    options: ModuleChoice
+    options: ModuleOptions
 
 
 # --- reading ----------------------------------------------------------------------------------------
@@ -44,7 +44,7 @@ class Additions:
 
 def is_saved_proof(path: str | Path) -> bool:
     try:
-        return os.path.isfile(path) and _OPTIONS_LINE.search(read(str(path)).text) is not None
+        return os.path.isfile(path) and _OPTIONS_LINE.search(read_source(str(path)).text) is not None
     except SpecError:
         return False
 
@@ -55,7 +55,7 @@ def saved_proofs_in(directory: Path) -> list[str]:
 
 def extended_modules(proof: str) -> list[str]:
     """Return the files beside a saved proof that it extends."""
-    clause = _EXTENDS.search(_code(read(proof)))
+    clause = _EXTENDS.search(_code_only(read_source(proof)))
     paths = (Path(proof).with_name(f"{name}.tla") for name in re.findall(r"\w+", clause[1] if clause else ""))
     return [str(path) for path in paths if path.is_file()]
 
@@ -70,8 +70,8 @@ def with_saved_options(request: Request) -> Request:
     """Return the request with the options in its module, if that is a saved proof. Raises a Refusal for wrong ones."""
     if request.is_saved or not is_saved_proof(request.path):
         return request
-    options = _read_options(read(request.path))
-    configs = [os.path.normpath(Path(request.path).parent / each) for each in options.configs]
+    options = _read_options(read_source(request.path))
+    configs = [os.path.normpath(Path(request.path).parent / config) for config in options.configs]
     saved_without = tuple(name for name in dict.fromkeys(options.without) if name not in request.without)
     return replace(
         request,
@@ -107,7 +107,7 @@ def find_saved_proof(request: Request) -> Request | None:
     return with_saved_options(replace(request, path=proofs[0], config=None)) if proofs else None
 
 
-def _read_options(source: Source) -> ModuleChoice:
+def _read_options(source: Source) -> ModuleOptions:
     line = _OPTIONS_LINE.search(source.text)
     assert line is not None
     try:
@@ -116,19 +116,19 @@ def _read_options(source: Source) -> ModuleChoice:
         words = [line[1]]
     paired, place = [word for word in words if word != _RETRANSLATE], Places(source).span(*line.span())
     if len(paired) % 2 or not {*paired[::2]} <= {*_OPTIONS}:
-        hint = f"write only `{_RETRANSLATE}`, and {', '.join(f'`{each}`' for each in _OPTIONS)}, each with one value"
+        hint = f"write only `{_RETRANSLATE}`, and {', '.join(f'`{name}`' for name in _OPTIONS)}, each with one value"
         raise BadModule("these options of a proof are not valid", place, hint)
     pairs = [*zip(paired[::2], paired[1::2], strict=True)]
     configs, lemmas, without = ([value for name, value in pairs if name == option] for option in _OPTIONS)
     if configs[1:]:
         raise BadModule("a saved proof has only one `--config`", place, "save a proof for each configuration")
-    return ModuleChoice(configs, without=without, lemmas=lemmas, retranslate=_RETRANSLATE in words)
+    return ModuleOptions(configs, without=without, lemmas=lemmas, retranslate=_RETRANSLATE in words)
 
 
-def _code(source: Source) -> str:
+def _code_only(source: Source) -> str:
     """Return the text with blanks in place of all that is not the code of its module. Each offset stays."""
     narrow = Source(source.name, re.sub(r"[^\n -~]", " ", source.text))
-    return separated(narrow, next(iter(module_starts(narrow)), 0)).code
+    return separate_comments(narrow, next(iter(module_starts(narrow)), 0)).code
 
 
 # --- writing ----------------------------------------------------------------------------------------
@@ -149,9 +149,9 @@ def _usual_paths(request: Request) -> Iterator[Path]:
         yield module.with_name(f"{module.stem}Proved{suffix}{f'_{number}' if number > 1 else ''}.tla")
 
 
-def is_as_saved(proof: str) -> bool:
-    """Whether a saved proof still has the text that `new_text` has returned."""
-    text = read(proof).text
+def is_unedited(proof: str) -> bool:
+    """Whether a saved proof still has the text that `new_proof_text` has returned."""
+    text = read_source(proof).text
     return _CHECKSUM.search(text) is not None and text == _with_checksum(text)
 
 
@@ -159,21 +159,21 @@ def _with_checksum(text: str) -> str:
     return _CHECKSUM.sub(f"{zlib.crc32(_CHECKSUM.sub('', text).encode()):08x}", text)
 
 
-def new_text(path: Path, request: Request, additions: Additions) -> str:
+def new_proof_text(path: Path, request: Request, additions: Additions) -> str:
     """Return the text of a saved proof that extends the module of a request."""
     config = Path(os.path.relpath(request.config_path, path.parent)).as_posix()
-    options = shlex.join(["--config", config, *_new_words(additions.options, ModuleChoice())])
+    options = shlex.join(["--config", config, *_new_option_words(additions.options, ModuleOptions())])
     bases = ", ".join([Path(request.path).stem, *additions.libraries])
-    head = f"---- MODULE {path.stem} ----\n{_HEADING}.\n{_MARK} {options}\nEXTENDS {bases}"
+    head = f"---- MODULE {path.stem} ----\n{_HEADING}.\n{_OPTIONS_MARK} {options}\nEXTENDS {bases}"
     return _with_checksum("\n\n".join([head, *additions.declarations, "====\n"]))
 
 
-def insertions(proof: str, additions: Additions) -> list[TextChange]:
+def proof_insertions(proof: str, additions: Additions) -> list[TextChange]:
     """Return the changes that add to a saved proof, in order. They delete nothing."""
-    source = read(proof)
-    code, places = _code(source), Places(source)
-    words = _new_words(additions.options, _read_options(source))
-    texts = {len(code.rstrip().rstrip("=")): "".join(f"{each}\n\n" for each in additions.declarations)}
+    source = read_source(proof)
+    code, places = _code_only(source), Places(source)
+    words = _new_option_words(additions.options, _read_options(source))
+    texts = {len(code.rstrip().rstrip("=")): "".join(f"{declaration}\n\n" for declaration in additions.declarations)}
     if words and (line := _OPTIONS_LINE.search(source.text)):
         texts[line.end()] = f" {shlex.join(words)}"
     if clause := _EXTENDS.search(code):
@@ -182,7 +182,8 @@ def insertions(proof: str, additions: Additions) -> list[TextChange]:
     return [TextChange(at.line, at.column, at.line, at.column, text) for at, text in spans]
 
 
-def _new_words(options: ModuleChoice, saved: ModuleChoice) -> list[str]:
+def _new_option_words(options: ModuleOptions, saved: ModuleOptions) -> list[str]:
+    """Return the command-line words for the options that the saved ones lack."""
     pairs = [("--lemma", name) for name in options.lemmas if name not in saved.lemmas]
     pairs += (("--without", name) for name in options.without if name not in saved.without)
     flags = [_RETRANSLATE] if options.retranslate and not saved.retranslate else []

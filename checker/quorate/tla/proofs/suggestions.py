@@ -21,22 +21,23 @@ def drop_false_suggestions(verdict: Verdict, request: Request) -> Verdict:
     def screen(o: ObligationResult) -> ObligationResult:
         if not (o.failure and o.failure.suggestions):
             return o
-        kept = tuple(each for each in o.failure.suggestions if not _is_refuted(each, request))
-        return replace(o, failure=replace(o.failure, suggestions=kept))
+        unrefuted = tuple(lemma for lemma in o.failure.suggestions if not _is_refuted(lemma, request))
+        return replace(o, failure=replace(o.failure, suggestions=unrefuted))
 
     verdict = replace(verdict, obligations=tuple(map(screen, verdict.obligations)))
     if any(o.failure and o.failure.suggestions for o in verdict.obligations):
         return verdict
-    return replace(verdict, notes=tuple(each for each in verdict.notes if each != UNPROVED_SUGGESTIONS))
+    return replace(verdict, notes=tuple(note for note in verdict.notes if note != UNPROVED_SUGGESTIONS))
 
 
 def _is_refuted(formula: str, request: Request) -> bool:
+    """Whether the module cannot read a formula, or a brief check of the configuration violates it."""
     try:
         check = DirectCheck(replace(request, for_proof=False, invariants=[formula], deadlock=False))
         verdict = check.check(Options(states=_MAX_STATES, threads=1, stop_at_first=False), liveness=False)
     except Unavailable:
         return False
     except SpecError as error:
-        return any(each.span and each.span.source.name == "--invariant" for each in error.diagnostics)
+        return any(diagnostic.span and diagnostic.span.source.name == "--invariant" for diagnostic in error.diagnostics)
     name = check.module.model.config.invariants[-1].text
-    return any(each.name == name for each in verdict.violations)
+    return any(violation.name == name for violation in verdict.violations)

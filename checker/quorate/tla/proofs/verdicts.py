@@ -14,14 +14,14 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import make_expression_reader
 from quorate.language.traverse import walk_parts
 from quorate.source import SpecError
-from quorate.tla.comparison import Misfit
+from quorate.tla.comparison import TranslationMismatch
 from quorate.tla.errors import Difference, Refusal
 from quorate.tla.importer import Import
-from quorate.tla.proofs.instances import FoundInstance
+from quorate.tla.proofs.instances import CounterexampleInstance
 from quorate.tla.proofs.printer import ModulePrinter
-from quorate.tla.proofs.scope import module_scope, size_limit
+from quorate.tla.proofs.scope import describe_size_limit, module_scope
 from quorate.tla.request import Request
-from quorate.tla.shown import value_of
+from quorate.tla.shown import from_shown
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import (
     Assurance,
@@ -38,69 +38,83 @@ from quorate.verdict.agenda import Item, Topic
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.notes import Note, note_text, notes_in
 
-_UNDECIDED = "name a lemma with `--lemma`, or give the solver more work with `--solver-limit`"
-_LACKS_LEMMA = "name a lemma with `--lemma`, or let `quorate infer` find one"
+_UNDECIDED_ADVICE = "name a lemma with `--lemma`, or give the solver more work with `--solver-limit`"
+_LEMMA_ADVICE = "name a lemma with `--lemma`, or let `quorate infer` find one"
 _NO_LIVENESS = "proofs of modules do not cover liveness"
 _MAY_BE_UNDEFINED = "a step may be undefined"
 _UNDEFINED_ALIKE = ir.Call, ir.Unwrap, ir.At, ir.Suffix, ir.Append, ir.SeqLiteral
 
 
 def _advice(diagnosis: Diagnosis) -> str:
-    return _LACKS_LEMMA if diagnosis.cause == "premises" else _UNDECIDED
+    return _LEMMA_ADVICE if diagnosis.cause == "premises" else _UNDECIDED_ADVICE
 
 
 class ModuleVerdicts:
-    """The reference evaluator replays each run that violates a property, with the constants of that run."""
+    """Puts the verdicts of the prover into the module's words.
+
+    The reference evaluator replays each run that violates a property, with the constants of that run.
+    """
 
     def __init__(self, request: Request, found: Import, watches: Sequence[str] = ()) -> None:
         self._request, self._spec, self._runs, self._watches = request, found.loaded.spec, found.runs, watches
         self._module = found.module
         self.printer = ModulePrinter(self._spec, found.runs.written, found.runs.translation)
-        self._instances: dict[str, FoundInstance] = {}
+        self._instances: dict[str, CounterexampleInstance] = {}
 
-    def formula(self, text: str) -> str:
-        """A formula of the translation in TLA+."""
+    def formula_in_tla(self, text: str) -> str:
+        """Return a formula about the translation as TLA+ about the module."""
         return self.printer.text(make_expression_reader(self.printer.spec, {})(" ".join(text.split()), ty.Bool()))
 
-    def verdict(self, found: Verdict, *, has_liveness: bool = True) -> Verdict:
-        """Unless it `has_liveness`, such properties are left out, and are not just open."""
-        results = [*map(self._result, found.properties)]
-        if found.assurance is not Assurance.PROVED and not self._is_undefined_alike():
+    def convert_verdict(self, original: Verdict, *, has_liveness: bool = True) -> Verdict:
+        """Return the prover's verdict as one about the module.
+
+        Unless it `has_liveness`, such properties are left out, and are not just undecided.
+        """
+        results = [*map(self._convert_result, original.properties)]
+        if original.assurance is not Assurance.PROVED and not self._is_undefined_alike():
             results = [
                 replace(x, status=Status.UNKNOWN, message=_MAY_BE_UNDEFINED)
                 if x.status is Status.HOLDS and x.message
                 else x
                 for x in results
             ]
-        if any(each.kind in ("defined", "range") and each.status is not Status.HOLDS for each in found.obligations):
+        if any(
+            obligation.kind in ("defined", "range") and obligation.status is not Status.HOLDS
+            for obligation in original.obligations
+        ):
             results = [replace(x, message=_MAY_BE_UNDEFINED) if x.status is Status.HOLDS else x for x in results]
-        real = {old.name for old, new in zip(found.properties, results, strict=True) if new.status is Status.VIOLATED}
-        run = next((each.trace for each in found.properties if each.trace), None)
-        runs = (each.trace for each in found.properties if each.trace and each.name in real)
-        unconfigured = [self._instance(each).unconfigured for each in runs]
+        real = {
+            old.name for old, new in zip(original.properties, results, strict=True) if new.status is Status.VIOLATED
+        }
+        run = next((result.trace for result in original.properties if result.trace), None)
+        runs = (result.trace for result in original.properties if result.trace and result.name in real)
+        unconfigured = [self._instance_of(trace).unconfigured for trace in runs]
         verdict = replace(
-            found,
+            original,
             spec=self._runs.translation.model.modules.root.name,
             properties=tuple(results),
-            sizes=self._sizes(run) if run else (),
-            obligations=tuple(self.obligation(each, is_real=each.property in real) for each in found.obligations),
-            notes=(*self._runs.left_out_notes, *filter(None, map(self._note, found.notes))),
-            size_limit=size_limit(
-                found.size_limit, self._spec, self._runs, self.printer, self._module, is_saved=self._request.is_saved
+            sizes=self._settings_of(run) if run else (),
+            obligations=tuple(
+                self.convert_obligation(obligation, is_real=obligation.property in real)
+                for obligation in original.obligations
+            ),
+            notes=(*self._runs.left_out_notes, *filter(None, map(self._convert_note, original.notes))),
+            size_limit=describe_size_limit(
+                original.size_limit, self._spec, self._runs, self.printer, self._module, is_saved=self._request.is_saved
             ),
             unconfigured=unconfigured[0] if unconfigured and all(unconfigured) else (),
-            graph=found.graph and self._without_domain_lemmas(found.graph),
-            scope=found.scope and module_scope(self._spec, self._runs, self.printer, self._module),
-            agenda=self._runs.renamed_part(tuple(map(self._runs.with_own_name, found.agenda))),
+            graph=original.graph and self._without_domain_lemmas(original.graph),
+            scope=original.scope and module_scope(self._spec, self._runs, self.printer, self._module),
+            agenda=self._runs.rename_part(tuple(map(self._runs.with_module_name, original.agenda))),
             stale_translations=self._module.stale_translations,
         )
-        if found.assurance is Assurance.VIOLATED and not real:
+        if original.assurance is Assurance.VIOLATED and not real:
             reason = "the module does not confirm a run of its translation"
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
-        return self._with_liveness(verdict, is_open=has_liveness)
+        return self._add_unproved_liveness(verdict, is_open=has_liveness)
 
     def _without_domain_lemmas(self, graph: ProofGraph) -> ProofGraph:
-        """The user cannot remove a lemma that the translation adds, so it does not count as unused."""
+        """Return the graph without the translation's lemmas among the unused ones, as the user cannot remove them."""
         names, added = self._runs.property_names, self._runs.translation.domain_lemmas
         return replace(graph, unused=tuple(name for name in graph.unused if names.get(name, name) not in added))
 
@@ -111,11 +125,12 @@ class ModuleVerdicts:
         any that exceeds each bound under a quantifier that is cut.
         """
         analysis, parts = Analysis(self._spec), walk_parts((self._spec.actions, self._spec.definitions))
-        partial = (each for each in parts if isinstance(each, ir.Expr) and not analysis.is_total_root(each))
+        partial = (part for part in parts if isinstance(part, ir.Expr) and not analysis.is_total_root(part))
         is_cut = self._runs.translation.numbers.has_cut_quantifier
-        return not is_cut and all(isinstance(each, _UNDEFINED_ALIKE) for each in partial)
+        return not is_cut and all(isinstance(part, _UNDEFINED_ALIKE) for part in partial)
 
-    def _with_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
+    def _add_unproved_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
+        """Add the liveness properties to a verdict: as undecided if they are `is_open`, or else as left out."""
         places = {name: span_place(span) if span else None for name, span in self._runs.translation.unproved.items()}
         items = tuple(Item(Topic.PROPERTY, name, at) for name, at in places.items())
         if not (items and is_open and verdict.assurance is not Assurance.SELECTED):
@@ -131,68 +146,73 @@ class ModuleVerdicts:
         reason = f"no proof of {', '.join(places)}"
         return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, notes=(*verdict.notes, advice))
 
-    def _note(self, text: str) -> str:
-        """Its facts, and the advice to add an assumption."""
+    def _convert_note(self, text: str) -> str:
+        """Return the facts of a note, and its advice to add an assumption."""
 
         def parts(note: Note) -> Iterator[str]:
             yield note.fact
             if note.assumption:
-                yield f"if the real system guarantees it, add to the module: ASSUME {self.formula(note.assumption)}"
+                yield (
+                    "if the real system guarantees it, add to the module: "
+                    f"ASSUME {self.formula_in_tla(note.assumption)}"
+                )
 
-        return note_text(*(each for note in notes_in(text) for each in parts(note)))
+        return note_text(*(part for note in notes_in(text) for part in parts(note)))
 
     # --- runs ---------------------------------------------------------------------------------------
 
-    def _instance(self, trace: Trace) -> FoundInstance:
+    def _instance_of(self, trace: Trace) -> CounterexampleInstance:
         assert trace.origin is not None, "a stored run lacks its instance"
         if (key := repr(trace.origin)) not in self._instances:
-            self._instances[key] = FoundInstance(self._request, self._runs, trace.origin)
+            self._instances[key] = CounterexampleInstance(self._request, self._runs, trace.origin)
         return self._instances[key]
 
-    def _sizes(self, trace: Trace) -> tuple[tuple[str, str], ...]:
-        return tuple(self._instance(trace).settings.items())
+    def _settings_of(self, trace: Trace) -> tuple[tuple[str, str], ...]:
+        return tuple(self._instance_of(trace).settings.items())
 
-    def _trace(self, trace: Trace) -> Trace:
-        instance = self._instance(trace)
-        shown: Trace = replace(instance.runs.renamed_part(trace), constants=())
+    def _convert_trace(self, trace: Trace) -> Trace:
+        instance = self._instance_of(trace)
+        shown: Trace = replace(instance.runs.rename_part(trace), constants=())
         with suppress(Refusal):
-            return ModuleWatcher(instance.module, self._watches).trace(shown) if self._watches else shown
+            return ModuleWatcher(instance.module, self._watches).add_to_trace(shown) if self._watches else shown
         return shown
 
-    def _result(self, result: PropertyResult) -> PropertyResult:
+    def _convert_result(self, result: PropertyResult) -> PropertyResult:
         if (trace := result.trace) is None:
             is_unseen = result.status is Status.VIOLATED  # its run is not there to be replayed
             result = replace(result, status=Status.UNKNOWN, message="it may be violated") if is_unseen else result
-            return self._runs.renamed_part(self._runs.with_own_name(result))  # type: ignore[no-any-return]
-        instance = self._instance(trace)
-        result = self._runs.with_own_name(self._replayed(result, instance))
-        shown: PropertyResult = instance.runs.renamed_part(replace(result, trace=None))
-        return replace(shown, trace=result.trace and self._trace(replace(result.trace, origin=trace.origin)))
+            return self._runs.rename_part(self._runs.with_module_name(result))  # type: ignore[no-any-return]
+        instance = self._instance_of(trace)
+        result = self._runs.with_module_name(self._replay(result, instance))
+        shown: PropertyResult = instance.runs.rename_part(replace(result, trace=None))
+        return replace(shown, trace=result.trace and self._convert_trace(replace(result.trace, origin=trace.origin)))
 
-    def _replayed(self, result: PropertyResult, instance: FoundInstance) -> PropertyResult:
+    def _replay(self, result: PropertyResult, instance: CounterexampleInstance) -> PropertyResult:
+        """Return the result if the module confirms its run, or else an unknown one with the reason."""
         try:
-            result = instance.replaying().confirmed_result(result)
+            result = instance.replayer().confirm_violation(result)
             if not (self._runs.translation.numbers.has_cut_quantifier or instance.module.unchecked):
                 return result
-            doubt = "that depends on a quantifier over an infinite set, or on an assumption that cannot be evaluated"
+            reason = "that depends on a quantifier over an infinite set, or on an assumption that cannot be evaluated"
         except Refusal as error:
-            doubt = f"the module excludes its constants: {error.message}" + (
+            reason = f"the module excludes its constants: {error.message}" + (
                 f" at {error.span.place}" if error.span else ""
             )
-        except (Difference, Misfit):
-            doubt = "it is not a run of the module"
-        message = f"a run of the translation violates it, but {doubt}"
+        except (Difference, TranslationMismatch):
+            reason = "it is not a run of the module"
+        message = f"a run of the translation violates it, but {reason}"
         return replace(result, status=Status.UNKNOWN, message=message, trace=None, clauses=())
 
     # --- obligations --------------------------------------------------------------------------------
 
     def obligation_name(self, name: str) -> str:
-        """With the actions and lines of the module, and without the branches of the translation."""
+        """Return a name with the actions and lines of the module, and without the branches of the translation."""
         actions = self._runs.written.actions
-        name = re.sub(r"\bline (\d+)", self._line, re.sub(r" \[.*\]", "", name))
-        return re.sub(r"\w+", lambda found: actions[found[0]].word if found[0] in actions else found[0], name)
+        name = re.sub(r"\bline (\d+)", self._convert_line, re.sub(r" \[.*\]", "", name))
+        return re.sub(r"\w+", lambda word: actions[word[0]].word if word[0] in actions else word[0], name)
 
-    def obligation(self, o: ObligationResult, *, is_real: bool = False) -> ObligationResult:
+    def convert_obligation(self, o: ObligationResult, *, is_real: bool = False) -> ObligationResult:
+        """Return an obligation in the module's words. It keeps its run only if the module confirms that (`is_real`)."""
         runs = self._runs
         case = runs.written.actions.get(o.action)
         action = case.word if case else o.action
@@ -201,35 +221,39 @@ class ModuleVerdicts:
             name=self.obligation_name(o.name),
             property=runs.property_names.get(o.property, o.property),
             action=action,
-            place=runs.renamed_part(o.place),
-            action_place=runs.renamed_part(o.action_place),
-            message=runs.renamed_part(o.message),
-            failure=o.failure and self._failure(o.failure, is_real=is_real),
+            place=runs.rename_part(o.place),
+            action_place=runs.rename_part(o.action_place),
+            message=runs.rename_part(o.message),
+            failure=o.failure and self._convert_failure(o.failure, is_real=is_real),
             diagnosis=o.diagnosis and replace(o.diagnosis, advice=_advice(o.diagnosis)),
         )
 
-    def _line(self, found: re.Match[str]) -> str:
-        return f"line {span.line}" if (span := self._runs.origin(int(found[1]))) else "an expression"
+    def _convert_line(self, match: re.Match[str]) -> str:
+        return f"line {span.line}" if (span := self._runs.origin(int(match[1]))) else "an expression"
 
-    def _failure(self, failure: InductionFailure, *, is_real: bool) -> InductionFailure:
-        runs, run = self._instance(failure.trace).runs, failure.run if is_real else None
-        trace, order = self._trace(failure.trace), runs.translation.model.order
+    def _convert_failure(self, failure: InductionFailure, *, is_real: bool) -> InductionFailure:
+        runs, run = self._instance_of(failure.trace).runs, failure.run if is_real else None
+        trace, order = self._convert_trace(failure.trace), runs.translation.model.order
         words = {word for fact in failure.relevant for word in re.findall(r"\w+", fact)}
-        read = {own for name, own in runs.written.variables.items() if name in words}
+        read = {original for name, original in runs.written.variables.items() if name in words}
         state = zip(trace.variables, trace.states[0], strict=True)
         suggestions = []
-        for each in failure.suggestions:
+        for lemma in failure.suggestions:
             with suppress(SpecError):
-                suggestions.append(self.formula(each))
+                suggestions.append(self.formula_in_tla(lemma))
         return InductionFailure(
             trace,
-            self._sizes(failure.trace),
-            tuple(f"{each.name} = {order.text(value_of(value))}" for each, value in state if each.name in read),
-            runs.renamed_part(failure.clause),
+            self._settings_of(failure.trace),
+            tuple(
+                f"{variable.name} = {order.text(from_shown(value))}"
+                for variable, value in state
+                if variable.name in read
+            ),
+            runs.rename_part(failure.clause),
             failure.reachable if run or not failure.reachable else None,
-            run and self._trace(run),
+            run and self._convert_trace(run),
             tuple(suggestions),
-            larger=self._sizes(run) if run and self._sizes(run) != self._sizes(failure.trace) else (),
-            run_clauses=self._instance(run).runs.renamed_part(failure.run_clauses) if run else (),
-            unconfigured=self._instance(run).unconfigured if run else (),
+            larger=self._settings_of(run) if run and self._settings_of(run) != self._settings_of(failure.trace) else (),
+            run_clauses=self._instance_of(run).runs.rename_part(failure.run_clauses) if run else (),
+            unconfigured=self._instance_of(run).unconfigured if run else (),
         )

@@ -9,10 +9,10 @@ from typing import Any, TypeAlias
 from quorate.tla.effects.operators import EFFECTS, RANDOM
 from quorate.tla.effects.printing import describe_unprinted, format_line
 from quorate.tla.errors import EarlyRead, Forbidden, Refusal, TooLarge, Unsupported
-from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, placed, taking, unsupported
-from quorate.tla.reference.scopes import Mapped, is_from_library
+from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, compile_unsupported, with_arity, with_place
+from quorate.tla.reference.scopes import InstanceVariable, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import UnlistedFunction, UnlistedSet, mismatch
+from quorate.tla.reference.unlisted import LazyFunction, LazySet, wrong_kind_error
 from quorate.tla.values import PRINTING, State
 
 Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
@@ -21,9 +21,9 @@ TRANSPARENT = frozenset({"definition", "parameter", "let_in"})
 """The kinds of terms that stand for another term."""
 
 
-def entry(m: Machine, t: Term) -> Entry:
-    """For a transparent term: from its frame to the term that it stands for, and the frame of that."""
-    count, target, arguments = len(t.parts), t.detail, _cells(t.parts)
+def compile_entry(m: Machine, t: Term) -> Entry:
+    """Return a function from the frame of a transparent term to the term that it stands for, with its frame."""
+    count, target, arguments = len(t.parts), t.detail, _compile_arguments(t.parts)
     if t.kind == "let_in":
         return lambda frame: (t.parts[0], (*frame, {}))
     if t.kind == "parameter":
@@ -36,25 +36,26 @@ def entry(m: Machine, t: Term) -> Entry:
     if target.parameters is not None and len(target.parameters) != count:
         wrong = Term("unsupported", t.node, t.scope)
         return lambda frame: (wrong, frame)
-    body, home = m.body(target, count), _home(t)
+    body, home = m.body(target, count), _definition_frame(t)
     return lambda frame: (body, home(frame) + arguments(frame))
 
 
-def unfolded(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
-    if t.kind not in TRANSPARENT or variable(m, t):
+def unfold(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
+    """Follow calls, parameters and `LET` to the term that they stand for, and return it with its frame."""
+    if t.kind not in TRANSPARENT or variable_key(m, t):
         return t, frame
-    return unfolded(m, *entry(m, t)(frame))
+    return unfold(m, *compile_entry(m, t)(frame))
 
 
-def arguments_in(m: Machine, t: Term, frame: Frame, seen: set[Term]) -> Iterator[Cell]:
-    """The cells of the parameters that a term uses, also through local definitions."""
+def argument_cells(m: Machine, t: Term, frame: Frame, seen: set[Term]) -> Iterator[Cell]:
+    """Yield the cells of the parameters that a term uses, also through local definitions."""
     if t.kind == "parameter" and t.detail.index < len(frame):
         yield frame[t.detail.index]
     elif t.kind == "definition" and t.detail.scope.depth > 1 and not t.instances and t not in seen:
         seen.add(t)
-        yield from arguments_in(m, m.body(t.detail, len(t.parts)), frame[: t.detail.scope.depth], seen)
+        yield from argument_cells(m, m.body(t.detail, len(t.parts)), frame[: t.detail.scope.depth], seen)
     for each in used_parts(m, t):
-        yield from arguments_in(m, each, frame, seen)
+        yield from argument_cells(m, each, frame, seen)
 
 
 def used_parts(m: Machine, t: Term) -> Sequence[Term]:
@@ -64,36 +65,36 @@ def used_parts(m: Machine, t: Term) -> Sequence[Term]:
     if t.detail not in m.unused_slots:
         m.unused_slots[t.detail] = set()  # a recursive call counts as a use of its arguments
         slots = range(t.detail.scope.depth, t.detail.scope.depth + len(t.parts))
-        m.unused_slots[t.detail] = _unused_among({*slots}, m, m.body(t.detail, len(t.parts)))
+        m.unused_slots[t.detail] = _unused_slots({*slots}, m, m.body(t.detail, len(t.parts)))
     return [each for slot, each in enumerate(t.parts, t.detail.scope.depth) if slot not in m.unused_slots[t.detail]]
 
 
-def _unused_among(slots: set[int], m: Machine, t: Term) -> set[int]:
+def _unused_slots(slots: set[int], m: Machine, t: Term) -> set[int]:
     """Return those of the `slots` that a term does not read. A `LET`, a `LAMBDA` or an instance may read any."""
     is_local_call = t.kind == "definition" and t.detail.scope.depth > 1
     if t.kind in ("let_in", "unsupported") or t.instances or is_local_call:
         return set()
     slots = slots - {t.detail.index} if t.kind == "parameter" else slots
     for each in used_parts(m, t):
-        slots = slots and _unused_among(slots, m, each)
+        slots = slots and _unused_slots(slots, m, each)
     return slots
 
 
-def variable(m: Machine, t: Term) -> str | None:
-    """The name under which a step assigns a term, if that is a variable."""
-    if isinstance(t.detail, Mapped):
+def variable_key(m: Machine, t: Term) -> str | None:
+    """Return the name under which a step assigns a term, or None if it is not a variable."""
+    if isinstance(t.detail, InstanceVariable):
         return t.detail.key if t.detail.owner is m.enabling else None
     return str(t.detail.name) if t.kind == "variable" else None
 
 
-def operator(m: Machine, t: Term, count: int) -> Callable[..., Any]:
-    """An argument that is an operator, as a function of a frame and of `count` values."""
-    code, given = m.code(m.body(t, count)), Term("given", t.node, t.scope)
+def compile_operator(m: Machine, t: Term, count: int) -> Callable[..., Any]:
+    """Return an argument that is an operator, as a function of a frame and of `count` values."""
+    code, given = m.compile(m.body(t, count)), Term("given", t.node, t.scope)
     given.codes = [itemgetter(0)] * 2
     return lambda frame, *values: code((*frame, *[Cell(given, (each,)) for each in values]))
 
 
-def _cells(arguments: Sequence[Term]) -> Callable[[Frame], Frame]:
+def _compile_arguments(arguments: Sequence[Term]) -> Callable[[Frame], Frame]:
     plan = [(each, each.detail.index if each.kind == "parameter" and not each.parts else 0) for each in arguments]
     if len(plan) == 1:
         ((only, slot),) = plan
@@ -101,10 +102,10 @@ def _cells(arguments: Sequence[Term]) -> Callable[[Frame], Frame]:
     return lambda frame: tuple([frame[slot] if slot else Cell(each, frame) for each, slot in plan])
 
 
-def _home(t: Term) -> Callable[[Frame], Frame]:
-    """From the frame of a use to that of the definition."""
+def _definition_frame(t: Term) -> Callable[[Frame], Frame]:
+    """Return a function from the frame of a use to that of the definition."""
     depth = t.detail.scope.depth
-    instances = [(each.scope.depth, _cells(arguments)) for each, arguments in t.instances if arguments]
+    instances = [(each.scope.depth, _compile_arguments(arguments)) for each, arguments in t.instances if arguments]
 
     def run(frame: Frame) -> Frame:
         inner = frame
@@ -115,38 +116,38 @@ def _home(t: Term) -> Callable[[Frame], Frame]:
     return run if instances else itemgetter(slice(depth))
 
 
-def _call(m: Machine, t: Term, loose: bool) -> Code:
-    enter = entry(m, t)
+def _compile_call(m: Machine, t: Term, loose: bool) -> Code:
+    enter = compile_entry(m, t)
 
     def run(frame: Frame) -> Any:
         try:
-            m.spend(1)
+            m.spend_work(1)
             body, inner = enter(frame)
-            return (body.codes[loose] or m.code(body, loose))(inner)
+            return (body.codes[loose] or m.compile(body, loose))(inner)
         except Refusal as error:
-            raise placed(error, t) from None
+            raise with_place(error, t) from None
         except RecursionError:
-            raise placed(too_deep(), t) from None
+            raise with_place(too_deep_error(), t) from None
 
     return run
 
 
-def too_deep() -> TooLarge:
+def too_deep_error() -> TooLarge:
     return TooLarge("this recursion is too deep", None, "make sure that it ends, or use smaller constants")
 
 
-def _parameter(m: Machine, t: Term, loose: bool) -> Code:
+def _compile_parameter(m: Machine, t: Term, loose: bool) -> Code:
     index = t.detail.index
-    return _call(m, t, loose) if t.parts else lambda frame: frame[index].get(m, loose)
+    return _compile_call(m, t, loose) if t.parts else lambda frame: frame[index].get(m, loose)
 
 
-def _definition(m: Machine, t: Term, loose: bool) -> Code:
-    target, home = t.detail, _home(t)
+def _compile_definition(m: Machine, t: Term, loose: bool) -> Code:
+    target, home = t.detail, _definition_frame(t)
     if target.parameters is not None and len(target.parameters) != len(t.parts):
-        return unsupported(m, t, loose)
-    if loose and not t.parts and m.host and m.host.may_draw and _draws(m, m.body(target, 0), set()):
+        return compile_unsupported(m, t, loose)
+    if loose and not t.parts and m.host and m.host.may_draw and _draws_random_value(m, m.body(target, 0), set()):
         loose = False  # listing the value later would draw it again
-    is_local = target.scope.depth > 1 or isinstance(target, Mapped)
+    is_local = target.scope.depth > 1 or isinstance(target, InstanceVariable)
 
     def cached(frame: Frame) -> Any:
         frame = home(frame)
@@ -154,13 +155,13 @@ def _definition(m: Machine, t: Term, loose: bool) -> Code:
             cell = frame[-1][target] = Cell(m.body(target, 0), frame, is_local)
         return cell.get(m, loose)
 
-    code = _call(m, t, loose) if t.parts else cached
+    code = _compile_call(m, t, loose) if t.parts else cached
 
     def mapped(frame: Frame) -> Any:
         m.reads |= NOW
         return m.now[target.key] if target.key in m.now else code(frame)
 
-    if isinstance(target, Mapped):
+    if isinstance(target, InstanceVariable):
         return mapped
 
     prints = m.is_exact and t.path is not None and t.path[-1][0] in PRINTING and bool(t.parts)
@@ -168,41 +169,41 @@ def _definition(m: Machine, t: Term, loose: bool) -> Code:
     def in_library(frame: Frame) -> Any:
         outer, m.caller = m.caller, t
         try:
-            return _printed(m, t, code, frame) if prints else code(frame)
+            return _evaluate_print(m, t, code, frame) if prints else code(frame)
         finally:
             m.caller = outer
 
     return in_library if is_from_library(target) and not t.scope.module.in_library else code
 
 
-def _printed(m: Machine, t: Term, code: Code, frame: Frame) -> Any:
+def _evaluate_print(m: Machine, t: Term, code: Code, frame: Frame) -> Any:
     """Return the value of `Print` or `PrintT`. Like TLC, the first also prints its result."""
     try:
-        shown = m.code(t.parts[0])(frame)
+        shown = m.compile(t.parts[0])(frame)
     except (Unsupported, Forbidden, TooLarge) as error:
         shown = describe_unprinted(error.message)
     result = code(frame)
     if m.host and m.host.printer:
-        has_result = len(t.parts) > 1 and not isinstance(result, UnlistedSet | UnlistedFunction)
+        has_result = len(t.parts) > 1 and not isinstance(result, LazySet | LazyFunction)
         m.host.printer(t.span, format_line([shown, result] if has_result else [shown], m.order))
     return result
 
 
-def _draws(m: Machine, t: Term, seen: set[object]) -> bool:
+def _draws_random_value(m: Machine, t: Term, seen: set[object]) -> bool:
     """Whether a term draws a random value, other than in a definition that keeps its own value."""
     if t.kind == "definition" and t.parts and t.detail not in seen:
         seen.add(t.detail)
-        if _draws(m, m.body(t.detail, len(t.parts)), seen):
+        if _draws_random_value(m, m.body(t.detail, len(t.parts)), seen):
             return True
-    return EFFECTS.get(t.kind) in RANDOM or any(_draws(m, part, seen) for part in t.parts)
+    return EFFECTS.get(t.kind) in RANDOM or any(_draws_random_value(m, part, seen) for part in t.parts)
 
 
-def _let(m: Machine, t: Term, loose: bool) -> Code:
-    body = m.code(t.parts[0], loose)
+def _compile_let(m: Machine, t: Term, loose: bool) -> Code:
+    body = m.compile(t.parts[0], loose)
     return lambda frame: body((*frame, {}))
 
 
-def _bound(m: Machine, t: Term, loose: bool) -> Code:
+def _compile_bound_name(m: Machine, t: Term, loose: bool) -> Code:
     index = t.detail.index
     if t.detail.component is None:
         return itemgetter(index)
@@ -211,12 +212,12 @@ def _bound(m: Machine, t: Term, loose: bool) -> Code:
     def run(frame: Frame) -> Any:
         if type(whole := frame[index]) is tuple and len(whole) == length:
             return whole[position]
-        raise placed(mismatch(f"a tuple of {length} values", whole), t)
+        raise with_place(wrong_kind_error(f"a tuple of {length} values", whole), t)
 
     return run
 
 
-def _variable(m: Machine, t: Term, loose: bool) -> Code:
+def _compile_variable(m: Machine, t: Term, loose: bool) -> Code:
     name = t.detail.name
 
     def run(frame: Frame) -> Any:
@@ -232,34 +233,34 @@ def _variable(m: Machine, t: Term, loose: bool) -> Code:
     return run
 
 
-_NOTHING: State = {}
+_EMPTY_STATE: State = {}
 
 
-def primed(m: Machine, code: Code, frame: Frame) -> Any:
+def evaluate_primed(m: Machine, code: Code, frame: Frame) -> Any:
     now, after, reads = m.now, m.after, m.reads
-    m.now, m.after, m.reads = after, _NOTHING, 0
+    m.now, m.after, m.reads = after, _EMPTY_STATE, 0
     try:
         return code(frame)
     finally:
         m.now, m.after, m.reads = now, after, reads | (AFTER if m.reads > 0 else m.reads)
 
 
-def _prime(m: Machine, t: Term, loose: bool) -> Code:
-    code = m.code(t.parts[0])
-    return lambda frame: primed(m, code, frame)
+def _compile_prime(m: Machine, t: Term, loose: bool) -> Code:
+    code = m.compile(t.parts[0])
+    return lambda frame: evaluate_primed(m, code, frame)
 
 
-def _literal(m: Machine, t: Term, loose: bool) -> Code:
+def _compile_literal(m: Machine, t: Term, loose: bool) -> Code:
     value = t.detail
     return lambda frame: value
 
 
 RULES: dict[str, Rule] = {
-    "definition": _definition,
-    "parameter": _parameter,
-    "let_in": _let,
-    "bound": _bound,
-    "variable": _variable,
-    "literal": _literal,
-    "\\prime": taking(1, _prime),
+    "definition": _compile_definition,
+    "parameter": _compile_parameter,
+    "let_in": _compile_let,
+    "bound": _compile_bound_name,
+    "variable": _compile_variable,
+    "literal": _compile_literal,
+    "\\prime": with_arity(1, _compile_prime),
 }

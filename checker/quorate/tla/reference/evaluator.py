@@ -19,17 +19,17 @@ from quorate.tla.errors import (
     TooLarge,
     Undefined,
     Unsupported,
-    false_assumption,
+    false_assumption_error,
 )
 from quorate.tla.modules import Module, Modules
 from quorate.tla.reference import calls, effects, expressions, operators, reads, sets, steps, temporal
-from quorate.tla.reference.machine import Machine, placed
+from quorate.tla.reference.machine import Machine, with_place
 from quorate.tla.reference.named_steps import NamedSteps
-from quorate.tla.reference.obstacles import Blocked, Choice, blocked_choices, split_actions
+from quorate.tla.reference.obstacles import Choice, DisabledChoice, find_disabled_choices, split_actions
 from quorate.tla.reference.reasons import Reason, reason_for
 from quorate.tla.reference.scopes import Constant, Definition, Names, Scope, Variable
 from quorate.tla.reference.temporal import Form
-from quorate.tla.reference.terms import Frame, Term, term, use
+from quorate.tla.reference.terms import Frame, Term, read_term, resolve_name
 from quorate.tla.values import ModelValue, Order, State, Value
 
 _RULES = calls.RULES | expressions.RULES | operators.RULES | sets.RULES | steps.RULES | temporal.RULES
@@ -46,7 +46,10 @@ class _Specification:
 
 
 class Evaluator:
-    """Its methods raise only a Refusal. Deep recursions need a high recursion limit in Python."""
+    """Evaluates the formulas of a model in given states.
+
+    Its methods raise only a Refusal. Deep recursions need a high recursion limit in Python.
+    """
 
     def __init__(
         self,
@@ -100,36 +103,37 @@ class Evaluator:
         self._machine.work = work
 
     @property
-    def most_work(self) -> int:
+    def max_work(self) -> int:
         """More `work` raises TooLarge."""
-        return self._machine.most_work
+        return self._machine.max_work
 
-    @most_work.setter
-    def most_work(self, work: int) -> None:
-        self._machine.most_work = work
+    @max_work.setter
+    def max_work(self, work: int) -> None:
+        self._machine.max_work = work
 
     @contextmanager
-    def limited(self, work: int) -> Iterator[None]:
-        """A block in which more than this work raises TooLarge."""
-        most, self.most_work = self.most_work, min(self.most_work, self.work + work)
+    def work_limit(self, work: int) -> Iterator[None]:
+        """Make more than this work raise TooLarge during a `with` block."""
+        outer_limit, self.max_work = self.max_work, min(self.max_work, self.work + work)
         try:
             yield
         finally:
-            self.most_work = most
+            self.max_work = outer_limit
 
-    def check_assumptions(self, work: int = sys.maxsize, known: Container[Span] = ()) -> list[Span]:
-        """Returns those that it cannot evaluate, each with this work, unless they are `known` to be true.
+    def check_assumptions(self, work: int = sys.maxsize, known_true: Container[Span] = ()) -> list[Span]:
+        """Evaluate the assumptions, each with this work, and return those that cannot be evaluated.
 
-        Like TLC, it leaves out axioms, and the assumptions of instances.
+        It skips those that are `known_true`. Like TLC, it leaves out axioms, and the assumptions of instances. Raises
+        Undefined if one is false.
         """
         unknown, self._machine.is_in_assumption = [], True
         if host := self._machine.host:
             host.registers.clear()  # the assumptions set them again
         for scope, node in self._root.context.assumptions:
-            if (whole := term(node, scope)).span in known:
+            if (whole := read_term(node, scope)).span in known_true:
                 continue
-            with host.printing() if host else nullcontext():
-                are_checked = [self._check_assumption(each, work) for each in _conjuncts_in(whole)]
+            with host.enable_printing() if host else nullcontext():
+                are_checked = [self._check_assumption(conjunct, work) for conjunct in _conjuncts_in(whole)]
             if not all(are_checked):
                 unknown.append(whole.span)
         self._machine.is_in_assumption = False
@@ -138,9 +142,9 @@ class Evaluator:
     def _check_assumption(self, conjunct: Term, work: int) -> bool:
         """Return whether a conjunct of an assumption can be evaluated. Raises Undefined if it is false."""
         try:
-            with self.limited(work), self._at(conjunct, {}) as m:
-                if not m.test(conjunct)(self._frame):
-                    raise false_assumption(conjunct.span)
+            with self.work_limit(work), self._machine_in_state(conjunct, {}) as m:
+                if not m.compile_test(conjunct)(self._frame):
+                    raise false_assumption_error(conjunct.span)
         except (Unsupported, TooLarge):
             return False
         return True
@@ -151,22 +155,22 @@ class Evaluator:
         scope = Scope(module, root.context, root.depth, root)
         scope.entries.update((each.name, Constant(each)) for each in values if each.name not in root.entries)
         for unit in module.node.named_children:
-            scope.read(unit)
+            scope.add_unit(unit)
         root.entries[module.name] = scope.entries[module.name]
 
     def initial_states(self) -> Iterator[State]:
-        return self._states(self._specification.init, None)
+        return self._generate_states(self._specification.init, None)
 
     def last_initial_states(self, count: int, work: int) -> list[State]:
-        """Up to so many from the other end of each choice, as far as they are found with this work."""
-        m, found = self._machine, list[State]()
+        """Return up to `count` initial states from the other end of each choice, as far as this work finds them."""
+        m, states = self._machine, list[State]()
         m.is_backwards = True
         try:
-            with self.limited(work), suppress(Refusal):
-                found.extend(islice(self.initial_states(), count))
+            with self.work_limit(work), suppress(Refusal):
+                states.extend(islice(self.initial_states(), count))
         finally:
             m.is_backwards = False
-        return found
+        return states
 
     def is_initial(self, state: State) -> bool:
         conjuncts = self._specification.init
@@ -176,8 +180,8 @@ class Evaluator:
             return state in self.initial_states()
 
     def successors(self, state: State) -> Iterator[State]:
-        """Constraints are ignored, and a state can occur several times."""
-        return self._states(self._specification.next, dict(state))
+        """Yield the successors of a state. Constraints are ignored, and a state can occur several times."""
+        return self._generate_states(self._specification.next, dict(state))
 
     def named_steps(self) -> NamedSteps:
         """Return the steps by the names and arguments of their actions. Constraints are ignored."""
@@ -186,71 +190,80 @@ class Evaluator:
     def named_successors(self, state: State) -> Iterator[tuple[Choice, State]]:
         """Yield the `successors` with their actions."""
         t, frame = self._specification.next[0]
-        with self._at(t, before := dict(state)) as m:
+        with self._machine_in_state(t, before := dict(state)) as m:
             branches = [*split_actions(m, t, frame, Choice("Next"))]
         for choice, action, inner in branches:
-            yield from ((choice, after) for after in self._states([(action, inner)], before))
+            yield from ((choice, after) for after in self._generate_states([(action, inner)], before))
 
-    def blocked(self, state: State) -> list[Blocked]:
-        """The choices of the actions that give no step from a state."""
+    def disabled_choices(self, state: State) -> list[DisabledChoice]:
+        """Return the choices of the actions that give no step from a state."""
         t, frame = self._specification.next[0]
-        with self._at(t, dict(state)) as m:
-            return [*blocked_choices(m, t, frame, Choice("Next"), {})]
+        with self._machine_in_state(t, dict(state)) as m:
+            return [*find_disabled_choices(m, t, frame, Choice("Next"), {})]
 
     def deciding_parts(self, state: State, after: State, name: str = "") -> list[reads.Part]:
         """Return what a definition reads in the first state of a step. Without a name, it is the next-state action."""
-        t, frame = (self._named(name), self._frame) if name else self._specification.next[0]
-        with self._at(t, dict(state)) as m:
+        t, frame = (self._term_for_name(name), self._frame) if name else self._specification.next[0]
+        with self._machine_in_state(t, dict(state)) as m:
             m.after = dict(after)
             return reads.deciding_parts(m, t, frame)
 
     def value(self, name: str, state: State, after: State | None = None) -> Value:
-        with self._at(t := self._named(name), dict(state)) as m:
+        with self._machine_in_state(t := self._term_for_name(name), dict(state)) as m:
             m.after = dict(after or {})
-            found: Value = m.code(t)(self._frame)
-            return found
+            result: Value = m.compile(t)(self._frame)
+            return result
 
     def holds(self, name: str, state: State, after: State | None = None) -> bool:
-        """The value of a formula, which must be a Boolean."""
-        with self._at(t := self._named(name), dict(state)) as m:
+        """Return the value of a formula, which must be a Boolean."""
+        with self._machine_in_state(t := self._term_for_name(name), dict(state)) as m:
             m.after = dict(after or {})
-            return bool(m.test(t)(self._frame))
+            return bool(m.compile_test(t)(self._frame))
 
     def satisfies(self, name: str, run: Sequence[State], loop_from: int) -> bool:
         """Whether a property holds for the behaviour that goes from the last state to `run[loop_from]` forever."""
-        return all(self.conjuncts(name, run, loop_from))
+        return all(self.conjunct_values(name, run, loop_from))
 
-    def conjuncts(self, name: str, run: Sequence[State], loop_from: int, *, liveness: bool = True) -> Iterator[bool]:
-        """The value of each conjunct of a property. As in a search, those of safety come first."""
+    def conjunct_values(
+        self, name: str, run: Sequence[State], loop_from: int, *, liveness: bool = True
+    ) -> Iterator[bool]:
+        """Yield the value of each conjunct of a property. As in a search, those of safety come first."""
         parts = self._conjuncts_of(name, run[0])
-        return (self._holds(t, frame, run, loop_from) for is_late, t, frame, _ in parts if liveness or not is_late)
+        return (
+            self._holds(t, frame, run, loop_from) for is_liveness, t, frame, _ in parts if liveness or not is_liveness
+        )
 
-    def why_false(self, name: str, run: Sequence[State], loop_from: int, forms: Container[Form]) -> Reason | None:
-        """The reason for the first false conjunct of a property that has one of these forms."""
+    def explain_violation(
+        self, name: str, run: Sequence[State], loop_from: int, forms: Container[Form]
+    ) -> Reason | None:
+        """Return the reason for the first false conjunct of a property that has one of these forms, or None."""
         for _, t, frame, witnesses in self._conjuncts_of(name, run[0]):
-            with self._at(t, dict(run[0])) as m:
+            with self._machine_in_state(t, dict(run[0])) as m:
                 form = temporal.form_of(m, t, frame)
             if form in forms and not self._holds(t, frame, run, loop_from):
-                with self._on(t, run, loop_from) as m:
+                with self._machine_on_run(t, run, loop_from) as m:
                     return reason_for(m, t, frame, witnesses)
         return None
 
-    def why_step_is_false(self, name: str, before: State, after: State) -> Reason | None:
+    def explain_step_violation(self, name: str, before: State, after: State) -> Reason | None:
         """Return the reason for the first conjunct `[][A]_v` of a property that a step violates."""
         for _, t, frame, witnesses in self._conjuncts_of(name, before):
-            with suppress(Undefined), self._on(t, [before, after], 1) as m:
+            with suppress(Undefined), self._machine_on_run(t, [before, after], 1) as m:
                 if temporal.is_false_for_step(m, t, frame):
                     return reason_for(m, t, frame, witnesses)
         return None
 
     def _conjuncts_of(self, name: str, first: State) -> list[temporal.Conjunct]:
         if (key := (name, *first.values())) not in self._conjuncts:
-            with self._at(whole := self._named(name), dict(first)) as m:
+            with self._machine_in_state(whole := self._term_for_name(name), dict(first)) as m:
                 self._conjuncts[key] = sorted(temporal.conjuncts(m, whole, self._frame), key=lambda part: part[0])
         return self._conjuncts[key]
 
-    def unfair(self, run: Sequence[State], loop_from: int) -> Span | None:
-        """A conjunct of the specification, other than `Init` and `[][Next]_v`, that such a behaviour violates."""
+    def violated_fairness(self, run: Sequence[State], loop_from: int) -> Span | None:
+        """Return the place of a temporal conjunct of the specification that a lasso violates, or None.
+
+        `Init` and `[][Next]_v` do not count.
+        """
         conjuncts = self._specification.temporal
         return next((t.span for t, frame in conjuncts if not self._holds(t, frame, run, loop_from)), None)
 
@@ -259,57 +272,61 @@ class Evaluator:
 
         Raises the first error, which the value of the whole formula may not need.
         """
-        properties = [(self._named(name), self._frame) for name in names]
+        properties = [(self._term_for_name(name), self._frame) for name in names]
         for t, frame in (*properties, *self._specification.temporal):
-            with self._on(t, run, 0) as m:
+            with self._machine_on_run(t, run, 0) as m:
                 temporal.evaluate_parts(m, t, frame)
 
     def _holds(self, t: Term, frame: Frame, run: Sequence[State], loop_from: int | None) -> bool:
-        with self._on(t, run, loop_from) as m:
-            return bool(m.test(t)(frame))
+        with self._machine_on_run(t, run, loop_from) as m:
+            return bool(m.compile_test(t)(frame))
 
     @contextmanager
-    def _on(self, t: Term, run: Sequence[State], loop_from: int | None) -> Iterator[Machine]:
-        with self._at(t, dict(run[0])) as m:
+    def _machine_on_run(self, t: Term, run: Sequence[State], loop_from: int | None) -> Iterator[Machine]:
+        with self._machine_in_state(t, dict(run[0])) as m:
             if loop_from is not None:
                 m.run, m.loop_from = [dict(each) for each in run], loop_from
-                temporal.move(m, 0)
+                temporal.move_to_position(m, 0)
             yield m
 
-    def _states(self, conjuncts: list[tuple[Term, Frame]], before: State | None) -> Iterator[State]:
+    def _generate_states(self, conjuncts: list[tuple[Term, Frame]], before: State | None) -> Iterator[State]:
+        """Yield the states that satisfy some conjuncts: the successors of `before`, or without it the initial ones."""
         if not conjuncts:
             return
-        place, found = conjuncts[0][0], None
+        place, states = conjuncts[0][0], None
         while True:
-            with self._at(place, before or {}) as m:
+            with self._machine_in_state(place, before or {}) as m:
                 m.is_initial = before is None
-                found = found or steps.all_of([(steps.step(m, t), frame) for t, frame in conjuncts], {})
-                if (state := next(found, None)) is None:
+                states = states or steps.run_in_sequence(
+                    [(steps.compile_step(m, t), frame) for t, frame in conjuncts], {}
+                )
+                if (state := next(states, None)) is None:
                     return
                 if len(state) < len(self.variables):
-                    name = next(each for each in self.variables if each not in state)
+                    name = next(variable for variable in self.variables if variable not in state)
                     if before is None:
                         raise Undefined(f"an initial state has no value for `{name}`", None, f"add `{name} = ...`")
-                    subject, span = steps.action_without(m, *conjuncts[0], {}, name)
+                    subject, span = steps.action_omitting(m, *conjuncts[0], {}, name)
                     hint = f"add `UNCHANGED {name}` to {subject}"
                     raise IncompleteAction(f"{subject} gives `{name}` no value", span, hint)
             yield {name: state[name] for name in self.variables}
 
     @contextmanager
-    def _at(self, t: Term, state: State) -> Iterator[Machine]:
+    def _machine_in_state(self, t: Term, state: State) -> Iterator[Machine]:
+        """Yield the machine, set to a state. Errors in the `with` block get the place of the term."""
         m = self._machine
         m.now, m.after, m.is_initial, m.run = state, {}, False, ()
         try:
             yield m
         except Refusal as error:
-            raise placed(error, t) from None
+            raise with_place(error, t) from None
         except RecursionError:
-            raise placed(calls.too_deep(), t) from None
+            raise with_place(calls.too_deep_error(), t) from None
 
-    def _named(self, name: str) -> Term:
+    def _term_for_name(self, name: str) -> Term:
         if name not in self._terms:
-            with self._at(Term("module", self._root.module.node.named_children[1], self._root), {}):
-                t = use([(name, ())], self._root.module.node.named_children[1], self._root)
+            with self._machine_in_state(Term("module", self._root.module.node.named_children[1], self._root), {}):
+                t = resolve_name([(name, ())], self._root.module.node.named_children[1], self._root)
                 if t.detail is None:
                     raise BadConfiguration(f"`{name}` is not defined", None, "define it, or correct the configuration")
             if isinstance(t.detail, Definition):
@@ -319,26 +336,26 @@ class Evaluator:
 
     @cached_property
     def _specification(self) -> _Specification:
-        config, found = self._config, _Specification()
+        config, specification = self._config, _Specification()
         if config.init and config.next:
-            found.init.append((self._named(config.init.text), self._frame))
-            found.next.append((self._named(config.next.text), self._frame))
+            specification.init.append((self._term_for_name(config.init.text), self._frame))
+            specification.next.append((self._term_for_name(config.next.text), self._frame))
         elif config.specification:
-            with self._at(t := self._named(config.specification.text), {}):
-                self._split(t, self._frame, found)
-        return found
+            with self._machine_in_state(t := self._term_for_name(config.specification.text), {}):
+                self._sort_conjuncts(t, self._frame, specification)
+        return specification
 
-    def _split(self, t: Term, frame: Frame, found: _Specification) -> None:
+    def _sort_conjuncts(self, t: Term, frame: Frame, specification: _Specification) -> None:
         m = self._machine
-        t, frame = calls.unfolded(m, t, frame)
-        boxed, inner = calls.unfolded(m, t.parts[0], frame) if t.kind == "\\always" else (t, frame)
+        t, frame = calls.unfold(m, t, frame)
+        boxed, inner = calls.unfold(m, t.parts[0], frame) if t.kind == "\\always" else (t, frame)
         if t.kind == "\\land":
-            for each in t.parts:
-                self._split(each, frame, found)
-        elif boxed.kind == "step_expr_or_stutter" and not found.next:
-            found.next.append((boxed.parts[0], inner))
+            for part in t.parts:
+                self._sort_conjuncts(part, frame, specification)
+        elif boxed.kind == "step_expr_or_stutter" and not specification.next:
+            specification.next.append((boxed.parts[0], inner))
         else:
-            (found.temporal if temporal.is_temporal(m, t, set()) else found.init).append((t, frame))
+            (specification.temporal if temporal.is_temporal(m, t, set()) else specification.init).append((t, frame))
 
 
 def _conjuncts_in(t: Term) -> list[Term]:

@@ -9,19 +9,28 @@ from typing import Any
 
 from quorate.source import Span
 from quorate.tla.errors import FalseAssertion, PerhapsUndefined, Undefined, Unsupported
-from quorate.tla.reference.calls import operator
-from quorate.tla.reference.machine import Cell, Machine, Rule, in_order, lazy, placed, rivals, taking
-from quorate.tla.reference.sets import ascending, bindings, contains, tuples
+from quorate.tla.reference.calls import compile_operator
+from quorate.tla.reference.machine import (
+    Cell,
+    Machine,
+    Rule,
+    loop_error,
+    possibly_earlier,
+    with_arity,
+    with_place,
+    with_uncertain_errors,
+)
+from quorate.tla.reference.sets import binder_frames, cartesian_product, compile_sorted_elements, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import MOST_ELEMENTS, AnySet, UnlistedFunction, UnlistedSet, listed, mismatch
-from quorate.tla.values import FOLDS, Function, function
+from quorate.tla.reference.unlisted import MAX_ELEMENTS, AnySet, LazyFunction, LazySet, enumerate_set, wrong_kind_error
+from quorate.tla.values import FOLDS, Function, make_function
 
 _COMPOUND = frozenset, tuple, Function
 
 
-def _junction(decisive: bool) -> Rule:
+def _junction_rule(decisive: bool) -> Rule:
     def rule(m: Machine, t: Term, loose: bool) -> Code:
-        tests = [m.test(each) for each in t.parts]
+        tests = [m.compile_test(each) for each in t.parts]
 
         def run(frame: Frame) -> Any:
             for test in tests:
@@ -34,9 +43,9 @@ def _junction(decisive: bool) -> Rule:
     return rule
 
 
-def _quantifier(decisive: bool) -> Rule:
+def _quantifier_rule(decisive: bool) -> Rule:
     def rule(m: Machine, t: Term, loose: bool) -> Code:
-        frames, test = bindings(m, t), m.test(t.parts[-1])
+        frames, test = binder_frames(m, t), m.compile_test(t.parts[-1])
 
         def run(frame: Frame) -> Any:
             for inner in (rest := iter(frames(frame))):
@@ -44,7 +53,7 @@ def _quantifier(decisive: bool) -> Rule:
                     if test(inner) is decisive:
                         return decisive
                 except Undefined as error:
-                    raise in_order(m, error, inner[len(frame) :], (each[len(frame) :] for each in rest)) from None
+                    raise loop_error(m, error, inner[len(frame) :], (each[len(frame) :] for each in rest)) from None
             return not decisive
 
         return run
@@ -52,19 +61,19 @@ def _quantifier(decisive: bool) -> Rule:
     return rule
 
 
-def _not(m: Machine, t: Term, loose: bool) -> Code:
-    test = m.test(t.parts[0])
+def _compile_not(m: Machine, t: Term, loose: bool) -> Code:
+    test = m.compile_test(t.parts[0])
     return lambda frame: not test(frame)
 
 
-def _implies(m: Machine, t: Term, loose: bool) -> Code:
-    premise, conclusion = map(m.test, t.parts)
+def _compile_implies(m: Machine, t: Term, loose: bool) -> Code:
+    premise, conclusion = map(m.compile_test, t.parts)
     return lambda frame: not premise(frame) or conclusion(frame)
 
 
-def branch(m: Machine, t: Term, compiled: Callable[[Term], Any]) -> Code:
-    """For `IF` and `CASE`: from a frame to the compiled arm that applies."""
-    arms = [(m.test(test), compiled(arm)) for test, arm in zip(t.parts[::2], t.parts[1::2], strict=False)]
+def compile_arm_choice(m: Machine, t: Term, compiled: Callable[[Term], Any]) -> Code:
+    """Return a function from a frame to the compiled arm of an `IF` or `CASE` that applies."""
+    arms = [(m.compile_test(test), compiled(arm)) for test, arm in zip(t.parts[::2], t.parts[1::2], strict=False)]
     other = compiled(t.parts[-1]) if len(t.parts) % 2 else None
 
     def run(frame: Frame) -> Any:
@@ -72,77 +81,81 @@ def branch(m: Machine, t: Term, compiled: Callable[[Term], Any]) -> Code:
             if test(frame):
                 return arm
         if other is None:
-            raise placed(Undefined("no arm of this `CASE` applies", None, "add an arm with `OTHER`"), t)
+            raise with_place(Undefined("no arm of this `CASE` applies", None, "add an arm with `OTHER`"), t)
         return other
 
     return run
 
 
-def _conditional(m: Machine, t: Term, loose: bool) -> Code:
-    arm = branch(m, t, lambda each: m.code(each, loose))
+def _compile_conditional(m: Machine, t: Term, loose: bool) -> Code:
+    arm = compile_arm_choice(m, t, lambda each: m.compile(each, loose))
     return lambda frame: arm(frame)(frame)
 
 
-def _note_if(m: Machine, t: Term, places: list[Span], differs: Callable[[], bool]) -> None:
+def _record_if_order_matters(m: Machine, t: Term, places: list[Span], differs: Callable[[], bool]) -> None:
     """Adds the place of a term to a list, if another order of values changes its result."""
     span = (m.caller if t.scope.module.in_library and m.caller else t).span
     if span not in places and differs() and span not in places:
         places.append(span)
 
 
-def _choose(m: Machine, t: Term, loose: bool) -> Code:
-    candidates, test = ascending(m, t.parts[0], is_for_choice=True), m.test(t.parts[1])
+def _compile_choose(m: Machine, t: Term, loose: bool) -> Code:
+    candidates, test = compile_sorted_elements(m, t.parts[0], is_for_choice=True), m.compile_test(t.parts[1])
 
     def note_ties(frame: Frame, item: Any, later: Iterator[Any]) -> None:
         def fits(other: Any) -> bool | None:
-            m.spend(1)
+            m.spend_work(1)
             with suppress(Undefined, Unsupported):
                 return bool(test((*frame, other)))
             return None
 
         for_ties, for_rivals = tee(other for other in later if type(other) is not int or type(item) is not int)
-        _note_if(m, t, m.ties, lambda: any(map(fits, for_ties)))
-        _note_if(m, t, m.ambiguous, lambda: any(fits(other) is not False for other in rivals(m, item, for_rivals)))
+        _record_if_order_matters(m, t, m.ties, lambda: any(map(fits, for_ties)))
+        _record_if_order_matters(
+            m, t, m.ambiguous, lambda: any(fits(other) is not False for other in possibly_earlier(m, item, for_rivals))
+        )
 
     def note_possible_ties(base: AnySet) -> None:
         """There are too many subsets to test them."""
         order = m.order
         is_known = order.other_ranks is not None and not order.has_k_subsets
-        _note_if(m, t, m.ties, lambda: True)
-        _note_if(m, t, m.ambiguous, lambda: not (is_known and order.is_known_ascending(m.sorted(listed(base)))))
+        _record_if_order_matters(m, t, m.ties, lambda: True)
+        _record_if_order_matters(
+            m, t, m.ambiguous, lambda: not (is_known and order.is_known_ascending(m.sorted(enumerate_set(base))))
+        )
 
     def run(frame: Frame) -> Any:
         rest = iter(items := candidates(frame))
         for item in rest:
-            m.spend(1)
+            m.spend_work(1)
             try:
                 is_it = test((*frame, item))
             except Undefined as error:
-                raise in_order(m, error, (item,), zip(rest)) from None
+                raise loop_error(m, error, (item,), zip(rest)) from None
             if is_it:
                 m.choices.add((t.span, item))
-                base = items.base if isinstance(items, UnlistedSet) else None
-                if base is not None and 2 ** len(listed(base)) > MOST_ELEMENTS:
+                base = items.base if isinstance(items, LazySet) else None
+                if base is not None and 2 ** len(enumerate_set(base)) > MAX_ELEMENTS:
                     note_possible_ties(base)
                 elif any(type(each) is not int for each in items):
                     note_ties(frame, item, rest)
                 return item
-        raise placed(Undefined("no value fits this `CHOOSE`", None, "exclude this case with a guard"), t)
+        raise with_place(Undefined("no value fits this `CHOOSE`", None, "exclude this case with a guard"), t)
 
     return run
 
 
-def _fold(m: Machine, t: Term, loose: bool) -> Code:
-    combine, base, members = operator(m, t.parts[0], 2), m.code(t.parts[1]), m.set(t.parts[2])
+def _compile_fold(m: Machine, t: Term, loose: bool) -> Code:
+    combine, base, members = compile_operator(m, t.parts[0], 2), m.compile(t.parts[1]), m.compile_set(t.parts[2])
 
     def folded(frame: Frame, items: Sequence[Any]) -> Any:
-        m.spend(len(items))
+        m.spend_work(len(items))
         result = base(frame)
         try:
             for item in items:
                 result = combine(frame, item, result)
         except Undefined as error:  # TLC has Java code in place of the library's folds
-            raise PerhapsUndefined.of(error) from None
+            raise PerhapsUndefined.from_error(error) from None
         return result
 
     def has_known_order(items: Sequence[Any]) -> bool:
@@ -157,32 +170,32 @@ def _fold(m: Machine, t: Term, loose: bool) -> Code:
 
         result = folded(frame, items := m.sorted(members(frame)))
         if len(items) > 1 and any(type(each) is not int for each in items):
-            _note_if(m, t, m.ties, differs)
-            _note_if(m, t, m.ambiguous, lambda: not has_known_order(items) and differs())
+            _record_if_order_matters(m, t, m.ties, differs)
+            _record_if_order_matters(m, t, m.ambiguous, lambda: not has_known_order(items) and differs())
         return result
 
     return run
 
 
-def _select(m: Machine, t: Term, loose: bool) -> Code:
-    sequence, test = m.code(t.parts[0]), operator(m, t.parts[1], 1)
+def _compile_select_seq(m: Machine, t: Term, loose: bool) -> Code:
+    sequence, test = m.compile(t.parts[0]), compile_operator(m, t.parts[1], 1)
 
     def keeps(frame: Frame, item: Any) -> bool:
         if type(verdict := test(frame, item)) is not bool:
-            raise placed(mismatch("a Boolean from its test", verdict), t)
+            raise with_place(wrong_kind_error("a Boolean from its test", verdict), t)
         return verdict
 
     def run(frame: Frame) -> Any:
         if type(items := sequence(frame)) is not tuple:
-            raise placed(mismatch("a sequence", items), t)
-        m.spend(len(items))
+            raise with_place(wrong_kind_error("a sequence", items), t)
+        m.spend_work(len(items))
         return tuple([each for each in items if keeps(frame, each)])
 
     return run
 
 
-def _assert(m: Machine, t: Term, loose: bool) -> Code:
-    test, shown = m.test(t.parts[0]), m.code(t.parts[1])
+def _compile_assert(m: Machine, t: Term, loose: bool) -> Code:
+    test, shown = m.compile_test(t.parts[0]), m.compile(t.parts[1])
 
     def run(frame: Frame) -> bool:
         if test(frame):
@@ -190,54 +203,56 @@ def _assert(m: Machine, t: Term, loose: bool) -> Code:
         message = "this assertion is false"
         with suppress(Undefined, Unsupported):
             message = value if isinstance(value := shown(frame), str) else m.order.text(value)
-        raise placed(FalseAssertion(message, None, "correct the model or this `Assert`"), t)
+        raise with_place(FalseAssertion(message, None, "correct the model or this `Assert`"), t)
 
     return run
 
 
-def _tuple(m: Machine, t: Term, loose: bool) -> Code:
-    codes = [m.code(each) for each in t.parts]
+def _compile_tuple(m: Machine, t: Term, loose: bool) -> Code:
+    codes = [m.compile(each) for each in t.parts]
     return lambda frame: tuple([code(frame) for code in codes])
 
 
-def _record(m: Machine, t: Term, loose: bool) -> Code:
-    fields = list(zip(t.detail, map(m.code, t.parts), strict=True))
+def _compile_record(m: Machine, t: Term, loose: bool) -> Code:
+    fields = list(zip(t.detail, map(m.compile, t.parts), strict=True))
     return lambda frame: Function({name: code(frame) for name, code in fields})
 
 
-def _function(m: Machine, t: Term, loose: bool) -> Code:
+def _compile_function(m: Machine, t: Term, loose: bool) -> Code:
     *domains, body = t.parts
     count = len(domains)
     if not loose or t.scope.module.in_library:
-        frames, code = bindings(m, t), lazy(m.code(body))
-        return lambda frame: function({each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)})
-    sets = [m.set(each, True) for each in domains]
+        frames, code = binder_frames(m, t), with_uncertain_errors(m.compile(body))
+        return lambda frame: make_function(
+            {each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)}
+        )
+    sets = [m.compile_set(each, True) for each in domains]
 
-    def unlisted(frame: Frame) -> UnlistedFunction:
+    def unlisted(frame: Frame) -> LazyFunction:
         cells: dict[Any, Cell] = {}
 
         def at(key: Any) -> Any:
             if (cell := cells.get(key)) is None:
-                m.spend(1)
+                m.spend_work(1)
                 cell = cells[key] = Cell(body, (*frame, key) if count == 1 else frame + key)
             return cell.get(m, False)
 
-        return UnlistedFunction(sets[0](frame) if count == 1 else tuples(m, *[each(frame) for each in sets]), at)
+        return LazyFunction(sets[0](frame) if count == 1 else cartesian_product(m, *[each(frame) for each in sets]), at)
 
     return unlisted
 
 
-def _application(m: Machine, t: Term, loose: bool) -> Code:
+def _compile_application(m: Machine, t: Term, loose: bool) -> Code:
     whole, *keys = t.parts
     code, argument = (
-        m.code(whole, True),
-        m.code(keys[0] if len(keys) == 1 else Term("tuple_literal", t.node, t.scope, keys)),
+        m.compile(whole, True),
+        m.compile(keys[0] if len(keys) == 1 else Term("tuple_literal", t.node, t.scope, keys)),
     )
     if (host := m.host) and host.may_read_logs:
         plain = code
 
         def code(frame: Frame) -> Any:
-            host.note_access(table := plain(frame))
+            host.record_line_access(table := plain(frame))
             return table
 
     def run(frame: Frame) -> Any:
@@ -248,21 +263,21 @@ def _application(m: Machine, t: Term, loose: bool) -> Code:
         elif type(table) is tuple:
             if type(key) is int and 0 < key <= len(table):
                 return table[key - 1]
-        elif type(table) is not UnlistedFunction:
-            raise placed(mismatch("a function or a record", table), t)
+        elif type(table) is not LazyFunction:
+            raise with_place(wrong_kind_error("a function or a record", table), t)
         elif contains(table.domain, key):
             return table.at(key)
-        if m.host and (refusal := m.host.refusal_of_field(table, key)):
-            raise placed(refusal, t)
+        if m.host and (refusal := m.host.missing_field_error(table, key)):
+            raise with_place(refusal, t)
         message = f"`{m.order.text(key)[:80]}` is not in the domain of this function"
-        raise placed(Undefined(message, None, "exclude this case with a guard"), t)
+        raise with_place(Undefined(message, None, "exclude this case with a guard"), t)
 
     return run
 
 
-def _except(m: Machine, t: Term, loose: bool) -> Code:
-    start = m.code(t.parts[0])
-    updates = [([m.code(key) for key in each.parts[:-1]], m.code(each.parts[-1])) for each in t.parts[1:]]
+def _compile_except(m: Machine, t: Term, loose: bool) -> Code:
+    start = m.compile(t.parts[0])
+    updates = [([m.compile(key) for key in each.parts[:-1]], m.compile(each.parts[-1])) for each in t.parts[1:]]
 
     def changed(old: Any, keys: list[Code], new: Code, frame: Frame) -> Any:
         if not keys:
@@ -271,7 +286,7 @@ def _except(m: Machine, t: Term, loose: bool) -> Code:
         if type(old) is Function:
             return Function({**old, key: changed(old[key], keys[1:], new, frame)}) if key in old else old
         if type(old) is not tuple:
-            raise placed(mismatch("a function or a record", old), t)
+            raise with_place(wrong_kind_error("a function or a record", old), t)
         if type(key) is int and 0 < key <= len(old):
             return (*old[: key - 1], changed(old[key - 1], keys[1:], new, frame), *old[key:])
         return old
@@ -286,21 +301,21 @@ def _except(m: Machine, t: Term, loose: bool) -> Code:
 
 
 RULES: dict[str, Rule] = {
-    "\\land": _junction(False),
-    "\\lor": _junction(True),
-    "\\lnot": taking(1, _not),
-    "\\implies": taking(2, _implies),
-    "forall": _quantifier(False),
-    "exists": _quantifier(True),
-    "if_then_else": _conditional,
-    "case": _conditional,
-    "choose": _choose,
-    "tuple_literal": _tuple,
-    "record_literal": _record,
-    "function_literal": _function,
-    "function_evaluation": _application,
-    "except": _except,
-    **dict.fromkeys(FOLDS, taking(3, _fold)),
-    "SelectSeq": taking(2, _select),
-    "Assert": taking(2, _assert),
+    "\\land": _junction_rule(False),
+    "\\lor": _junction_rule(True),
+    "\\lnot": with_arity(1, _compile_not),
+    "\\implies": with_arity(2, _compile_implies),
+    "forall": _quantifier_rule(False),
+    "exists": _quantifier_rule(True),
+    "if_then_else": _compile_conditional,
+    "case": _compile_conditional,
+    "choose": _compile_choose,
+    "tuple_literal": _compile_tuple,
+    "record_literal": _compile_record,
+    "function_literal": _compile_function,
+    "function_evaluation": _compile_application,
+    "except": _compile_except,
+    **dict.fromkeys(FOLDS, with_arity(3, _compile_fold)),
+    "SelectSeq": with_arity(2, _compile_select_seq),
+    "Assert": with_arity(2, _compile_assert),
 }

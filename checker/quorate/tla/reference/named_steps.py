@@ -13,29 +13,38 @@ from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.errors import FalseAssertion, IncompleteAction, Refusal, Unsupported
-from quorate.tla.reference.calls import entry, too_deep
-from quorate.tla.reference.expressions import branch
-from quorate.tla.reference.machine import Machine, placed
-from quorate.tla.reference.outline import OPEN, Mark, Outline, Pick, branches, is_call, names_of, picks_of
+from quorate.tla.reference.calls import compile_entry, too_deep_error
+from quorate.tla.reference.expressions import compile_arm_choice
+from quorate.tla.reference.machine import Machine, with_place
+from quorate.tla.reference.outline import (
+    WILDCARDS,
+    ActionIndex,
+    Mark,
+    Pick,
+    action_parts,
+    call_names,
+    is_call,
+    picks_of,
+)
 from quorate.tla.reference.reasons import Reason, reason_for
-from quorate.tla.reference.sets import bindings
-from quorate.tla.reference.steps import step
+from quorate.tla.reference.sets import binder_frames
+from quorate.tla.reference.steps import compile_step
 from quorate.tla.reference.temporal import Witnesses, bound_values
-from quorate.tla.reference.terms import Frame, Term, use
+from quorate.tla.reference.terms import Frame, Term, resolve_name
 from quorate.tla.values import State, Value
 
 _Marks = frozenset[Mark]
 _NONE: _Marks = frozenset()
 
 
-class Wanted(NamedTuple):
+class WantedAction(NamedTuple):
     """An action, or None for any, with a test for some of its parameters and picks."""
 
     action: str | None = None
     arguments: Mapping[str, Callable[[Value], bool]] = {}
 
 
-class Way(NamedTuple):
+class PartialStep(NamedTuple):
     """A part of a step: the new values so far, and what it must still pass.
 
     It is named after a `call` and the later `picks`. While it `is_open`, a definition within that gives the name.
@@ -48,13 +57,13 @@ class Way(NamedTuple):
     is_open: bool = True
 
 
-class Stop(NamedTuple):
-    """A way that ends at a term. That is false, or has an `error`, or is a call or a pick with other arguments.
+class DeadEnd(NamedTuple):
+    """A partial step that ends at a term. That is false, has an `error`, or is a call or pick with other arguments.
 
     `is_certain` is false if the error can hide a step.
     """
 
-    way: Way
+    way: PartialStep
     term: Term
     frame: Frame
     error: Refusal | None = None
@@ -65,43 +74,45 @@ class Stop(NamedTuple):
 class NamedSteps:
     def __init__(self, m: Machine, relation: Term, frame: Frame, variables: Sequence[str]) -> None:
         self._machine, self._relation, self._frame, self._variables = m, relation, frame, variables
-        self._outline = Outline(m, relation)
+        self._outline = ActionIndex(m, relation)
         self.actions, self.rivals = self._outline.actions, cache(self._outline.rivals)
         self._names, self._entry, self._bindings = (
-            cache(names_of),
-            cache(partial(entry, m)),
-            cache(partial(bindings, m)),
+            cache(call_names),
+            cache(partial(compile_entry, m)),
+            cache(partial(binder_frames, m)),
         )
-        self._arm = cache(lambda t: branch(m, _as_conditional(t), lambda arm: arm))
+        self._arm = cache(lambda t: compile_arm_choice(m, _as_conditional(t), lambda arm: arm))
         self._stutter = cache(lambda t: Term("\\unchanged", t.node, t.scope, t.parts[1:]))
-        self._wanted, self._report = Wanted(), list[Stop]().append
+        self._wanted, self._report = WantedAction(), list[DeadEnd]().append
 
-    def ways(self, state: State, wanted: Wanted, report: Callable[[Stop], None]) -> Iterator[Way]:
-        """Yield the complete ways from a state, and `report` the others. A new state can occur several times."""
-        start = Way({}, _NONE if wanted.action is None else frozenset({wanted.action}))
+    def find_steps(
+        self, state: State, wanted: WantedAction, report: Callable[[DeadEnd], None]
+    ) -> Iterator[PartialStep]:
+        """Yield the wanted steps from a state, and `report` the dead ends. A new state can occur several times."""
+        start = PartialStep({}, _NONE if wanted.action is None else frozenset({wanted.action}))
         for name, mark in ((wanted.action, wanted.action), *((each, Pick(each)) for each in wanted.arguments)):
             if mark is not None and (place := self._outline.unseen.get(mark)):
                 doubt = Unsupported(f"`{name}` is within an expression, where its steps are not followed", place.span)
-                report(Stop(start, self._relation, self._frame, doubt, is_certain=False))
+                report(DeadEnd(start, self._relation, self._frame, doubt, is_certain=False))
         found = self._walk(self._relation, self._frame, start, _NONE)
         while True:
-            self._enter(state, {})
+            self._set_states(state, {})
             self._wanted, self._report = wanted, report
             if (way := next(found, None)) is None:
                 return
             if name := next((each for each in self._variables if each not in way.after), None):
                 message, hint = f"`{self.name(way)}` gives `{name}` no value", f"add `UNCHANGED {name}`"
-                error = IncompleteAction(message, self.span(way), hint)
-                report(Stop(way, self._relation, self._frame, error, is_certain=False))
+                error = IncompleteAction(message, self.action_span(way), hint)
+                report(DeadEnd(way, self._relation, self._frame, error, is_certain=False))
             else:
                 yield way
 
     # --- words for reports --------------------------------------------------------------------------
 
-    def name(self, way: Way) -> str:
+    def name(self, way: PartialStep) -> str:
         return self._names(way.call[0])[0] if way.call else "Next"
 
-    def span(self, way: Way) -> Span:
+    def action_span(self, way: PartialStep) -> Span:
         """Return the place of the action after which a way is named."""
         if way.call is None:
             return self._relation.span
@@ -109,125 +120,125 @@ class NamedSteps:
         span: Span = definition.scope.module.span(definition.node.parent)
         return span
 
-    def arguments(self, state: State, way: Way) -> Witnesses:
+    def arguments(self, state: State, way: PartialStep) -> Witnesses:
         """Return the arguments of a way from a state, as far as they are values, and its picks."""
-        found: Witnesses = ()
+        arguments: Witnesses = ()
         if way.call is not None:
             call, frame = way.call
             for name, part in zip(call.detail.parameters or (), call.parts, strict=False):
-                self._enter(state, way.after)
+                self._set_states(state, way.after)
                 with suppress(Refusal):
-                    found += ((name, self._machine.code(part)(frame)),)
-        return found + way.picks
+                    arguments += ((name, self._machine.compile(part)(frame)),)
+        return arguments + way.picks
 
-    def reason(self, state: State, stop: Stop) -> Reason:
+    def why_false(self, state: State, stop: DeadEnd) -> Reason:
         """Return why the term at which a way from a state ends is false."""
-        self._enter(state, stop.way.after)
+        self._set_states(state, stop.way.after)
         with suppress(Refusal, StopIteration):
             return reason_for(self._machine, stop.term, stop.frame, ())
         return Reason(stop.term.span, (), stop.term.span)
 
-    def _enter(self, state: State, after: State) -> None:
+    def _set_states(self, state: State, after: State) -> None:
         m = self._machine
         m.now, m.after, m.is_initial, m.run = state, after, False, ()
 
     # --- the walk -----------------------------------------------------------------------------------
 
-    def _walk(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+    def _walk(self, t: Term, frame: Frame, way: PartialStep, later: _Marks) -> Iterator[PartialStep]:
         """Yield each way through a term that has then passed all that the `later` conjuncts cannot."""
         marks = self._outline.marks(t)
-        if not _covers(marks, way.missing, later):
+        if not _may_cover(marks, way.missing, later):
             return
-        is_sought = bool(marks & OPEN or marks & way.missing)
+        is_sought = bool(marks & WILDCARDS or marks & way.missing)
         can_choose = len(way.after) < len(self._variables) and self._outline.is_action(t)
         is_leaf = not ((is_sought or can_choose) and _has_parts(t))
         try:
             self._machine.after = way.after
-            for each in self._whole(t, frame, way, later) if is_leaf else self._parts(t, frame, way, later):
-                if _covers(_NONE, each.missing, later):
+            for each in self._whole(t, frame, way, later) if is_leaf else self._walk_parts(t, frame, way, later):
+                if _may_cover(_NONE, each.missing, later):
                     yield each
         except Refusal as error:
             is_certain = isinstance(error, FalseAssertion) and _is_assertion(t)
-            self._report(Stop(way, t, frame, placed(error, t), is_certain=is_certain))
+            self._report(DeadEnd(way, t, frame, with_place(error, t), is_certain=is_certain))
         except RecursionError:
-            self._report(Stop(way, t, frame, placed(too_deep(), t), is_certain=False))
+            self._report(DeadEnd(way, t, frame, with_place(too_deep_error(), t), is_certain=False))
 
-    def _whole(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+    def _whole(self, t: Term, frame: Frame, way: PartialStep, later: _Marks) -> Iterator[PartialStep]:
         """Evaluate a term at once. If it has parts, it is a guard, and a false `Assert` ends only one branch of it."""
         try:
-            yield from self._leaf(t, frame, way)
+            yield from self._walk_leaf(t, frame, way)
         except FalseAssertion:
             if not _has_parts(t):
                 raise
             self._machine.after = way.after
-            if next(self._parts(t, frame, way, later), None):
+            if next(self._walk_parts(t, frame, way, later), None):
                 yield way
 
-    def _leaf(self, t: Term, frame: Frame, way: Way) -> Iterator[Way]:
+    def _walk_leaf(self, t: Term, frame: Frame, way: PartialStep) -> Iterator[PartialStep]:
         is_false = True
-        for after in step(self._machine, t)(frame, way.after):
+        for after in compile_step(self._machine, t)(frame, way.after):
             is_false = False
-            yield Way(after, *way[1:])
+            yield PartialStep(after, *way[1:])
         if is_false:
-            self._report(Stop(way, t, frame))
+            self._report(DeadEnd(way, t, frame))
 
-    def _parts(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+    def _walk_parts(self, t: Term, frame: Frame, way: PartialStep, later: _Marks) -> Iterator[PartialStep]:
         match t.kind:
             case "definition":
-                yield from self._call(t, frame, way, later)
+                yield from self._walk_call(t, frame, way, later)
             case "parameter":
                 yield from self._walk(*self._entry(t)(frame), way, later)
             case "\\lor":
                 for each in t.parts:
                     yield from self._walk(each, frame, way, later)
             case "exists" | "let_in":
-                yield from self._pick(t, frame, way, later)
+                yield from self._walk_exists(t, frame, way, later)
             case "\\land":
-                yield from self._all([(each, frame) for each in t.parts], way, later)
+                yield from self._walk_conjuncts([(each, frame) for each in t.parts], way, later)
             case "forall":
-                yield from self._all([(t.parts[-1], each) for each in self._bindings(t)(frame)], way, later)
+                yield from self._walk_conjuncts([(t.parts[-1], each) for each in self._bindings(t)(frame)], way, later)
             case "step_expr_or_stutter":
                 yield from self._walk(t.parts[0], frame, way, later)
                 yield from self._walk(self._stutter(t), frame, way, later)
             case "step_expr_no_stutter":
                 for found in self._walk(t.parts[0], frame, way, later):
-                    yield from self._leaf(t, frame, found)
+                    yield from self._walk_leaf(t, frame, found)
             case _:
-                if not _covers(self._outline.marks(arm := self._arm(t)(frame)), way.missing, later):
-                    self._report(Stop(way, t, frame))
+                if not _may_cover(self._outline.marks(arm := self._arm(t)(frame)), way.missing, later):
+                    self._report(DeadEnd(way, t, frame))
                 yield from self._walk(arm, frame, way, later)
 
-    def _call(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
-        self._machine.spend(1)
+    def _walk_call(self, t: Term, frame: Frame, way: PartialStep, later: _Marks) -> Iterator[PartialStep]:
+        self._machine.spend_work(1)
         (action, tests), (body, inner) = self._wanted, self._entry(t)(frame)
         if action in way.missing and action in self._names(t):
             given = dict(zip(t.detail.parameters or (), t.parts, strict=False))
-            values = [(name, self._machine.code(part)(frame)) for name, part in given.items() if name in tests]
+            values = [(name, self._machine.compile(part)(frame)) for name, part in given.items() if name in tests]
             if all(tests[name](value) for name, value in values):
                 picks = frozenset(Pick(name) for name in tests if name not in given)
-                yield from self._walk(body, inner, Way(way.after, picks, (t, frame), (), False), _NONE)
+                yield from self._walk(body, inner, PartialStep(way.after, picks, (t, frame), (), False), _NONE)
             else:
-                self._report(Stop(way, t, frame, others=(*values,)))
+                self._report(DeadEnd(way, t, frame, others=(*values,)))
         elif way.is_open and t.detail.scope.depth == 1 and self._outline.is_action(t):
-            way = Way(way.after, way.missing, (t, frame))
+            way = PartialStep(way.after, way.missing, (t, frame))
         yield from self._walk(body, inner, way, later)  # a later call can be the wanted one, too
 
-    def _pick(self, t: Term, frame: Frame, way: Way, later: _Marks) -> Iterator[Way]:
+    def _walk_exists(self, t: Term, frame: Frame, way: PartialStep, later: _Marks) -> Iterator[PartialStep]:
         body, is_empty = t.parts[-1], True
         for inner, bound in self._choices(t, frame, way):
             is_empty = False
             sought = [(name, value) for name, value in bound if Pick(name) in way.missing]
             found = {Pick(name) for name, value in sought if self._wanted.arguments[name](value)}
             if len(found) < len(sought):
-                self._report(Stop(way, t, frame, others=(*sought,)))
+                self._report(DeadEnd(way, t, frame, others=(*sought,)))
             yield from self._walk(
                 body, inner, way._replace(missing=way.missing - found, picks=way.picks + bound), later
             )
             self._machine.after = way.after
         if is_empty:
-            self._report(Stop(way, t, frame))
+            self._report(DeadEnd(way, t, frame))
 
-    def _choices(self, t: Term, frame: Frame, way: Way) -> Iterator[tuple[Frame, Witnesses]]:
+    def _choices(self, t: Term, frame: Frame, way: PartialStep) -> Iterator[tuple[Frame, Witnesses]]:
         """Yield each frame for the body of a term, with its picks. Those of a `LET` are evaluated only if sought."""
         m, body = self._machine, t.parts[-1]
         if t.kind == "exists":
@@ -235,14 +246,21 @@ class NamedSteps:
         else:
             _, inner = self._entry(t)(frame)
             names = [each.name for each in picks_of(t) if each in way.missing]
-            yield inner, tuple((name, m.code(use([(name, ())], t.node, body.scope))(inner)) for name in names)
+            yield (
+                inner,
+                tuple((name, m.compile(resolve_name([(name, ())], t.node, body.scope))(inner)) for name in names),
+            )
 
-    def _all(self, conjuncts: Sequence[tuple[Term, Frame]], way: Way, later: _Marks) -> Iterator[Way]:
+    def _walk_conjuncts(
+        self, conjuncts: Sequence[tuple[Term, Frame]], way: PartialStep, later: _Marks
+    ) -> Iterator[PartialStep]:
         laters = [later]
         for t, _ in conjuncts[:0:-1]:
             laters.append(laters[-1] | self._outline.marks(t) if way.missing else later)
         is_whole = way.call is None or way.call[0] is self._relation  # a conjunct of `Next` can choose among actions
-        stack: list[Iterator[Way]] = [iter([way if is_whole or len(conjuncts) == 1 else way._replace(is_open=False)])]
+        stack: list[Iterator[PartialStep]] = [
+            iter([way if is_whole or len(conjuncts) == 1 else way._replace(is_open=False)])
+        ]
         while stack:
             if (found := next(stack[-1], None)) is None:
                 stack.pop()
@@ -253,16 +271,16 @@ class NamedSteps:
 
 
 def _has_parts(t: Term) -> bool:
-    return bool(branches(t)) or is_call(t) or t.kind == "parameter"
+    return bool(action_parts(t)) or is_call(t) or t.kind == "parameter"
 
 
 def _is_assertion(t: Term) -> bool:
     return t.path is not None and t.path[-1][0] == "Assert" and not _has_parts(t)
 
 
-def _covers(marks: _Marks, missing: Iterable[Mark], later: _Marks) -> bool:
+def _may_cover(marks: _Marks, missing: Iterable[Mark], later: _Marks) -> bool:
     """Whether all that is missing can be among the marks of a term, or of the later ones."""
-    return all(each in marks or each in later for each in missing) or bool(marks & OPEN or later & OPEN)
+    return all(each in marks or each in later for each in missing) or bool(marks & WILDCARDS or later & WILDCARDS)
 
 
 def _as_conditional(t: Term) -> Term:

@@ -6,22 +6,22 @@ import operator
 from collections.abc import Callable
 from typing import Any
 
-from quorate.tla.clashes import clash_of
+from quorate.tla.clashes import incomparable_kinds
 from quorate.tla.errors import Refusal, TooLarge, Undefined
-from quorate.tla.reference.machine import Machine, Rule, placed, taking
+from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import check_size, incomparable, mismatch
-from quorate.tla.values import Function, entries, function
+from quorate.tla.reference.unlisted import check_size, incomparable_error, wrong_kind_error
+from quorate.tla.values import Function, entries, make_function
 
-_MOST_BITS = 63
+_MAX_BITS = 63
 _SEQUENCES, _FUNCTIONS = (tuple, str), (tuple, Function)
 
 
-def _strict(compute: Callable[..., Any], wanted: str, *kinds: tuple[type, ...] | None) -> Rule:
-    """`kinds` has the types that each operand can have, or None for all."""
+def _strict_rule(compute: Callable[..., Any], wanted: str, *kinds: tuple[type, ...] | None) -> Rule:
+    """Return the rule for an operator that evaluates all operands. `kinds` has the types of each, or None for all."""
 
     def rule(m: Machine, t: Term, loose: bool) -> Code:
-        codes = [m.code(each) for each in t.parts]
+        codes = [m.compile(each) for each in t.parts]
         first, last, first_kinds, last_kinds = codes[0], codes[-1], kinds[0], kinds[-1]
 
         def run(frame: Frame) -> Any:
@@ -29,31 +29,34 @@ def _strict(compute: Callable[..., Any], wanted: str, *kinds: tuple[type, ...] |
             try:
                 for value, allowed in zip(values, kinds, strict=True):
                     if allowed and type(value) not in allowed:
-                        raise mismatch(wanted, *values)
+                        raise wrong_kind_error(wanted, *values)
                 return compute(*values)
             except Refusal as error:
-                raise placed(error, t) from None
+                raise with_place(error, t) from None
 
         def binary(frame: Frame) -> Any:
             a, b = first(frame), last(frame)
             try:
                 if (first_kinds and type(a) not in first_kinds) or (last_kinds and type(b) not in last_kinds):
-                    raise mismatch(wanted, a, b)
+                    raise wrong_kind_error(wanted, a, b)
                 return compute(a, b)
             except Refusal as error:
-                raise placed(error, t) from None
+                raise with_place(error, t) from None
 
         return binary if len(kinds) == 2 else run
 
-    return taking(len(kinds), rule)
+    return with_arity(len(kinds), rule)
 
 
-def _numeric(compute: Callable[[int, int], Any]) -> Rule:
-    return _strict(compute, "two numbers", (int,), (int,))
+def _numeric_rule(compute: Callable[[int, int], Any]) -> Rule:
+    return _strict_rule(compute, "two numbers", (int,), (int,))
 
 
-def _arithmetic(rule: Rule) -> Rule:
-    """The library may use larger numbers, because TLC has Java code in its place."""
+def _with_overflow_check(rule: Rule) -> Rule:
+    """Return a rule whose result must fit into 32 bits, if the machine is exact.
+
+    The library may use larger numbers, because TLC has Java code in its place.
+    """
 
     def checked(m: Machine, t: Term, loose: bool) -> Code:
         code = rule(m, t, loose)
@@ -61,7 +64,7 @@ def _arithmetic(rule: Rule) -> Rule:
         def run(frame: Frame) -> Any:
             if -(1 << 31) <= (number := code(frame)) < 1 << 31:
                 return number
-            raise placed(Undefined(f"the result {number} needs more than 32 bits", None, "use smaller numbers"), t)
+            raise with_place(Undefined(f"the result {number} needs more than 32 bits", None, "use smaller numbers"), t)
 
         return run if m.is_exact else code
 
@@ -73,9 +76,9 @@ def _require(condition: object, message: str) -> None:
         raise Undefined(message, None, "exclude this case with a guard")
 
 
-def _small(number: int) -> int:
-    if number.bit_length() > _MOST_BITS:
-        raise TooLarge(f"this number has more than {_MOST_BITS} bits", None, "use smaller numbers")
+def _check_bit_length(number: int) -> int:
+    if number.bit_length() > _MAX_BITS:
+        raise TooLarge(f"this number has more than {_MAX_BITS} bits", None, "use smaller numbers")
     return number
 
 
@@ -91,7 +94,7 @@ def _remainder(a: int, b: int) -> int:
 
 def _power(a: int, b: int) -> int:
     _require(b > 0 or (b == 0 and a), f"`{a} ^ {b}` has no value")
-    return _small(a ** (b if abs(a) < 2 else min(b, _MOST_BITS + 1)))
+    return _check_bit_length(a ** (b if abs(a) < 2 else min(b, _MAX_BITS + 1)))
 
 
 def _head(items: Any) -> Any:
@@ -104,62 +107,64 @@ def _tail(items: Any) -> Any:
     return items[1:]
 
 
-def _part(items: Any, first: int, last: int) -> Any:
+def _subsequence(items: Any, first: int, last: int) -> Any:
     if first > last:
         return items[:0]
     _require(first >= 1 and last <= len(items), f"a sequence of length {len(items)} has no part {first}..{last}")
     return items[first - 1 : last]
 
 
-def _joined(a: Any, b: Any) -> Any:
+def _concatenate(a: Any, b: Any) -> Any:
     if type(a) is not type(b):
-        raise mismatch("two sequences or two strings", a, b)
+        raise wrong_kind_error("two sequences or two strings", a, b)
     check_size(len(a) + len(b))
     return a + b
 
 
-def _equality(wanted: bool) -> Rule:
+def _equality_rule(wanted: bool) -> Rule:
     def rule(m: Machine, t: Term, loose: bool) -> Code:
-        left, right = map(m.code, t.parts)
+        left, right = map(m.compile, t.parts)
 
         def run(frame: Frame) -> bool:
-            if clash := clash_of(a := left(frame), b := right(frame)):
-                raise placed(incomparable(clash), t)
+            if kinds := incomparable_kinds(a := left(frame), b := right(frame)):
+                raise with_place(incomparable_error(kinds), t)
             return (a == b) is wanted
 
         return run
 
-    return taking(2, rule)
+    return with_arity(2, rule)
 
 
-def _to_string(m: Machine, t: Term, loose: bool) -> Code:
-    return _strict(m.order.text, "a value", None)(m, t, loose)
+def _compile_to_string(m: Machine, t: Term, loose: bool) -> Code:
+    return _strict_rule(m.order.text, "a value", None)(m, t, loose)
 
 
 RULES: dict[str, Rule] = {
-    "\\eq": _equality(True),
-    "\\neq": _equality(False),
-    "\\iff": _strict(operator.eq, "two Booleans", (bool,), (bool,)),
-    "\\equiv": _strict(operator.eq, "two Booleans", (bool,), (bool,)),
-    "\\plus": _arithmetic(_numeric(operator.add)),
-    "\\minus": _arithmetic(_numeric(operator.sub)),
-    "\\mul": _arithmetic(_numeric(lambda a, b: _small(a * b))),
-    "\\div": _arithmetic(_numeric(_quotient)),
-    "\\mod": _numeric(_remainder),
-    "\\pow": _arithmetic(_numeric(_power)),
-    "\\lt": _numeric(operator.lt),
-    "\\leq": _numeric(operator.le),
-    "\\gt": _numeric(operator.gt),
-    "\\geq": _numeric(operator.ge),
-    "\\negative": _arithmetic(_strict(operator.neg, "a number", (int,))),
-    "\\circ": _strict(_joined, "two sequences", _SEQUENCES, _SEQUENCES),
-    "\\map_to": _strict(lambda key, value: function({key: value}), "two values", None, None),
-    "\\compose": _strict(lambda a, b: function({**entries(b), **entries(a)}), "two functions", _FUNCTIONS, _FUNCTIONS),
-    "Len": _strict(len, "a sequence", _SEQUENCES),
-    "Head": _strict(_head, "a sequence", (tuple,)),
-    "Tail": _strict(_tail, "a sequence", _SEQUENCES),
-    "Append": _strict(lambda items, item: (*items, item), "a sequence and a value", (tuple,), None),
-    "SubSeq": _strict(_part, "a sequence and two numbers", _SEQUENCES, (int,), (int,)),
-    "Cardinality": _strict(len, "a set", (frozenset,)),
-    "ToString": _to_string,
+    "\\eq": _equality_rule(True),
+    "\\neq": _equality_rule(False),
+    "\\iff": _strict_rule(operator.eq, "two Booleans", (bool,), (bool,)),
+    "\\equiv": _strict_rule(operator.eq, "two Booleans", (bool,), (bool,)),
+    "\\plus": _with_overflow_check(_numeric_rule(operator.add)),
+    "\\minus": _with_overflow_check(_numeric_rule(operator.sub)),
+    "\\mul": _with_overflow_check(_numeric_rule(lambda a, b: _check_bit_length(a * b))),
+    "\\div": _with_overflow_check(_numeric_rule(_quotient)),
+    "\\mod": _numeric_rule(_remainder),
+    "\\pow": _with_overflow_check(_numeric_rule(_power)),
+    "\\lt": _numeric_rule(operator.lt),
+    "\\leq": _numeric_rule(operator.le),
+    "\\gt": _numeric_rule(operator.gt),
+    "\\geq": _numeric_rule(operator.ge),
+    "\\negative": _with_overflow_check(_strict_rule(operator.neg, "a number", (int,))),
+    "\\circ": _strict_rule(_concatenate, "two sequences", _SEQUENCES, _SEQUENCES),
+    "\\map_to": _strict_rule(lambda key, value: make_function({key: value}), "two values", None, None),
+    "\\compose": _strict_rule(
+        lambda a, b: make_function({**entries(b), **entries(a)}), "two functions", _FUNCTIONS, _FUNCTIONS
+    ),
+    "Len": _strict_rule(len, "a sequence", _SEQUENCES),
+    "Head": _strict_rule(_head, "a sequence", (tuple,)),
+    "Tail": _strict_rule(_tail, "a sequence", _SEQUENCES),
+    "Append": _strict_rule(lambda items, item: (*items, item), "a sequence and a value", (tuple,), None),
+    "SubSeq": _strict_rule(_subsequence, "a sequence and two numbers", _SEQUENCES, (int,), (int,)),
+    "Cardinality": _strict_rule(len, "a set", (frozenset,)),
+    "ToString": _compile_to_string,
 }

@@ -9,7 +9,7 @@ from functools import cache
 from typing import NamedTuple, TypeAlias
 
 from quorate.tla.reference.machine import Machine
-from quorate.tla.reference.scopes import Definition, Mapped, is_from_library, name_of
+from quorate.tla.reference.scopes import Definition, InstanceVariable, is_from_library, name_of
 from quorate.tla.reference.terms import Term
 
 _CHANGING = frozenset({"\\prime", "\\unchanged", "step_expr_or_stutter", "step_expr_no_stutter"})
@@ -21,20 +21,22 @@ class Pick(NamedTuple):
     name: str
 
 
-class Open(Enum):
+class Wildcard(Enum):
     """A part of an action that can stand for any other."""
 
     PARAMETER = auto()
     RECURSION = auto()
 
 
-Mark: TypeAlias = str | Pick | Open | Term
+Mark: TypeAlias = str | Pick | Wildcard | Term
 """A string is the name of a definition. A term is one that has picks."""
 
-OPEN: frozenset[Mark] = frozenset(Open)
+WILDCARDS: frozenset[Mark] = frozenset(Wildcard)
 
 
-class Outline:
+class ActionIndex:
+    """The actions of a next-state relation, and the definitions and picks that each of its terms can pass."""
+
     def __init__(self, m: Machine, relation: Term) -> None:
         self._machine = m
         self._marks: dict[Term, frozenset[Mark]] = {}
@@ -63,37 +65,37 @@ class Outline:
         marks = frozenset[Mark]().union(
             *(self.marks(call) for call in self._calls[action] if name not in (call.detail.parameters or ()))
         )
-        marks = self._whole if marks & OPEN else marks
+        marks = self._whole if marks & WILDCARDS else marks
         found = [each for each in marks if isinstance(each, Term) and Pick(name) in picks_of(each)]
         found += filter(None, [self.unseen.get(Pick(name))])
         guards = [each for each in found if not self.is_action(each.parts[-1])]
-        is_unclear = any(len(found) > 1 or Open.PARAMETER in self.marks(each) for each in guards)
+        is_unclear = any(len(found) > 1 or Wildcard.PARAMETER in self.marks(each) for each in guards)
         return sorted(found, key=lambda each: each.node.start_byte) if is_unclear else []
 
     def marks(self, t: Term) -> frozenset[Mark]:
         """Return all that a step of a term can pass."""
         if t not in self._marks:
-            self._marks[t] = frozenset({Open.RECURSION})
+            self._marks[t] = frozenset({Wildcard.RECURSION})
             self._marks[t] = frozenset(self._find_marks(t))
         return self._marks[t]
 
     def _find_marks(self, t: Term) -> Iterator[Mark]:
         if is_call(t):
-            for name in names_of(t):
+            for name in call_names(t):
                 self._calls[name].append(t)
                 yield name
             inner = self.marks(self._machine.body(t.detail, len(t.parts)))
             is_local = t.detail.scope.depth > 1  # so it can use the parameters around it
-            yield from inner if is_local else inner - {Open.PARAMETER}
-            parts = [*map(self._applied, t.parts)] if inner & OPEN else []
+            yield from inner if is_local else inner - {Wildcard.PARAMETER}
+            parts = [*map(self._argument_body, t.parts)] if inner & WILDCARDS else []
         elif t.kind == "parameter":
-            yield Open.PARAMETER
-            parts = [*map(self._applied, t.parts)]
+            yield Wildcard.PARAMETER
+            parts = [*map(self._argument_body, t.parts)]
         else:
             if picks := picks_of(t):
                 yield t
                 yield from picks
-            parts = [*branches(t)]
+            parts = [*action_parts(t)]
         for each in parts:
             yield from self.marks(each)
 
@@ -108,22 +110,22 @@ class Outline:
                 if t.kind == "parameter":
                     slots.add(t.detail)
                 if is_call(t) or (picks_of(t) and self.is_action(t)):
-                    for mark in names_of(t) if is_call(t) else picks_of(t):
+                    for mark in call_names(t) if is_call(t) else picks_of(t):
                         self.unseen.setdefault(mark, t)
                 if t.kind != "\\enabled":
                     bodies = [self._machine.body(t.detail, len(t.parts))] if is_call(t) else []
-                    pending += (*map(self._applied, t.parts), *_instance_arguments(t), *bodies)
+                    pending += (*map(self._argument_body, t.parts), *_instance_arguments(t), *bodies)
 
     def _operands(self, t: Term, slots: set[object]) -> list[Term]:
         """Return the parts of a term that are evaluated as values, given the `slots` of the parameters that are."""
-        followed = t.parts if t.kind == "\\enabled" else branches(t)
+        followed = t.parts if t.kind == "\\enabled" else action_parts(t)
         if is_call(t):
             scope = self._machine.body(t.detail, len(t.parts)).scope
             given = zip(t.detail.parameters or (), t.parts, strict=False)
             followed = [part for name, part in given if scope.entries.get(name) not in slots]
-        return [*(self._applied(each) for each in t.parts if each not in followed), *_instance_arguments(t)]
+        return [*(self._argument_body(each) for each in t.parts if each not in followed), *_instance_arguments(t)]
 
-    def _applied(self, argument: Term) -> Term:
+    def _argument_body(self, argument: Term) -> Term:
         """Return the body of an argument that is an operator, and any other argument as it is."""
         if argument.node.type == "lambda":
             return self._machine.body(argument, len(argument.node.named_children) - 1)
@@ -136,16 +138,16 @@ class Outline:
             return False
         seen.add(t)
         bodies = [self._machine.body(t.detail, len(t.parts))] if is_call(t) else []
-        parts = (*map(self._applied, t.parts), *bodies)
+        parts = (*map(self._argument_body, t.parts), *bodies)
         return t.kind in _CHANGING or any(self._has_prime(each, seen) for each in parts)
 
 
 def is_call(t: Term) -> bool:
     """Whether a term uses a definition of the user."""
-    return t.kind == "definition" and not isinstance(t.detail, Mapped) and not is_from_library(t.detail)
+    return t.kind == "definition" and not isinstance(t.detail, InstanceVariable) and not is_from_library(t.detail)
 
 
-def names_of(call: Term) -> tuple[str, ...]:
+def call_names(call: Term) -> tuple[str, ...]:
     """Return the names of a call: as it is written, without its instances, and that of its replacement."""
     path = [name for name, _ in call.path or ()]
     unit = call.detail.node.parent
@@ -165,7 +167,7 @@ def _instance_arguments(t: Term) -> list[Term]:
     return [each for _, arguments in t.instances for each in arguments]
 
 
-def branches(t: Term) -> Sequence[Term]:
+def action_parts(t: Term) -> Sequence[Term]:
     """Return the parts of a built-in construct that are actions if the whole is one."""
     match t.kind:
         case "\\land" | "\\lor" | "let_in":

@@ -8,14 +8,14 @@ from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.errors import Refusal
-from quorate.tla.reference.calls import TRANSPARENT, entry, primed, unfolded
+from quorate.tla.reference.calls import TRANSPARENT, compile_entry, evaluate_primed, unfold
 from quorate.tla.reference.machine import Machine
-from quorate.tla.reference.sets import bindings
-from quorate.tla.reference.temporal import Witnesses, bound_values, is_temporal, move
+from quorate.tla.reference.sets import binder_frames
+from quorate.tla.reference.temporal import Witnesses, bound_values, is_temporal, move_to_position
 from quorate.tla.reference.terms import Frame, Term
 from quorate.tla.values import Value
 
-_MOST_TERMS = 300  # that are searched for reads
+_MAX_TERMS = 300  # that are searched for reads
 _BINDERS = frozenset({"forall", "exists", "choose", "set_map", "set_filter", "function_literal", "except"})
 
 
@@ -47,28 +47,32 @@ class Reason(NamedTuple):
 
 
 def reason_for(m: Machine, t: Term, frame: Frame, witnesses: Witnesses) -> Reason:
-    """The reason for a term that is false at the beginning of the machine's run."""
+    """Return the reason for a term that is false at the beginning of the machine's run."""
     clause, changes, shown = None, tuple[Change, ...](), t
     while True:
-        t, frame = unfolded(m, t, frame)
+        t, frame = unfold(m, t, frame)
         shown = shown if t.scope.module.in_library else t
         clause = clause or (None if t.kind == "\\land" else shown.span)
         if t.kind == "step_expr_or_stutter":
-            changes = (*_changes(m, t.parts[1], frame),)
+            changes = (*_subscript_changes(m, t.parts[1], frame),)
         if t.scope.module.in_library or (inner := _false_part(m, t, frame)) is None:
             break
         witnesses += bound_values(*inner) if t.kind == "forall" else ()
         t, frame = inner
-    reads = () if is_temporal(m, t, set()) else _reads(m, t, frame)
+    reads = () if is_temporal(m, t, set()) else _collect_reads(m, t, frame)
     return Reason(clause or shown.span, witnesses, shown.span, reads, changes)
 
 
 def _false_part(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame] | None:
     match t.kind:
         case "\\land":
-            return next(((each, frame) for each in t.parts if not m.test(each)(frame)), None)  # it can be random
+            return next(
+                ((each, frame) for each in t.parts if not m.compile_test(each)(frame)), None
+            )  # it can be random
         case "forall":
-            false = ((t.parts[-1], each) for each in bindings(m, t)(frame) if not m.test(t.parts[-1])(each))
+            false = (
+                (t.parts[-1], each) for each in binder_frames(m, t)(frame) if not m.compile_test(t.parts[-1])(each)
+            )
             return next(false, None)
         case "\\implies":
             return t.parts[1], frame
@@ -76,46 +80,46 @@ def _false_part(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame] | None:
             return t.parts[0], frame
         case "\\always" if not is_temporal(m, t.parts[0], set()):
             for position in range(m.position, len(m.run)):
-                move(m, position)
-                if not m.test(t.parts[0])(frame):
+                move_to_position(m, position)
+                if not m.compile_test(t.parts[0])(frame):
                     return t.parts[0], frame
     return None
 
 
-def _changes(m: Machine, t: Term, frame: Frame) -> Iterator[Change]:
-    whole, inner = unfolded(m, t, frame)
+def _subscript_changes(m: Machine, t: Term, frame: Frame) -> Iterator[Change]:
+    whole, inner = unfold(m, t, frame)
     if whole.kind == "tuple_literal":
-        yield from (change for each in whole.parts for change in _changes(m, each, inner))
+        yield from (change for each in whole.parts for change in _subscript_changes(m, each, inner))
     elif whole.kind != "variable" and not t.scope.module.in_library:  # a trace shows the variables already
         with suppress(Refusal):
-            before, after = m.code(t)(frame), primed(m, m.code(t), frame)
+            before, after = m.compile(t)(frame), evaluate_primed(m, m.compile(t), frame)
             yield from [Change(t.span, before, after)] * (before != after)
 
 
-def _reads(m: Machine, root: Term, root_frame: Frame) -> tuple[Read, ...]:
-    """The parts of the state that a term mentions outside of binders, as far as they have a value."""
-    found, todo = dict[Read, None](), [(root, root_frame, False)]
+def _collect_reads(m: Machine, root: Term, root_frame: Frame) -> tuple[Read, ...]:
+    """Return the parts of the state that a term mentions outside of binders, as far as they have a value."""
+    reads, todo = dict[Read, None](), [(root, root_frame, False)]
     for t, frame, is_primed in todo:
         with suppress(Refusal):
-            if read := _read(m, t, frame, is_primed):
-                found[read] = None
-            elif len(todo) < _MOST_TERMS and t.kind in TRANSPARENT:
-                todo.append((*entry(m, t)(frame), is_primed))
-            elif len(todo) < _MOST_TERMS:
+            if read := _as_read(m, t, frame, is_primed):
+                reads[read] = None
+            elif len(todo) < _MAX_TERMS and t.kind in TRANSPARENT:
+                todo.append((*compile_entry(m, t)(frame), is_primed))
+            elif len(todo) < _MAX_TERMS:
                 outside = t.parts[: 1 if t.kind in _BINDERS else None]
                 todo += ((each, frame, is_primed or t.kind == "\\prime") for each in outside)
-    return tuple(found)
+    return tuple(reads)
 
 
-def _read(m: Machine, whole: Term, whole_frame: Frame, is_primed: bool) -> Read | None:
+def _as_read(m: Machine, whole: Term, whole_frame: Frame, is_primed: bool) -> Read | None:
     def value(t: Term, frame: Frame) -> Value:
-        found: Value = primed(m, m.code(t), frame) if is_primed else m.code(t)(frame)
-        return found
+        result: Value = evaluate_primed(m, m.compile(t), frame) if is_primed else m.compile(t)(frame)
+        return result
 
     t, frame, keys, has_prime = whole, whole_frame, list[Value](), is_primed
     while t.kind in ("function_evaluation", "\\prime") and (t.kind != "\\prime" or not has_prime):
         given = [value(each, frame) for each in t.parts[1:]]
         keys[:0] = given if len(given) < 2 else [tuple(given)]
         has_prime |= t.kind == "\\prime"
-        t, frame = unfolded(m, t.parts[0], frame)
+        t, frame = unfold(m, t.parts[0], frame)
     return Read(t.detail.name, tuple(keys), has_prime, value(whole, whole_frame)) if t.kind == "variable" else None

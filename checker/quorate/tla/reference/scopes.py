@@ -53,7 +53,7 @@ class Definition:
 
 
 @dataclass(eq=False)
-class Mapped(Definition):
+class InstanceVariable(Definition):
     """A variable of an instance. If no substitution is written for it, `node` is the name of the module."""
 
     name: str
@@ -72,11 +72,11 @@ class Instance:
     node: Node
 
     @cached_property
-    def inner(self) -> Scope:
+    def inner_scope(self) -> Scope:
         outer = self.scope.with_parameters(self.parameters).with_definitions(()) if self.parameters else self.scope
         name, *pairs = self.node.named_children
         given = {name_of(each.children[0]): each.children[-1] for each in pairs}
-        return Context(outer.context.names, outer, {"": name, **given}).scope(text_of(name))
+        return Context(outer.context.fresh_names, outer, {"": name, **given}).scope(text_of(name))
 
 
 Binding: TypeAlias = "Slot | Variable | Constant | Definition | Instance"
@@ -100,14 +100,14 @@ class Scope:
     recursive: set[str] = field(default_factory=set)
 
     def find(self, name: str, *, is_copy: bool = False) -> Binding | None:
-        """The meaning of a name, or None if it is built in or unknown. The `Op` of `I!Op` is a copy."""
+        """Return the meaning of a name, or None if it is built in or unknown. The `Op` of `I!Op` is a copy."""
         scope = self
         while name not in scope.entries and scope.parent:
             scope = scope.parent
-        if isinstance(found := scope.entries.get(name), Scope):
-            return found.find(name)
-        is_copy |= self.module.in_library or (name in scope.copies and scope is not self.context.names.root)
-        return self.context.names.configured(name, found, is_copy)
+        if isinstance(entry := scope.entries.get(name), Scope):
+            return entry.find(name)
+        is_copy |= self.module.in_library or (name in scope.copies and scope is not self.context.fresh_names.root)
+        return self.context.fresh_names.apply_settings(name, entry, is_copy)
 
     def with_parameters(self, names: Sequence[str]) -> Scope:
         inner = Scope(self.module, self.context, self.depth + len(names), self)
@@ -126,22 +126,24 @@ class Scope:
     def with_definitions(self, units: Iterable[Node]) -> Scope:
         inner = Scope(self.module, self.context, self.depth + 1, self)
         for unit in units:
-            inner.read(unit)
+            inner.add_unit(unit)
         return inner
 
-    def read(self, unit: Node, *, is_local: bool = False) -> None:
+    def add_unit(self, unit: Node, *, is_local: bool = False) -> None:
         """Adds what a unit of a module or of a `LET` declares or defines."""
         parts, named = unit.named_children, unit.child_by_field_name("name")
         new: dict[str, Entry] = {}
         match unit.type:
             case "local_definition":
-                self.read(parts[0], is_local=True)
+                self.add_unit(parts[0], is_local=True)
             case "extends":
                 for each in parts:
-                    self._take(self.context.scope(text_of(each)).exported, is_local)
+                    self._import_names(self.context.scope(text_of(each)).exported, is_local)
             case "instance":
-                inner = Instance(self, (), unit).inner
-                self._take({k: v for k, v in inner.exported.items() if k not in inner.context.declared}, is_local)
+                inner = Instance(self, (), unit).inner_scope
+                self._import_names(
+                    {k: v for k, v in inner.exported.items() if k not in inner.context.declared}, is_local
+                )
             case "constant_declaration" | "variable_declaration":
                 new = {name: self.context.declare(name, unit) for name in map(name_of, parts)}
             case "operator_definition" | "module_definition" if named:
@@ -166,13 +168,15 @@ class Scope:
         """Return the names that a nested module sees. Raises Unsupported if one could hide a built-in operator."""
         known: dict[str, Entry] = dict.fromkeys([*self.entries, *self.recursive], self)
         own = self.recursive | {name for name, entry in self.entries.items() if not is_from_library(entry)}
-        if re.search(r"\b(EXTENDS|INSTANCE)\b", text_of(module)) and (both := own & {*self.context.names.built_in}):
+        if re.search(r"\b(EXTENDS|INSTANCE)\b", text_of(module)) and (
+            both := own & {*self.context.fresh_names.built_in}
+        ):
             message = f"this module within a module may take a standard operator that is also defined: `{min(both)}`"
             hint = f"rename that definition, or move the module to `{text_of(named)}.tla`"
             raise Unsupported(message, self.module.span(named), hint)
         return Scope(self.module, self.context, self.depth, self.parent, known)
 
-    def _take(self, offered: dict[str, Entry], is_local: bool) -> None:
+    def _import_names(self, offered: dict[str, Entry], is_local: bool) -> None:
         if is_local:
             self.copies |= offered.keys() - self.entries.keys()
         for table in (self.entries,) if is_local else (self.entries, self.exported):
@@ -189,28 +193,28 @@ class Context:
     """
 
     def __init__(self, names: Names, outer: Scope | None, substitutions: dict[str, Node]) -> None:
-        self.names, self._outer, self._substitutions = names, outer, substitutions
+        self.fresh_names, self._outer, self._substitutions = names, outer, substitutions
         self.declared: dict[str, Entry] = {}
         self.assumptions: list[tuple[Scope, Node]] = []
         self.enclosing: dict[str, Scope] = {}
         self._scopes: dict[str, Scope] = {}
 
     @property
-    def has_mapped(self) -> bool:
-        return any(isinstance(each, Mapped) for each in self.declared.values())
+    def has_instance_variables(self) -> bool:
+        return any(isinstance(each, InstanceVariable) for each in self.declared.values())
 
     @property
     def substitutes(self) -> bool:
         """Whether it is an instance with variables, or is written within one."""
-        return self._outer is not None and (self.has_mapped or self._outer.context.substitutes)
+        return self._outer is not None and (self.has_instance_variables or self._outer.context.substitutes)
 
     def scope(self, name: str) -> Scope:
         if name not in self._scopes:
-            module, outer = self.names.modules.by_name[name], self._outer
+            module, outer = self.fresh_names.modules.by_name[name], self._outer
             enclosing = outer.context.enclosing.get(name) if outer else None
             scope = self._scopes[name] = Scope(module, self, outer.depth if outer else 1, enclosing)
             for unit in () if name in ("Naturals", "Integers", "Sequences") else module.node.named_children:
-                scope.read(unit)
+                scope.add_unit(unit)
             scope.exported.update(dict.fromkeys(_BUILT_IN.get(name, "").split()))
         return self._scopes[name]
 
@@ -220,7 +224,7 @@ class Context:
         if outer is None:
             new = Variable(name) if is_variable else Constant(None)
         elif is_variable:
-            new = Mapped(outer, None, given or self._substitutions[""], name, self)
+            new = InstanceVariable(outer, None, given or self._substitutions[""], name, self)
         else:
             new = Definition(outer, None, given) if given else outer
         return self.declared.setdefault(name, new)
@@ -235,28 +239,33 @@ class Names:
         for each in settings:
             self._settings.setdefault(each.name.text, []).insert(0, each)
         self.root = Context(self, None, {}).scope(modules.root.name)
-        self._apart = Context(self, None, {})
+        self._separate_context = Context(self, None, {})
 
-    def configured(self, name: str, found: Binding | None, is_copy: bool) -> Binding | None:
+    def apply_settings(self, name: str, binding: Binding | None, is_copy: bool) -> Binding | None:
         for setting in self._settings.get(name, ()):
-            if (is_copy and not setting.module) or not self._applies(setting, found):
+            if (is_copy and not setting.module) or not self._applies(setting, binding):
                 continue
             if (word := setting.replacement) is None:
                 return Constant(setting.value)
             other = self.root.entries.get(word.text)
             if other is None or isinstance(other, Scope):
                 raise BadConfiguration(f"`{word.text}` is not defined", word.span, "define it in the module")
-            return self.root.find(word.text) if other is not found else other
-        return found
+            return self.root.find(word.text) if other is not binding else other
+        return binding
 
-    def _applies(self, setting: Setting, found: Binding | None) -> bool:
-        """A setting replaces a definition in all its uses. The translation refuses it if there are copies."""
+    def _applies(self, setting: Setting, binding: Binding | None) -> bool:
+        """Return whether a setting replaces this binding.
+
+        A setting replaces a definition in all its uses. The translation refuses it if there are copies.
+        """
         if setting.module and setting.module not in self.modules.by_name:
             return False
-        meant = (self._apart.scope(setting.module) if setting.module else self.root).entries.get(setting.name.text)
-        if isinstance(meant, Definition) and isinstance(found, Definition):
-            return found.node == meant.node
-        return found is meant or (isinstance(meant, Constant) and isinstance(found, Constant))
+        meant = (self._separate_context.scope(setting.module) if setting.module else self.root).entries.get(
+            setting.name.text
+        )
+        if isinstance(meant, Definition) and isinstance(binding, Definition):
+            return binding.node == meant.node
+        return binding is meant or (isinstance(meant, Constant) and isinstance(binding, Constant))
 
 
 def is_from_library(entry: Entry) -> bool:
@@ -264,7 +273,7 @@ def is_from_library(entry: Entry) -> bool:
 
 
 def name_of(node: Node) -> str:
-    """An identifier, or a backslash and the grammar's name of a symbol. So all spellings of a symbol are one name."""
+    """Return an identifier, or a backslash and the grammar's name of a symbol. So all spellings are one name."""
     if node.type in ("identifier", "identifier_ref"):
         return text_of(node)
     if node.type == "operator_declaration":

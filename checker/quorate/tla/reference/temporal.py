@@ -7,10 +7,10 @@ from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
 from quorate.tla.errors import Unsupported
-from quorate.tla.reference.calls import arguments_in, unfolded, used_parts
-from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, placed, taking
+from quorate.tla.reference.calls import argument_cells, unfold, used_parts
+from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, with_arity, with_place
 from quorate.tla.reference.scopes import Slot
-from quorate.tla.reference.sets import bindings
+from quorate.tla.reference.sets import binder_frames
 from quorate.tla.reference.steps import is_constant
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import Value
@@ -23,19 +23,19 @@ class Form(Enum):
 
     NOW = auto()
     ALWAYS = auto()
-    LATE = auto()
+    LIVENESS = auto()
 
 
 class Conjunct(NamedTuple):
     """A conjunct of a property, with the values of the quantifiers around it."""
 
-    is_late: bool
+    is_liveness: bool
     term: Term
     frame: Frame
     witnesses: Witnesses
 
 
-def move(m: Machine, position: int) -> None:
+def move_to_position(m: Machine, position: int) -> None:
     m.position, m.now = position, m.run[position]
     m.after = m.run[position + 1 if position + 1 < len(m.run) else m.loop_from]
 
@@ -51,12 +51,12 @@ def is_temporal(m: Machine, t: Term, seen: set[Term]) -> bool:
 
 
 def _is_temporal_in(m: Machine, t: Term, frame: Frame) -> bool:
-    cells = arguments_in(m, t, frame, set())
+    cells = argument_cells(m, t, frame, set())
     return is_temporal(m, t, set()) or any(_is_temporal_in(m, each.term, each.frame) for each in cells)
 
 
 def _bare_formula(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
-    t, frame = unfolded(m, t, frame)
+    t, frame = unfold(m, t, frame)
     return _bare_formula(m, t.parts[0], frame) if t.kind == "\\lor" and len(t.parts) == 1 else (t, frame)
 
 
@@ -64,7 +64,7 @@ def form_of(m: Machine, t: Term, frame: Frame) -> Form:
     whole, inner = _bare_formula(m, t, frame)
     if not _is_temporal_in(m, whole, inner):
         return Form.NOW
-    return Form.LATE if whole.kind != "\\always" or _is_temporal_in(m, whole.parts[0], inner) else Form.ALWAYS
+    return Form.LIVENESS if whole.kind != "\\always" or _is_temporal_in(m, whole.parts[0], inner) else Form.ALWAYS
 
 
 def is_false_for_step(m: Machine, t: Term, frame: Frame) -> bool:
@@ -73,53 +73,55 @@ def is_false_for_step(m: Machine, t: Term, frame: Frame) -> bool:
         return False
     always, inner = _bare_formula(m, t, frame)
     m.reads = 0
-    return not m.test(always.parts[0])(inner) and bool(m.reads & AFTER)
+    return not m.compile_test(always.parts[0])(inner) and bool(m.reads & AFTER)
 
 
 def bound_values(body: Term, frame: Frame) -> Witnesses:
-    """The names of a binder with their values, from its body."""
-    slots = [(name, each) for name, each in body.scope.entries.items() if isinstance(each, Slot)]
-    return tuple((name, frame[x.index][x.component[0]] if x.component else frame[x.index]) for name, x in slots)
+    """Return the names of a binder with their values, from its body."""
+    slots = [(name, entry) for name, entry in body.scope.entries.items() if isinstance(entry, Slot)]
+    return tuple(
+        (name, frame[slot.index][slot.component[0]] if slot.component else frame[slot.index]) for name, slot in slots
+    )
 
 
 def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> list[Conjunct]:
     whole, inner = _bare_formula(m, t, frame)
-    if (form := form_of(m, t, frame)) is Form.LATE and whole.kind == "\\land":
+    if (form := form_of(m, t, frame)) is Form.LIVENESS and whole.kind == "\\land":
         return [part for each in whole.parts for part in conjuncts(m, each, inner, witnesses)]
-    if form is Form.LATE and whole.kind == "forall":
-        body, frames = whole.parts[-1], bindings(m, whole)(inner)
+    if form is Form.LIVENESS and whole.kind == "forall":
+        body, frames = whole.parts[-1], binder_frames(m, whole)(inner)
         return [part for each in frames for part in conjuncts(m, body, each, witnesses + bound_values(body, each))]
-    return [Conjunct(form is Form.LATE, t, frame, witnesses)]
+    return [Conjunct(form is Form.LIVENESS, t, frame, witnesses)]
 
 
 def evaluate_parts(m: Machine, t: Term, frame: Frame) -> None:
     """Evaluate each formula without time within a term, except those that a constant condition leaves out."""
-    t, frame = unfolded(m, t, frame)
+    t, frame = unfold(m, t, frame)
     if not _is_temporal_in(m, t, frame):
-        m.test(t)(frame)
+        m.compile_test(t)(frame)
     elif t.kind == "fairness":
-        for part in _taken_and_enabled(t):
-            m.test(part)(frame)
+        for part in _fairness_terms(t):
+            m.compile_test(part)(frame)
     elif t.kind in ("forall", "exists"):
-        for inner in bindings(m, t)(frame):
+        for inner in binder_frames(m, t)(frame):
             evaluate_parts(m, t.parts[-1], inner)
     elif t.kind in ("\\implies", "if_then_else") and is_constant(m, t.parts[0], frame):
-        for arm in t.parts[1:2] if m.test(t.parts[0])(frame) else t.parts[2:]:
+        for arm in t.parts[1:2] if m.compile_test(t.parts[0])(frame) else t.parts[2:]:
             evaluate_parts(m, arm, frame)
     else:
         for part in t.parts:
             evaluate_parts(m, part, frame)
 
 
-def _values(m: Machine, t: Term, test: Code, frame: Frame, start: int) -> Iterator[bool]:
-    """The value of a test at each position that the behaviour reaches from `start`."""
+def _values_along_run(m: Machine, t: Term, test: Code, frame: Frame, start: int) -> Iterator[bool]:
+    """Yield the value of a test at each position that the behaviour reaches from `start`."""
     if not m.run:
-        raise placed(Unsupported("a temporal formula has no value in a state", None, "list it under `PROPERTY`"), t)
+        raise with_place(Unsupported("a temporal formula has no value in a state", None, "list it under `PROPERTY`"), t)
     m.reads |= NOW | AFTER
     for position in (*range(start, len(m.run)), *range(m.loop_from, start)):
-        m.spend(1)
+        m.spend_work(1)
         saved = m.position, m.now, m.after
-        move(m, position)
+        move_to_position(m, position)
         try:
             value = test(frame)
         finally:
@@ -127,23 +129,23 @@ def _values(m: Machine, t: Term, test: Code, frame: Frame, start: int) -> Iterat
         yield value
 
 
-def _modal(m: Machine, t: Term, loose: bool) -> Code:
+def _compile_modal(m: Machine, t: Term, loose: bool) -> Code:
     (inner,), join = t.parts, all if t.kind == "\\always" else any
-    test = m.test(inner)
+    test = m.compile_test(inner)
     if {t.kind, inner.kind} == {"\\always", "\\eventually"}:  # only the loop matters
-        return lambda frame: next(_values(m, t, test, frame, m.loop_from))
-    return lambda frame: join(_values(m, t, test, frame, m.position))
+        return lambda frame: next(_values_along_run(m, t, test, frame, m.loop_from))
+    return lambda frame: join(_values_along_run(m, t, test, frame, m.position))
 
 
-def _leads_to(m: Machine, t: Term, loose: bool) -> Code:
-    cause, effect = map(m.test, t.parts)
+def _compile_leads_to(m: Machine, t: Term, loose: bool) -> Code:
+    cause, effect = map(m.compile_test, t.parts)
 
     def run(frame: Frame) -> bool:
-        if any(_values(m, t, effect, frame, m.loop_from)):
+        if any(_values_along_run(m, t, effect, frame, m.loop_from)):
             return True
         is_waiting = False
         for is_cause, is_effect in zip(
-            *(_values(m, t, each, frame, m.position) for each in (cause, effect)), strict=True
+            *(_values_along_run(m, t, each, frame, m.position) for each in (cause, effect)), strict=True
         ):
             is_waiting = (is_waiting or is_cause) and not is_effect
         return not is_waiting
@@ -151,23 +153,24 @@ def _leads_to(m: Machine, t: Term, loose: bool) -> Code:
     return run
 
 
-def _taken_and_enabled(fairness: Term) -> tuple[Term, Term]:
+def _fairness_terms(fairness: Term) -> tuple[Term, Term]:
     """Return `<<A>>_v` and `ENABLED <<A>>_v` for `WF_v(A)` or `SF_v(A)`."""
     action = Term("step_expr_no_stutter", fairness.node, fairness.scope, fairness.parts[::-1])
     return action, Term("\\enabled", fairness.node, fairness.scope, [action])
 
 
-def _fairness(m: Machine, t: Term, loose: bool) -> Code:
-    is_taken, is_enabled = map(m.code, _taken_and_enabled(t))
+def _compile_fairness(m: Machine, t: Term, loose: bool) -> Code:
+    is_taken, is_enabled = map(m.compile, _fairness_terms(t))
     is_owed = any if t.detail else all
     return lambda frame: (
-        any(_values(m, t, is_taken, frame, m.loop_from)) or not is_owed(_values(m, t, is_enabled, frame, m.loop_from))
+        any(_values_along_run(m, t, is_taken, frame, m.loop_from))
+        or not is_owed(_values_along_run(m, t, is_enabled, frame, m.loop_from))
     )
 
 
 RULES: dict[str, Rule] = {
-    "\\always": taking(1, _modal),
-    "\\eventually": taking(1, _modal),
-    "\\leads_to": taking(2, _leads_to),
-    "fairness": taking(2, _fairness),
+    "\\always": with_arity(1, _compile_modal),
+    "\\eventually": with_arity(1, _compile_modal),
+    "\\leads_to": with_arity(2, _compile_leads_to),
+    "fairness": with_arity(2, _compile_fairness),
 }

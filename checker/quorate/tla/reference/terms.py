@@ -55,24 +55,24 @@ class Term:
         return self.scope.module.span(self.node)
 
 
-def term(node: Node, scope: Scope) -> Term:
+def read_term(node: Node, scope: Scope) -> Term:
     kind, nodes = node.type, _operands(node)
     match kind:
         case "parentheses" | "label":
-            return term(nodes[-1], scope)
+            return read_term(nodes[-1], scope)
         case _ if kind in _NAMES or kind in _CALLS or kind in _SYMBOLS:
-            return use(_path(node, scope), node, scope)
+            return resolve_name(_read_path(node, scope), node, scope)
         case "bound_infix_op" | "bound_prefix_op" | "bound_postfix_op":
             symbol = node.children_by_field_name("symbol")[0]
             nodes.remove(symbol)
-            parts = [term(each, scope) for each in nodes]
+            parts = [read_term(each, scope) for each in nodes]
             if symbol.type in ("times", "land", "lor") and nodes[0].type == kind and parts[0].kind == name_of(symbol):
                 parts[:1] = parts[0].parts
-            return use([(name_of(symbol), parts)], node, scope)
+            return resolve_name([(name_of(symbol), parts)], node, scope)
         case "prev_func_val":
-            return use([("@", ())], node, scope)
+            return resolve_name([("@", ())], node, scope)
         case "conj_list" | "disj_list":
-            parts = [term(each.named_children[-1], scope) for each in nodes]
+            parts = [read_term(each.named_children[-1], scope) for each in nodes]
             return Term("\\land" if kind == "conj_list" else "\\lor", node, scope, parts)
         case "nat_number" if len(text_of(node)) < 100:
             return Term("literal", node, scope, detail=int(text_of(node)))
@@ -81,51 +81,60 @@ def term(node: Node, scope: Scope) -> Term:
         case "boolean":
             return Term("literal", node, scope, detail=text_of(node) == "TRUE")
         case "string":
-            text = re.sub(r"\\(.)", lambda found: _ESCAPES.get(found[1], found[1]), text_of(node)[1:-1])
+            text = re.sub(r"\\(.)", lambda match: _ESCAPES.get(match[1], match[1]), text_of(node)[1:-1])
             return Term("literal", node, scope, detail=text)
         case "record_literal" | "set_of_records":
-            return Term(kind, node, scope, [term(each, scope) for each in nodes[1::2]], [*map(text_of, nodes[::2])])
+            return Term(
+                kind, node, scope, [read_term(each, scope) for each in nodes[1::2]], [*map(text_of, nodes[::2])]
+            )
         case "record_value":
-            return Term("function_evaluation", node, scope, [term(nodes[0], scope), _field(nodes[1], scope)])
+            return Term(
+                "function_evaluation", node, scope, [read_term(nodes[0], scope), _field_literal(nodes[1], scope)]
+            )
         case "let_in":
-            return Term(kind, node, scope, [term(nodes[-1], scope.with_definitions(nodes[:-1]))])
+            return Term(kind, node, scope, [read_term(nodes[-1], scope.with_definitions(nodes[:-1]))])
         case "case":
             sides = [side for arm in nodes for side in arm.named_children if side.type != "case_arrow"]
-            return Term(kind, node, scope, [term(each, scope) for each in sides])
+            return Term(kind, node, scope, [read_term(each, scope) for each in sides])
         case "except":
-            return Term(kind, node, scope, [term(nodes[0], scope), *(_update(each, scope) for each in nodes[1:])])
+            return Term(
+                kind,
+                node,
+                scope,
+                [read_term(nodes[0], scope), *(_read_except_clause(each, scope) for each in nodes[1:])],
+            )
         case "choose" if len(nodes) > 2:
-            return _binder(kind, node, scope, [nodes[:-1]], nodes[-1])
+            return _read_binder(kind, node, scope, [nodes[:-1]], nodes[-1])
         case _ if kind in _BINDERS:
             bounds = [each.named_children for each in nodes if each.type == "quantifier_bound"]
             kind = {"bounded_quantification": nodes[0].type, "function_definition": "function_literal"}.get(kind, kind)
-            return _binder(kind, node, scope, bounds, nodes[0 if kind == "set_map" else -1])
+            return _read_binder(kind, node, scope, bounds, nodes[0 if kind == "set_map" else -1])
         case "fairness":
-            return Term(kind, node, scope, [term(each, scope) for each in nodes], text_of(node).startswith("SF"))
+            return Term(kind, node, scope, [read_term(each, scope) for each in nodes], text_of(node).startswith("SF"))
         case _ if kind in _PLAIN:
-            return Term(kind, node, scope, [term(each, scope) for each in nodes])
+            return Term(kind, node, scope, [read_term(each, scope) for each in nodes])
     return Term("unsupported", node, scope)
 
 
-def use(path: Path, node: Node, scope: Scope) -> Term:
-    """The term for a name with its arguments."""
+def resolve_name(path: Path, node: Node, scope: Scope) -> Term:
+    """Return the term for a name with its arguments."""
     (name, arguments), *rest = path
-    found, instances = scope.find(name), []
-    while isinstance(found, Instance) and rest and len(arguments) == len(found.parameters):
-        instances.append((found, arguments))
+    binding, instances = scope.find(name), []
+    while isinstance(binding, Instance) and rest and len(arguments) == len(binding.parameters):
+        instances.append((binding, arguments))
         (name, arguments), *rest = rest
-        found = found.inner.find(name, is_copy=True)
+        binding = binding.inner_scope.find(name, is_copy=True)
     for selector, _ in rest:
-        found = _selected(found, selector) if isinstance(found, Definition) else None
+        binding = _select_subexpression(binding, selector) if isinstance(binding, Definition) else None
     kind = "unsupported"
-    detail: object = found
-    match found:
+    detail: object = binding
+    match binding:
         case Definition():
             kind = "definition"
         case Slot(is_parameter=True):
             kind = "parameter"
         case Slot() | Variable() if not arguments:
-            kind = "bound" if isinstance(found, Slot) else "variable"
+            kind = "bound" if isinstance(binding, Slot) else "variable"
         case Constant(value) if value is not None:
             kind, detail = "literal", value
         case None if (
@@ -137,60 +146,60 @@ def use(path: Path, node: Node, scope: Scope) -> Term:
     return Term(kind, node, scope, arguments, detail, path, instances)
 
 
-def applied(operator: Term, count: int) -> Term:
-    """The body of an operator that is an argument. Its frame has `count` more slots, for its own arguments."""
+def operator_body(operator: Term, count: int) -> Term:
+    """Return the body of an operator that is an argument. Its frame has `count` more slots, for its own arguments."""
     node, scope = operator.node, operator.scope
     if node.type == "lambda" and len(node.named_children) == count + 1:
         *parameters, body = node.named_children
-        return term(body, scope.with_parameters([text_of(each) for each in parameters]))
+        return read_term(body, scope.with_parameters([text_of(each) for each in parameters]))
     if operator.path is None or operator.parts:
         return Term("unsupported", node, scope)
     names = [f"#{scope.depth + each}" for each in range(count)]
     scope = scope.with_parameters(names)
-    arguments = [use([(each, ())], node, scope) for each in names]
-    return use([*operator.path[:-1], (operator.path[-1][0], arguments)], node, scope)
+    arguments = [resolve_name([(each, ())], node, scope) for each in names]
+    return resolve_name([*operator.path[:-1], (operator.path[-1][0], arguments)], node, scope)
 
 
 def _operands(node: Node) -> list[Node]:
     return [each for each in node.named_children if each.type not in _PUNCTUATION and not each.is_extra]
 
 
-def _path(node: Node, scope: Scope) -> Path:
+def _read_path(node: Node, scope: Scope) -> Path:
     if node.type in ("prefixed_op", "subexpression", "subexpr_prefix", "subexpr_component"):
-        return [step for each in node.named_children for step in _path(each, scope)]
+        return [step for each in node.named_children for step in _read_path(each, scope)]
     if node.type in ("bound_op", "bound_nonfix_op"):
         name, *arguments = node.named_children
-        return [(name_of(name), [term(each, scope) for each in arguments])]
+        return [(name_of(name), [read_term(each, scope) for each in arguments])]
     return [(text_of(node) if node.type == "subexpr_tree_nav" else name_of(node), ())]
 
 
-def _selected(whole: Definition, selector: str) -> Definition | None:
+def _select_subexpression(whole: Definition, selector: str) -> Definition | None:
     items = whole.node.named_children if whole.node.type in ("conj_list", "disj_list") else []
     if selector.isdecimal() and 1 <= int(selector) <= len(items):
         return Definition(whole.scope, whole.parameters, items[int(selector) - 1].named_children[-1])
     return whole if selector == ":" else None
 
 
-def _binder(kind: str, node: Node, scope: Scope, bounds: list[list[Node]], body: Node) -> Term:
+def _read_binder(kind: str, node: Node, scope: Scope, bounds: list[list[Node]], body: Node) -> Term:
     patterns, sets = list[str | list[str]](), []
     for *introduced, _, domain in bounds:
         for each in introduced:
             patterns.append(text_of(each) if each.type == "identifier" else [*map(text_of, _operands(each))])
-        sets += [term(domain, scope)] * len(introduced)
-    return Term(kind, node, scope, [*sets, term(body, scope.with_bound(patterns))])
+        sets += [read_term(domain, scope)] * len(introduced)
+    return Term(kind, node, scope, [*sets, read_term(body, scope.with_bound(patterns))])
 
 
-def _field(node: Node, scope: Scope) -> Term:
+def _field_literal(node: Node, scope: Scope) -> Term:
     return Term("literal", node, scope, detail=text_of(node))
 
 
-def _update(node: Node, scope: Scope) -> Term:
-    """A clause of `EXCEPT`: its keys, and then the new value, which has a slot for `@`."""
+def _read_except_clause(node: Node, scope: Scope) -> Term:
+    """Return a clause of `EXCEPT`: its keys, and then the new value, which has a slot for `@`."""
     keys = []
     for step in node.named_children[0].named_children:
         if step.type == "except_update_record_field":
-            keys.append(_field(step.named_children[0], scope))
+            keys.append(_field_literal(step.named_children[0], scope))
         else:
-            parts = [term(each, scope) for each in step.named_children]
+            parts = [read_term(each, scope) for each in step.named_children]
             keys.append(parts[0] if len(parts) == 1 else Term("tuple_literal", step, scope, parts))
-    return Term("update", node, scope, [*keys, term(node.named_children[-1], scope.with_bound(["@"]))])
+    return Term("update", node, scope, [*keys, read_term(node.named_children[-1], scope.with_bound(["@"]))])

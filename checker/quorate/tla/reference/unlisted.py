@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeAlias
 
-from quorate.tla.clashes import Clash
+from quorate.tla.clashes import IncomparableKinds
 from quorate.tla.errors import TooLarge, Undefined
 from quorate.tla.values import Function, ModelValue, Value
 
-MOST_ELEMENTS = 1_000_000
+MAX_ELEMENTS = 1_000_000
 
 _KINDS = {
     bool: "a Boolean", int: "a number", str: "a string", ModelValue: "a model value", frozenset: "a set",
@@ -20,11 +20,12 @@ _KINDS = {
 
 
 @dataclass(slots=True)
-class UnlistedSet:
-    """`elements` raises Unsupported if the set is infinite, and can repeat one. `size` is given if it is known.
+class LazySet:
+    """A set that is given by a membership test and a way to list its elements.
 
-    `backwards` gives the elements from the other end, if that is as cheap. `kinds` has types of its elements.
-    `base` is the set whose subsets these are, if they are. A set of functions has the values for each key as `factors`.
+    `elements` raises Unsupported if the set is infinite, and can repeat one. `size` is given if it is known.
+    `backwards` gives the elements from the other end, if that is as cheap. `kinds` has types of its elements. `base` is
+    the set whose subsets these are, if they are. A set of functions has the values for each key as `factors`.
     """
 
     has: Callable[[Any], bool]
@@ -44,34 +45,34 @@ class UnlistedSet:
 
 
 @dataclass(slots=True)
-class UnlistedFunction:
+class LazyFunction:
     domain: AnySet
     at: Callable[[Any], Value]
 
 
-AnySet: TypeAlias = "frozenset[Any] | UnlistedSet"
+AnySet: TypeAlias = "frozenset[Any] | LazySet"
 
 
-def listed(items: AnySet) -> frozenset[Any]:
+def enumerate_set(items: AnySet) -> frozenset[Any]:
     if isinstance(items, frozenset):
         return items
     check_size(items.size or 0)
-    found = list(islice(items, MOST_ELEMENTS + 1))
-    check_size(len(found))
-    return frozenset(found)
+    elements = list(islice(items, MAX_ELEMENTS + 1))
+    check_size(len(elements))
+    return frozenset(elements)
 
 
 def check_size(size: int) -> None:
-    if size > MOST_ELEMENTS:
-        raise TooLarge(f"this has more than {MOST_ELEMENTS:,} elements", None, "use smaller sets")
+    if size > MAX_ELEMENTS:
+        raise TooLarge(f"this has more than {MAX_ELEMENTS:,} elements", None, "use smaller sets")
 
 
-def incomparable(clash: Clash) -> Undefined:
+def incomparable_error(kinds: IncomparableKinds) -> Undefined:
     hint = "correct an operand; only a model value can be compared with values of any kind"
-    return Undefined("this compares {} with {}".format(*clash), None, hint)
+    return Undefined("this compares {} with {}".format(*kinds), None, hint)
 
 
-def mismatch(wanted: str, *values: object) -> Undefined:
-    """The error for operands of the wrong kinds."""
-    kinds = (_KINDS.get(type(each), "a set" if isinstance(each, UnlistedSet) else "a function") for each in values)
+def wrong_kind_error(wanted: str, *values: object) -> Undefined:
+    """Return the error for operands of the wrong kinds."""
+    kinds = (_KINDS.get(type(each), "a set" if isinstance(each, LazySet) else "a function") for each in values)
     return Undefined(f"this needs {wanted}, and gets {' and '.join(kinds)}", None, "guard it, or correct the operand")

@@ -20,7 +20,7 @@ from quorate.tla.resolve.scope_check import find_scope_mistakes
 from quorate.tla.values import ModelValue, Order
 
 
-class _Missing(NamedTuple):
+class _MissingName(NamedTuple):
     """A name that is not defined in the `module`, if that is known."""
 
     name: str
@@ -42,31 +42,35 @@ def translate_for_definitions(modules: Modules) -> Modules:
 def unexplained_scope_mistakes(modules: Modules) -> list[Diagnostic]:
     """Return the scope mistakes, except for the names of algorithms that the model does not need."""
     mistakes = find_scope_mistakes(modules)
-    return [mistake for mistake in mistakes if not (mistake.span and _providers(modules, _Missing(mistake.span.text)))]
+    return [
+        mistake
+        for mistake in mistakes
+        if not (mistake.span and _defining_modules(modules, _MissingName(mistake.span.text)))
+    ]
 
 
-def _translate_needed(modules: Modules, find_missing: Callable[[Modules], Iterator[_Missing]]) -> Modules:
+def _translate_needed(modules: Modules, find_missing: Callable[[Modules], Iterator[_MissingName]]) -> Modules:
     while modules.untranslated:
-        needed = next(filter(None, (_providers(modules, missing) for missing in find_missing(modules))), None)
+        needed = next(filter(None, (_defining_modules(modules, missing) for missing in find_missing(modules))), None)
         if needed is None:
             break
         modules = modules.with_translations(needed)
     return modules
 
 
-def _providers(modules: Modules, missing: _Missing) -> list[Module]:
+def _defining_modules(modules: Modules, missing: _MissingName) -> list[Module]:
     """Return the nearest modules whose algorithms define a name. If these are several, their translations conflict."""
-    providers = [module for module, algorithm in modules.untranslated.items() if missing.name in algorithm.names]
+    providers = [module for module, algorithm in modules.untranslated.items() if missing.name in algorithm.fresh_names]
     if missing.module:
         providers = [module for module in providers if module in modules.bases(missing.module)] or providers
     return [module for module in providers if not any(module in modules.bases(x) - {x} for x in providers)]
 
 
-def _missing_in_definitions(modules: Modules) -> Iterator[_Missing]:
-    return (_Missing(mistake.span.text) for mistake in find_scope_mistakes(modules) if mistake.span)
+def _missing_in_definitions(modules: Modules) -> Iterator[_MissingName]:
+    return (_MissingName(mistake.span.text) for mistake in find_scope_mistakes(modules) if mistake.span)
 
 
-def _missing_in_model(modules: Modules, config: Configuration, left_out: Container[str]) -> Iterator[_Missing]:
+def _missing_in_model(modules: Modules, config: Configuration, left_out: Container[str]) -> Iterator[_MissingName]:
     """Yield the names that the configuration has, or that its definitions use, and that nothing defines."""
     words = [config.specification, config.init, config.next, config.view, config.symmetry, config.alias]
     words += (word for word in (*config.invariants, *config.properties) if word.text not in left_out)
@@ -82,10 +86,10 @@ def _missing_in_model(modules: Modules, config: Configuration, left_out: Contain
     used: list[Expr | Definition] = [*model.assumptions]
     for word in filter(None, words):
         if (meaning := model.root.find(word.text)) is None:
-            yield _Missing(word.text, modules.root)
+            yield _MissingName(word.text, modules.root)
         elif isinstance(meaning, Definition):
             with suppress(Refusal):
-                used.append(meaning if meaning.parameters else model.named(word).expr)
+                used.append(meaning if meaning.parameters else model.formula_named(word).expr)
     for refusal in _reachable_errors(used):
         yield from _missing_in_error(modules, refusal)
 
@@ -108,12 +112,12 @@ def _reachable_errors(todo: list[Expr | Definition]) -> Iterator[Refusal]:
             todo += (*part.args, part.data) if isinstance(part.data, Definition) else part.args
 
 
-def _missing_in_error(modules: Modules, error: Refusal) -> Iterator[_Missing]:
-    """An error in a setting or in a `WITH` is at the name that is missing."""
+def _missing_in_error(modules: Modules, error: Refusal) -> Iterator[_MissingName]:
+    """Yield the name that an error reports as missing. An error in a setting or in a `WITH` is at that name."""
     if isinstance(error, UnknownName):
-        yield _Missing(error.name, modules.by_name.get(error.module))
+        yield _MissingName(error.name, modules.by_name.get(error.module))
     elif error.span:
-        yield _Missing(error.span.text)
+        yield _MissingName(error.span.text)
 
 
 def _set_default_value(modules: Modules, config: Configuration) -> None:
@@ -128,7 +132,14 @@ def _set_default_value(modules: Modules, config: Configuration) -> None:
 
 
 def relevant_mismatches(modules: Modules, config: Configuration) -> list[Mismatch]:
-    """Return those that can change a result. Fairness needs a `PROPERTY` for that, and an algorithm a behaviour."""
+    """Return the mismatches between algorithms and translations that can change a result.
+
+    Fairness needs a `PROPERTY` for that, and an algorithm a behaviour.
+    """
     mismatches = dict.fromkeys(module.mismatch for module in modules.by_name.values() if module.mismatch)
     has_behaviour = bool(config.specification or config.init or config.next)
-    return [x for x in mismatches if (config.properties or not x.fairness) and (has_behaviour or not x.is_unchecked)]
+    return [
+        mismatch
+        for mismatch in mismatches
+        if (config.properties or not mismatch.fairness) and (has_behaviour or not mismatch.is_unchecked)
+    ]

@@ -15,10 +15,10 @@ from quorate.tla.values import Value
 Env: TypeAlias = Mapping[Binder, Any]
 """A name stands for a Closure, or for what the user of the environment binds it to, such as a typed term."""
 
-_MOST_UNFOLDINGS = 1000
+_MAX_UNFOLDINGS = 1000
 _NONE: Mapping[Definition, str] = {}
 
-UNLISTED = frozenset({Op.NAT, Op.INT, Op.STRINGS, Op.SEQUENCES, Op.FUNCTIONS, Op.RECORDS, Op.SUBSETS, Op.PRODUCT})
+LAZY_SETS = frozenset({Op.NAT, Op.INT, Op.STRINGS, Op.SEQUENCES, Op.FUNCTIONS, Op.RECORDS, Op.SUBSETS, Op.PRODUCT})
 """Sets that are infinite or large, but for which membership is easy to test."""
 
 
@@ -36,33 +36,33 @@ class Closure:
 
     @property
     def parts(self) -> list[Closure]:
-        """The operands. Use `inside` for one in the scope of bound names."""
+        """The operands. Use `bind` for one in the scope of bound names."""
         return [Closure(each, self.env) for each in self.expr.args]
 
-    def inside(self, *meanings: Any) -> Closure:
-        """The last operand, with these meanings for the names that the expression binds.
+    def bind(self, *meanings: Any) -> Closure:
+        """Return the last operand, with these meanings for the names that the expression binds.
 
         It is undefined if a known value does not fit its pattern.
         """
         bound = dict(zip(self.expr.binds, meanings, strict=True))
         patterns = ((name.items, x.value) for name, x in bound.items() if name.items and isinstance(x, Closure))
         if not all(isinstance(value, tuple) and len(value) == items for items, value in patterns):
-            return self.derived(Op.UNDEFINED)
+            return self.derive(Op.UNDEFINED)
         return Closure(self.expr.args[-1], {**self.env, **bound})
 
-    def derived(self, op: Op, *args: Expr) -> Closure:
-        return Closure(self.expr.derived(op, *args), self.env)
+    def derive(self, op: Op, *args: Expr) -> Closure:
+        return Closure(self.expr.derive(op, *args), self.env)
 
     def arguments(self) -> Iterator[Closure]:
-        """The closures that its free names stand for."""
-        return (found for name in self.expr.facts.free if isinstance(found := self.env.get(name), Closure))
+        """Yield the closures that its free names stand for."""
+        return (meaning for name in self.expr.facts.free if isinstance(meaning := self.env.get(name), Closure))
 
     @property
     def level(self) -> Level:
-        own = self.expr.facts.level
+        own_level = self.expr.facts.level
         if self.op is Op.ENABLED or not self.expr.facts.free:
-            return own
-        return max([own, *(each.level for each in self.arguments())])
+            return own_level
+        return max([own_level, *(argument.level for argument in self.arguments())])
 
     @property
     def primes(self) -> bool:
@@ -93,15 +93,15 @@ class Closure:
         return self.expr.facts.settings.union(*(each.settings for each in self.arguments()))
 
     def operator(self) -> tuple[Definition, Env]:
-        """The definition that a call or an operator argument names, and the environment in which that is written."""
+        """Return the definition that a call or an operator argument names, with the environment of that name."""
         if isinstance(self.expr.data, Definition):
             return self.expr.data, self.env
         if isinstance(self.expr.data, Binder) and isinstance(passed := self.env[self.expr.data], Closure):
             return passed.operator()
         raise BadModule("an operator is expected here", self.expr.span, "pass the name of an operator, or a `LAMBDA`")
 
-    def applied(self, *arguments: Any) -> Closure:
-        """The body of its `operator` for these arguments."""
+    def apply_to(self, *arguments: Any) -> Closure:
+        """Return the body of its `operator` for these arguments."""
         definition, env = self.operator()
         if len(arguments) != len(definition.parameters):
             message = f"`{definition.name}` takes {count(len(definition.parameters), 'argument')}, not {len(arguments)}"
@@ -109,45 +109,45 @@ class Closure:
         captured = {name: env[name] for name in definition.facts.free if name in env}
         return Closure(definition.body, captured | dict(zip(definition.parameters, arguments, strict=True)))
 
-    def entered(self) -> Closure:
-        """The body of a call."""
+    def call_body(self) -> Closure:
+        """Return the body of a call."""
         passed = (self.env.get(each.expr.data, each) if each.op is Op.BOUND else each for each in self.parts)
-        return self.applied(*passed)
+        return self.apply_to(*passed)
 
-    def behind(self) -> Closure | None:
-        """What a call or an argument stands for. A prime must not reach the argument of a function."""
+    def unfold_once(self) -> Closure | None:
+        """Return what a call or an argument stands for, or None. A prime must not reach the argument of a function."""
         if self.op is Op.BOUND and isinstance(argument := self.env.get(self.expr.data), Closure):
             return argument
         is_plain = self.op is Op.CALL and not (self.operator()[0].is_entry and self.primes)
-        return self.entered() if is_plain else None
+        return self.call_body() if is_plain else None
 
-    def unfolded(self, kept: Container[Definition] = ()) -> Closure:
-        """The expression behind all arguments, and behind all calls but those of the `kept` definitions."""
-        found = self
-        for _ in range(_MOST_UNFOLDINGS):
-            if (found.op is Op.CALL and found.expr.data in kept) or (following := found.behind()) is None:
-                return found
-            found = following
-        raise _endless(self.expr.span)
+    def unfold(self, opaque: Container[Definition] = ()) -> Closure:
+        """Return the expression behind all arguments, and behind all calls but those of the `opaque` definitions."""
+        current = self
+        for _ in range(_MAX_UNFOLDINGS):
+            if (current.op is Op.CALL and current.expr.data in opaque) or (following := current.unfold_once()) is None:
+                return current
+            current = following
+        raise _circular_definition_error(self.expr.span)
 
-    def variable(self, mapped: Mapping[Definition, str] = _NONE) -> str | None:
-        """The variable that it stands for. The `mapped` definitions count as variables with these names."""
-        found = self.unfolded(mapped) if self.op in (Op.CALL, Op.BOUND) else self
+    def variable_name(self, mapped: Mapping[Definition, str] = _NONE) -> str | None:
+        """Return the variable that it stands for. The `mapped` definitions count as variables with these names."""
+        whole = self.unfold(mapped) if self.op in (Op.CALL, Op.BOUND) else self
         return (
-            found.expr.data if found.op is Op.VARIABLE else mapped.get(found.expr.data) if found.op is Op.CALL else None
+            whole.expr.data if whole.op is Op.VARIABLE else mapped.get(whole.expr.data) if whole.op is Op.CALL else None
         )
 
-    def items(self, mapped: Mapping[Definition, str] = _NONE, depth: int = 0) -> list[Closure]:
-        """The items of nested tuples, as in `UNCHANGED vars`."""
-        if (found := self.unfolded(mapped)).op is not Op.TUPLE:
+    def tuple_items(self, mapped: Mapping[Definition, str] = _NONE, depth: int = 0) -> list[Closure]:
+        """Return the items of nested tuples, as in `UNCHANGED vars`."""
+        if (whole := self.unfold(mapped)).op is not Op.TUPLE:
             return [self]
-        if depth > _MOST_UNFOLDINGS:
-            raise _endless(found.expr.span)
-        return [item for part in found.parts for item in part.items(mapped, depth + 1)]
+        if depth > _MAX_UNFOLDINGS:
+            raise _circular_definition_error(whole.expr.span)
+        return [item for part in whole.parts for item in part.tuple_items(mapped, depth + 1)]
 
     def variables(self, mapped: Mapping[Definition, str], *, primed: bool) -> set[str]:
-        """The variables that it mentions, or only the `primed` ones. A recursion may prime all of its arguments."""
-        found, seen, todo = set[str](), set[object](), [(self, primed)]
+        """Return the variables that it mentions, or only the `primed` ones. A recursion may prime all its arguments."""
+        names, seen, todo = set[str](), set[object](), [(self, primed)]
         while todo:
             closure, needs_prime = todo.pop()
             op, data = closure.op, closure.expr.data
@@ -155,13 +155,13 @@ class Closure:
                 continue
             needs_prime &= op not in (Op.PRIME, Op.UNCHANGED)
             if op is Op.VARIABLE or (op is Op.CALL and data in mapped):
-                found.add(mapped.get(data, data))
+                names.add(mapped.get(data, data))
             elif op is Op.BOUND:
                 todo += ((each, needs_prime) for each in closure.arguments())
             elif op in (Op.CALL, Op.LAMBDA) and (isinstance(data, Definition) or data in closure.env):
                 definition, env = closure.operator()
                 if op is Op.CALL and needs_prime and not definition.is_recursive:
-                    todo.append((closure.entered(), True))
+                    todo.append((closure.call_body(), True))
                     continue
                 body = Closure(definition.body, env)
                 todo += ((each, needs_prime and not closure.primes) for each in closure.parts)
@@ -171,29 +171,29 @@ class Closure:
                 seen.add(key)
             else:
                 todo += ((each, needs_prime) for each in closure.parts)
-        return found
+        return names
 
-    def is_unlisted(self, depth: int = 12) -> bool:
+    def is_lazy_set(self, depth: int = 12) -> bool:
         """Whether it is a set for which membership is better tested by its structure. Either way is right."""
         expr = self.expr
-        if expr.op in UNLISTED or depth == 0:
-            return expr.op in UNLISTED
+        if expr.op in LAZY_SETS or depth == 0:
+            return expr.op in LAZY_SETS
         if expr.op is Op.CALL and (isinstance(expr.data, Binder) or expr.data.is_recursive or expr.data.is_variable):
             return False
-        if (following := self.behind()) is not None:
-            return following.is_unlisted(depth - 1)
+        if (following := self.unfold_once()) is not None:
+            return following.is_lazy_set(depth - 1)
         if expr.op is Op.FLATTEN and (sets := self.parts[0]).op in (Op.IMAGE, Op.SET):
-            return any(each.is_unlisted(depth - 1) for each in sets.parts[-1 if sets.op is Op.IMAGE else 0 :])
+            return any(each.is_lazy_set(depth - 1) for each in sets.parts[-1 if sets.op is Op.IMAGE else 0 :])
         count = {Op.FILTER: 1, Op.DIFFERENCE: 1, Op.UNION: 2, Op.INTERSECTION: 2}.get(expr.op, 0)
-        return any(each.is_unlisted(depth - 1) for each in self.parts[:count])
+        return any(each.is_lazy_set(depth - 1) for each in self.parts[:count])
 
 
-def _endless(span: Span | None) -> TooLarge:
+def _circular_definition_error(span: Span | None) -> TooLarge:
     hint = "give the recursion an end; a setting `A <- B` also replaces the `A` within `B`"
     return TooLarge("this definition is defined by itself", span, hint)
 
 
-def known(value: Value) -> Closure:
+def closure_of_value(value: Value) -> Closure:
     return Closure(Expr(Op.LITERAL, (), None, value), {}, value)
 
 
@@ -202,7 +202,7 @@ def is_liveness(formula: Closure, unknown: Container[Definition] = ()) -> bool:
 
     The `unknown` settings can have other values than they have.
     """
-    whole = formula.unfolded(unknown)
+    whole = formula.unfold(unknown)
     match whole.op:
         case Op.AND | Op.IF:
             return all(is_liveness(each, unknown) for each in whole.parts[whole.op is Op.IF :])

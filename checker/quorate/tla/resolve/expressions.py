@@ -83,14 +83,14 @@ class Expr:
     span: Span | None
     data: Any = None
     binds: tuple[Binder, ...] = ()
-    known_facts: Facts | None = field(default=None, repr=False)
+    cached_facts: Facts | None = field(default=None, repr=False)
 
     @property
     def facts(self) -> Facts:
-        return self.known_facts or _facts(self, ())[0]
+        return self.cached_facts or _expression_facts(self, ())[0]
 
-    def derived(self, op: Op, *args: Expr) -> Expr:
-        """Another expression at the same place."""
+    def derive(self, op: Op, *args: Expr) -> Expr:
+        """Return another expression at the same place."""
         return Expr(op, args, self.span)
 
 
@@ -115,7 +115,7 @@ class Definition:
     is_list: bool = False
     is_variable: bool = False
     is_in_java: bool = False
-    known_facts: Facts | None = field(default=None, repr=False)
+    cached_facts: Facts | None = field(default=None, repr=False)
 
     @cached_property
     def body(self) -> Expr:
@@ -123,7 +123,7 @@ class Definition:
 
     @property
     def facts(self) -> Facts:
-        return self.known_facts or _of_definition(self, ())[0]
+        return self.cached_facts or _definition_facts(self, ())[0]
 
     @property
     def is_recursive(self) -> bool:
@@ -144,15 +144,15 @@ class Instantiation:
         return bool(self.variables or (self.outer and self.outer.substitutes))
 
 
-def reachable_from(todo: list[Expr | Definition]) -> Iterator[Expr | Definition]:
+def walk_reachable(todo: list[Expr | Definition]) -> Iterator[Expr | Definition]:
     """Yield these, their parts, and the definitions that they call."""
     seen = set[Expr | Definition]()
     while todo:
-        if (found := todo.pop()) not in seen:
-            seen.add(found)
-            yield found
-            called = [found.data] if isinstance(found, Expr) and isinstance(found.data, Definition) else []
-            todo += (*found.args, *called) if isinstance(found, Expr) else [found.body]
+        if (part := todo.pop()) not in seen:
+            seen.add(part)
+            yield part
+            called = [part.data] if isinstance(part, Expr) and isinstance(part.data, Definition) else []
+            todo += (*part.args, *called) if isinstance(part, Expr) else [part.body]
 
 
 _LEVELS = {
@@ -166,31 +166,31 @@ _TESTS = Op.ASSERT, Op.NOT, Op.IFF, Op.EQUAL, Op.COMPARE, Op.IN, Op.SUBSET_EQ, O
 _NONE: frozenset[Any] = frozenset()
 
 
-def _of_definition(definition: Definition, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[Definition]]:
-    """The facts, and the definitions of the `path` of calls without which they are incomplete."""
-    if definition.known_facts:
-        return definition.known_facts, _NONE
-    own = frozenset([definition])
+def _definition_facts(definition: Definition, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[Definition]]:
+    """Return the facts, and the definitions of the `path` of calls without which they are incomplete."""
+    if definition.cached_facts:
+        return definition.cached_facts, _NONE
+    itself = frozenset([definition])
     if definition in path:
-        return Facts(recursions=own), own
-    found, missing = _facts(definition.body, (*path, definition))
-    found = found._replace(
-        level=max(found.level, Level.STATE) if definition.is_variable else found.level,
-        free=found.free.difference(definition.parameters),
-        recursions=found.recursions | own if missing else found.recursions,
-        settings=found.settings | own if definition.setting else found.settings,
+        return Facts(recursions=itself), itself
+    facts, missing = _expression_facts(definition.body, (*path, definition))
+    facts = facts._replace(
+        level=max(facts.level, Level.STATE) if definition.is_variable else facts.level,
+        free=facts.free.difference(definition.parameters),
+        recursions=facts.recursions | itself if missing else facts.recursions,
+        settings=facts.settings | itself if definition.setting else facts.settings,
     )
-    if not missing - own:
-        definition.known_facts = found
-    return found, missing - own
+    if not missing - itself:
+        definition.cached_facts = facts
+    return facts, missing - itself
 
 
-def _facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[Definition]]:
-    if expr.known_facts:
-        return expr.known_facts, _NONE
-    parts = [_facts(each, path) for each in expr.args]
+def _expression_facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[Definition]]:
+    if expr.cached_facts:
+        return expr.cached_facts, _NONE
+    parts = [_expression_facts(arg, path) for arg in expr.args]
     if isinstance(expr.data, Definition):
-        parts.append(_of_definition(expr.data, path))
+        parts.append(_definition_facts(expr.data, path))
     level, recursions, settings, missing = _LEVELS.get(expr.op, Level.CONSTANT), _NONE, _NONE, _NONE
     primes = level is Level.ACTION or expr.op is Op.ENABLED
     primes_names = any(facts.primes_names or (primes and (facts.free or waiting)) for facts, waiting in parts)
@@ -202,7 +202,7 @@ def _facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[D
     asserts = expr.op is Op.ASSERT or any(facts.asserts for facts, _ in parts)
     branches = expr.op in _CHOICES or (expr.op not in _TESTS and any(facts.branches for facts, _ in parts))
     free = free.difference(expr.binds)
-    found = Facts(level, primes, free, recursions, settings, primes_names, asserts, branches)
+    result = Facts(level, primes, free, recursions, settings, primes_names, asserts, branches)
     if not missing:
-        expr.known_facts = found
-    return found, missing
+        expr.cached_facts = result
+    return result, missing

@@ -13,9 +13,9 @@ from typing import NamedTuple, TypeAlias
 from tree_sitter import Node
 
 from quorate.source import Diagnostic, Severity
-from quorate.tla.modules import PROOFS, Module, Modules, text_of
+from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.expressions import Level
-from quorate.tla.resolve.scopes import child, children, name_of, symbol
+from quorate.tla.resolve.scopes import child, children, name_of, symbol_name
 
 
 @dataclass(frozen=True, eq=False)
@@ -25,14 +25,14 @@ class _Parameter:
     level: Level = Level.CONSTANT
 
 
-class _Bound(NamedTuple):
+class _LevelBound(NamedTuple):
     """An expression has at least this `level`, and that of all that replaces its `parameters`."""
 
     level: Level = Level.CONSTANT
     parameters: frozenset[_Parameter] = frozenset()
 
-    def substitute(self, given: Mapping[_Parameter, _Bound]) -> _Bound:
-        kept = _Bound(self.level, self.parameters.difference(given))
+    def substitute(self, given: Mapping[_Parameter, _LevelBound]) -> _LevelBound:
+        kept = _LevelBound(self.level, self.parameters.difference(given))
         return _join([kept, *(given[parameter] for parameter in self.parameters if parameter in given)])
 
 
@@ -40,12 +40,12 @@ class _Bound(NamedTuple):
 class _Operator:
     """The meaning of a name. An instance has `members`, which take its `parameters` before their own."""
 
-    result: _Bound = field(default_factory=_Bound)
+    result: _LevelBound = field(default_factory=_LevelBound)
     parameters: tuple[_Parameter, ...] | None = None
     """None if the level of each argument counts."""
     members: Mapping[str, _Operator] = field(default_factory=dict)
 
-    def substitute(self, given: Mapping[_Parameter, _Bound]) -> _Operator:
+    def substitute(self, given: Mapping[_Parameter, _LevelBound]) -> _Operator:
         members = {name: member.substitute(given) for name, member in self.members.items()}
         return replace(self, result=self.result.substitute(given), members=members)
 
@@ -92,7 +92,7 @@ _UNKNOWN = _Operator(parameters=())
 _NAMES = ("identifier_ref", "infix_op_symbol", "prefix_op_symbol", "postfix_op_symbol")
 _CALLS = ("bound_op", "bound_nonfix_op")
 _OPERATIONS = ("bound_infix_op", "bound_prefix_op", "bound_postfix_op")
-_WORDS = {
+_LEVEL_DESCRIPTIONS = {
     Level.CONSTANT: "a constant", _STATE: "an expression about one state", _ACTION: "an action",
     _TEMPORAL: "a temporal formula",
 }  # fmt: skip
@@ -142,12 +142,12 @@ class _ModuleCheck:
                         exports.definitions |= base.definitions
                         exports.parameters |= base.parameters
                         for parameter, limit in base.limits.items():
-                            self._limit(parameter, limit)
-                    others |= _uses(exports.parameters)
+                            self._limit_parameter(parameter, limit)
+                    others |= _parameters_as_operators(exports.parameters)
                 case "constant_declaration" | "variable_declaration":
                     level = _STATE if unit.type == "variable_declaration" else Level.CONSTANT
                     exports.parameters |= {name_of(name): _Parameter(level) for name in children(unit)}
-                    others |= _uses(exports.parameters)
+                    others |= _parameters_as_operators(exports.parameters)
                 case "local_definition":
                     others |= self._read_unit(children(unit)[0], visible)
                 case _:
@@ -163,37 +163,37 @@ class _ModuleCheck:
                 operator = self._read_operator(children(unit, "parameter"), child(unit, "definition"), visible)
                 return {name_of(child(unit, "name")): operator}
             case "function_definition":
-                return {name_of(child(unit, "name")): _Operator(self._bound_of(unit, visible), ())}
+                return {name_of(child(unit, "name")): _Operator(self._infer_level(unit, visible), ())}
             case "assumption":
-                bound = self._bound_of(body := children(unit)[-1], visible)
+                bound = self._infer_level(body := children(unit)[-1], visible)
                 if bound.level:
                     self._warn(body, "this assumption reads a variable", "move it to `Init`, or make it an invariant")
-                self._restrict(body, bound._replace(level=Level.CONSTANT), _ACTION)
+                self._require_max_level(body, bound._replace(level=Level.CONSTANT), _ACTION)
             case "theorem":
-                self._bound_of(unit, visible)
+                self._infer_level(unit, visible)
         return {}
 
     def _read_operator(self, names: Sequence[Node], body: Node, visible: _Visible) -> _Operator:
         named = {name_of(name): _Parameter() for name in names}
-        parameters, inner = (*named.values(),), visible.new_child(_uses(named))
+        parameters, inner = (*named.values(),), visible.new_child(_parameters_as_operators(named))
         self._check.limits |= dict.fromkeys(parameters, _TEMPORAL)
         if body.type == "instance":
             return _Operator(parameters=parameters, members=self._read_instance(body, inner))
-        return _Operator(self._bound_of(body, inner), parameters)
+        return _Operator(self._infer_level(body, inner), parameters)
 
     def _read_instance(self, instance: Node, visible: _Visible) -> dict[str, _Operator]:
         name, *substitutions = children(instance)
         exports = self._check.exports_of(text_of(name))
         written = {name_of(children(each)[0]): children(each)[-1] for each in substitutions}
-        given: dict[_Parameter, _Bound] = {}
+        given: dict[_Parameter, _LevelBound] = {}
         for word, parameter in exports.parameters.items():
             node = written.get(word, name)
             operator = self._read_argument(node, visible) if word in written else visible.get(word, _UNKNOWN)
-            given[parameter] = bound = _without_parameters(operator)
+            given[parameter] = bound = _level_without_parameters(operator)
             subject = "an operator" if word.startswith("\\") else f"`{word}`"
             limit = exports.limits.get(parameter, _TEMPORAL) if exports.is_constant else parameter.level
             if bound.level > limit:
-                message = f"{subject} of `{text_of(name)}` cannot be replaced by {_WORDS[bound.level]}"
+                message = f"{subject} of `{text_of(name)}` cannot be replaced by {_LEVEL_DESCRIPTIONS[bound.level]}"
                 self._warn(node, message, "declare it with `VARIABLE` there, or replace it by a constant")
             elif self._check.opaque.intersection(operator.parameters or ()):
                 message = f"{subject} of `{text_of(name)}` is replaced by an operator that primes a parameter"
@@ -202,13 +202,13 @@ class _ModuleCheck:
 
     # --- expressions --------------------------------------------------------------------------------
 
-    def _bound_of(self, node: Node, visible: _Visible) -> _Bound:
+    def _infer_level(self, node: Node, visible: _Visible) -> _LevelBound:
         parts = children(node)
         match node.type:
             case kind if kind in _NAMES or kind in _CALLS or kind == "prefixed_op":
                 return self._apply(*self._resolve(node, visible), visible)
             case kind if kind in _OPERATIONS:
-                name = symbol(child(node, "symbol"))
+                name = symbol_name(child(node, "symbol"))
                 operands = [part for part in node.named_children if part != node.child_by_field_name("symbol")]
                 if name in visible:
                     return self._apply(visible[name], operands, visible)
@@ -217,18 +217,18 @@ class _ModuleCheck:
                 inner = visible.new_child()
                 for unit in children(node, "definitions"):
                     inner |= self._read_unit(unit, inner)
-                return self._bound_of(child(node, "expression"), inner)
+                return self._infer_level(child(node, "expression"), inner)
             case "lambda":
-                return _without_parameters(self._read_argument(node, visible))
+                return _level_without_parameters(self._read_argument(node, visible))
             case "record_value":
-                return self._bound_of(parts[0], visible)
+                return self._infer_level(parts[0], visible)
             case "label":
-                return self._bound_of(parts[-1], visible)
+                return self._infer_level(parts[-1], visible)
             case "unbounded_quantification" if child(node, "quantifier").type.startswith("temporal"):
-                self._bound_of(parts[-1], visible)
-                return _Bound(_TEMPORAL)
-            case kind if kind in ("except_update_record_field", "subexpression", "string", *PROOFS):
-                return _Bound()
+                self._infer_level(parts[-1], visible)
+                return _LevelBound(_TEMPORAL)
+            case kind if kind in ("except_update_record_field", "subexpression", "string", *PROOF_NODE_TYPES):
+                return _LevelBound()
         return self._apply_built_in(node.type, parts, visible)
 
     def _resolve(self, node: Node, visible: _Visible) -> tuple[_Operator, list[Node]]:
@@ -240,11 +240,11 @@ class _ModuleCheck:
         names: Mapping[str, _Operator] = visible
         operator, outer, arguments = _UNKNOWN, tuple[_Parameter, ...](), list[Node]()
         for step in steps:
-            head, *own = children(step) if step.type in _CALLS else [step]
+            head, *step_arguments = children(step) if step.type in _CALLS else [step]
             operator = names.get(name_of(head)) or (_Operator() if name_of(head) in _STRICT else _UNKNOWN)
             outer += operator.parameters or ()
             names = operator.members
-            arguments += own
+            arguments += step_arguments
         return replace(operator, parameters=outer) if steps[1:] else operator, arguments
 
     def _read_argument(self, node: Node, visible: _Visible) -> _Operator:
@@ -256,25 +256,25 @@ class _ModuleCheck:
             operator, arguments = self._resolve(node, visible)
             if not arguments:
                 return operator
-        return _Operator(self._bound_of(node, visible), ())
+        return _Operator(self._infer_level(node, visible), ())
 
-    def _apply(self, operator: _Operator, arguments: Sequence[Node], visible: _Visible) -> _Bound:
-        bounds = [self._bound_of(argument, visible) for argument in arguments]
+    def _apply(self, operator: _Operator, arguments: Sequence[Node], visible: _Visible) -> _LevelBound:
+        bounds = [self._infer_level(argument, visible) for argument in arguments]
         if operator.parameters is None:
             return _join([operator.result, *bounds])
         if len(operator.parameters) != len(arguments):
-            return _without_parameters(operator)
+            return _level_without_parameters(operator)
         for parameter, argument, bound in zip(operator.parameters, arguments, bounds, strict=True):
-            self._restrict(argument, bound, self._check.limits[parameter])
+            self._require_max_level(argument, bound, self._check.limits[parameter])
             if parameter in self._check.opaque:
                 self._check.opaque |= bound.parameters
         return operator.result.substitute(dict(zip(operator.parameters, bounds, strict=True)))
 
-    def _apply_built_in(self, kind: str, operands: Sequence[Node], visible: _Visible) -> _Bound:
-        bounds = [self._bound_of(operand, visible) for operand in operands]
+    def _apply_built_in(self, kind: str, operands: Sequence[Node], visible: _Visible) -> _LevelBound:
+        bounds = [self._infer_level(operand, visible) for operand in operands]
         level, limits = _RULES.get(kind) or _Rule(None, ())
         for operand, bound, limit in zip(operands, bounds, limits, strict=False):
-            self._restrict(operand, bound, limit)
+            self._require_max_level(operand, bound, limit)
             if limit is _STATE or kind == "\\enabled":
                 self._check.opaque |= bound.parameters
         is_joined_to_temporal = kind in _CONNECTIVES and any(bound.level is _TEMPORAL for bound in bounds)
@@ -283,19 +283,19 @@ class _ModuleCheck:
                 if bound.level is _ACTION and not _is_allowed_step(kind, operand):
                     hint = "write `[][A]_vars` or `<><<A>>_vars` for the action `A`"
                     self._warn(operand, "this action is used as a temporal formula", hint)
-        return _join(bounds) if level is None else _Bound(level)
+        return _join(bounds) if level is None else _LevelBound(level)
 
     # --- warnings -----------------------------------------------------------------------------------
 
-    def _restrict(self, node: Node, bound: _Bound, limit: Level) -> None:
+    def _require_max_level(self, node: Node, bound: _LevelBound, limit: Level) -> None:
         """Warn if an expression is above a limit, and apply the limit to its parameters."""
         if bound.level > limit:
             hint = "remove its primes" if bound.level is _ACTION else "combine it only with logical operators"
-            self._warn(node, f"{_WORDS[bound.level]} is not allowed here", hint)
+            self._warn(node, f"{_LEVEL_DESCRIPTIONS[bound.level]} is not allowed here", hint)
         for parameter in bound.parameters:
-            self._limit(parameter, limit)
+            self._limit_parameter(parameter, limit)
 
-    def _limit(self, parameter: _Parameter, limit: Level) -> None:
+    def _limit_parameter(self, parameter: _Parameter, limit: Level) -> None:
         limits = self._check.limits if parameter in self._check.limits else self._exports.limits
         limits[parameter] = min(limit, limits.get(parameter, _TEMPORAL))
 
@@ -311,16 +311,16 @@ def _is_allowed_step(operator: str, action: Node) -> bool:
     return operator in _STEP_FORMS and action.type in (_STEP_FORMS[operator], "let_in", "label")
 
 
-def _join(bounds: Iterable[_Bound]) -> _Bound:
+def _join(bounds: Iterable[_LevelBound]) -> _LevelBound:
     level, parameters = Level.CONSTANT, frozenset[_Parameter]()
     for bound in bounds:
         level, parameters = max(level, bound.level), parameters | bound.parameters
-    return _Bound(level, parameters)
+    return _LevelBound(level, parameters)
 
 
-def _uses(parameters: Mapping[str, _Parameter]) -> dict[str, _Operator]:
-    return {name: _Operator(_Bound(each.level, frozenset([each]))) for name, each in parameters.items()}
+def _parameters_as_operators(parameters: Mapping[str, _Parameter]) -> dict[str, _Operator]:
+    return {name: _Operator(_LevelBound(each.level, frozenset([each]))) for name, each in parameters.items()}
 
 
-def _without_parameters(operator: _Operator) -> _Bound:
-    return operator.result.substitute(dict.fromkeys(operator.parameters or (), _Bound()))
+def _level_without_parameters(operator: _Operator) -> _LevelBound:
+    return operator.result.substitute(dict.fromkeys(operator.parameters or (), _LevelBound()))

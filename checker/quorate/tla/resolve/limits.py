@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from quorate.tla.configuration import Configuration, Setting
 from quorate.tla.modules import Modules
-from quorate.tla.resolve.closures import Closure, known
-from quorate.tla.resolve.constants import Constants
+from quorate.tla.resolve.closures import Closure, closure_of_value
+from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Definition, Op
 from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.scopes import is_of_library
@@ -17,7 +17,7 @@ from quorate.tla.values import ModelValue, Order, Value
 _INFINITE = frozenset({Op.NAT, Op.INT, Op.SEQUENCES})
 _NUMBERS = {"Nat": Op.NAT, "Int": Op.INT}
 _GROWING = frozenset({Op.UNION, Op.PRODUCT, Op.RECORDS, Op.SUBSETS, Op.FUNCTIONS})
-_OUTSIDER = re.compile(r"CHOOSE\s+(\w+)\s*:\s*\1\s*\\notin\b(?:[\w\s(){},.]|\\cup\b|\\union\b)+")
+_CHOOSE_NOT_IN = re.compile(r"CHOOSE\s+(\w+)\s*:\s*\1\s*\\notin\b(?:[\w\s(){},.]|\\cup\b|\\union\b)+")
 
 
 def drop_search_sections(config: Configuration) -> list[str]:
@@ -33,7 +33,7 @@ def drop_search_sections(config: Configuration) -> list[str]:
 
 
 def drop_limiting_settings(modules: Modules, config: Configuration, order: Order) -> list[Setting]:
-    """Removes and returns those that replace an infinite set by a part of it, such as `Nat <- Small`."""
+    """Remove and return the settings that replace an infinite set by a part of it, such as `Nat <- Small`."""
     numbers = [each for each in config.settings if each.name.text in _NUMBERS and each.replacement]
     config.settings = [each for each in config.settings if each not in numbers]  # some are refused in a model
     model = Model(modules, config, order)
@@ -46,19 +46,19 @@ def drop_limiting_settings(modules: Modules, config: Configuration, order: Order
 
 
 def _has_only_numbers(model: Model, setting: Setting) -> bool:
-    items = setting.replacement and Constants(model.order).value(model.named(setting.replacement))
+    items = setting.replacement and ConstantEvaluator(model.order).value(model.formula_named(setting.replacement))
     return isinstance(items, frozenset) and all(_is_number(_NUMBERS[setting.name.text], each) for each in items)
 
 
 def _limiting_settings(model: Model) -> Iterator[Setting]:
-    values = Constants(model.order)
+    values = ConstantEvaluator(model.order)
     for new in model.replaced_definitions:
         setting, old = model.originals[new]
         if not isinstance(old, Definition) or is_of_library(old):
             yield from [setting] * (setting.name.text == "Seq")
         elif not old.parameters and _is_infinite_set(whole := Closure(old.body, {})):
             items = values.value(Closure(new.body, {}))
-            if isinstance(items, frozenset) and all(_surely_has(values, whole, each) for each in items):
+            if isinstance(items, frozenset) and all(_provably_contains(values, whole, each) for each in items):
                 yield setting
 
 
@@ -66,12 +66,12 @@ def _is_number(numbers: Op, item: Value) -> bool:
     return type(item) is int and (item >= 0 or numbers is Op.INT)
 
 
-def _surely_has(values: Constants, among: Closure, item: Value, depth: int = 20) -> bool:
+def _provably_contains(values: ConstantEvaluator, among: Closure, item: Value, depth: int = 20) -> bool:
     if isinstance(items := values.value(among), frozenset):
         return item in items
-    if depth and (following := among.behind()) is not None:
-        return _surely_has(values, following, item, depth - 1)
-    in_parts = (_surely_has(values, each, item, depth) for each in among.parts)
+    if depth and (following := among.unfold_once()) is not None:
+        return _provably_contains(values, following, item, depth - 1)
+    in_parts = (_provably_contains(values, each, item, depth) for each in among.parts)
     match among.op:
         case Op.NAT | Op.INT:
             return _is_number(among.op, item)
@@ -80,22 +80,24 @@ def _surely_has(values: Constants, among: Closure, item: Value, depth: int = 20)
         case Op.DIFFERENCE:
             return next(in_parts) and isinstance(less := values.value(among.parts[1]), frozenset) and item not in less
         case Op.FILTER:
-            return next(in_parts) and values.value(among.inside(known(item))) is True
+            return next(in_parts) and values.value(among.bind(closure_of_value(item))) is True
         case Op.SEQUENCES | Op.SUBSETS if isinstance(item, tuple if among.op is Op.SEQUENCES else frozenset):
-            return all(_surely_has(values, among.parts[0], each, depth) for each in item)
+            return all(_provably_contains(values, among.parts[0], each, depth) for each in item)
     return False
 
 
 def _is_infinite_set(among: Closure, depth: int = 20) -> bool:
-    if depth and (following := among.behind()) is not None:
+    if depth and (following := among.unfold_once()) is not None:
         return _is_infinite_set(following, depth - 1)
     parts = among.parts[:1] if among.op in (Op.FILTER, Op.DIFFERENCE) else among.parts if among.op in _GROWING else ()
     return among.op in _INFINITE or any(_is_infinite_set(each, depth) for each in parts)
 
 
-def names_outsider(model: Model, replaced: Definition) -> bool:
+def is_fresh_value_setting(model: Model, replaced: Definition) -> bool:
     """Whether a setting is `None = None` for `None == CHOOSE v : v \\notin S`, which a model value satisfies."""
     setting, old = model.originals[replaced]
     if not isinstance(setting.value, ModelValue) or not isinstance(old, Definition) or not old.body.span:
         return False
-    return setting.value.name == replaced.name and bool(_OUTSIDER.fullmatch(model.modules.code(old.body.span)))
+    return setting.value.name == replaced.name and bool(
+        _CHOOSE_NOT_IN.fullmatch(model.modules.one_line_text(old.body.span))
+    )

@@ -22,12 +22,22 @@ from quorate.tla.errors import (
 )
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, reachable_from
-from quorate.tla.resolve.hidden_names import HiddenNames
-from quorate.tla.resolve.nested import find_enclosing_scope, unsupported_use
-from quorate.tla.resolve.omitted import omitted
-from quorate.tla.resolve.reader import BUILT_IN, Reader, key_of, literal, refused
-from quorate.tla.resolve.scopes import Alias, Instance, Meaning, Scope, child, children, is_of_library, name_of, origin
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, walk_reachable
+from quorate.tla.resolve.hidden_names import ShadowingCheck
+from quorate.tla.resolve.nested import find_enclosing_scope, unsupported_use_error
+from quorate.tla.resolve.omitted import omitted_operators
+from quorate.tla.resolve.reader import BUILT_IN, Reader, function_binder, literal, unsupported_expr
+from quorate.tla.resolve.scopes import (
+    Alias,
+    Instance,
+    Meaning,
+    Scope,
+    child,
+    children,
+    definition_key,
+    is_of_library,
+    name_of,
+)
 from quorate.tla.values import ModelValue, Order, Value, is_same
 
 _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
@@ -56,9 +66,8 @@ class Behaviour(NamedTuple):
 class Model(Reader):
     """The variables, the `settings` of constants and of replaced definitions, and the formulas of a model.
 
-    `hiding` has the places of definitions that replace an operator of the library, and grows as expressions are read.
-    `originals` has each setting with
-    what it replaces.
+    `library_overrides` has the places of definitions that replace an operator of the library, and grows as expressions
+    are read. `originals` has each setting with what it replaces.
     """
 
     def __init__(self, modules: Modules, config: Configuration, order: Order) -> None:
@@ -67,25 +76,28 @@ class Model(Reader):
         self.assumptions: list[Definition] = []
         self.settings: list[Definition] = []
         self.originals: dict[Definition, tuple[Setting, Meaning]] = {}
-        self.hiding = dict.fromkeys(modules.hiding)
+        self.library_overrides = dict.fromkeys(modules.java_override_spans)
         self._given: dict[Span | str, tuple[Value | None, str | None]] = {}
         self._constants: dict[str, Definition] = {}
         self._replaced: dict[Span | str, Definition] = {}
-        self._everywhere: set[Definition] = set()
+        self._module_settings: set[Definition] = set()
         self._statements: set[Span | str] = set()
-        self.root = self._load(modules.root, self._declare, {}, None)
+        self.root = self._load_module(modules.root, self._declare, {}, None)
         check_hidden_names(modules)
         for setting in config.settings:
-            self._apply(setting)
+            self._apply_setting(setting)
         for word in filter(None, (each.replacement for each in config.settings)):
-            self._configured(word)
+            self._resolve_config_name(word)
         for name, constant in self._constants.items():
             if constant.span not in self._replaced:
                 hint = f"add `CONSTANT {name} = …` to `{config.source.name}`"
                 raise BadConfiguration(f"the constant `{name}` has no value", constant.span, hint)
 
     def check_constants(self) -> None:
-        """As in TLC, only an operator with parameters can be replaced by one that reads variables."""
+        """Raise BadConfiguration if the setting of a constant reads a variable.
+
+        As in TLC, only an operator with parameters can be replaced by one that does.
+        """
         for name, constant in self._constants.items():
             if not constant.parameters and constant.span and self._replaced[constant.span].facts.level:
                 hint = "replace it by a definition without variables"
@@ -97,22 +109,24 @@ class Model(Reader):
         refusals = list[Refusal]()
         for assumption in self.assumptions:
             with suppress(Unsupported):
-                parts = (each for each in reachable_from([assumption]) if isinstance(each, Expr))
+                parts = (each for each in walk_reachable([assumption]) if isinstance(each, Expr))
                 refusals += (each.data for each in parts if isinstance(each.data, mistakes))
         if refusals:
             raise refusals[0]
 
     def sizes(self) -> tuple[tuple[str, str], ...]:
-        """The settings for reports. A set of model values is shown by its size. `a = a` is left out."""
-        config, found = self.config, list[tuple[str, str]]()
-        for name, value, replacement in ((x.name.written, x.value, x.replacement) for x in config.settings):
+        """Return the settings for reports. A set of model values is shown by its size. `a = a` is left out."""
+        config, rows = self.config, list[tuple[str, str]]()
+        for name, value, replacement in (
+            (setting.name.written, setting.value, setting.replacement) for setting in config.settings
+        ):
             if replacement is not None:
-                found.append((name, f"<- {replacement.written}"))
+                rows.append((name, f"<- {replacement.written}"))
             elif isinstance(value, frozenset) and value and all(isinstance(each, ModelValue) for each in value):
-                found.append((name, str(len(value))))
+                rows.append((name, str(len(value))))
             elif value is not None and (text := self.order.text(value)) != name:
-                found.append((name, text))
-        return *found, *(("constraint", each.text) for each in (*config.constraints, *config.action_constraints))
+                rows.append((name, text))
+        return *rows, *(("constraint", each.text) for each in (*config.constraints, *config.action_constraints))
 
     def has_definition(self, name: str) -> bool:
         return isinstance(self.root.find(name), Definition)
@@ -121,9 +135,9 @@ class Model(Reader):
         """Adds the only definition of a module to the root. Raises a Refusal if it has an unknown name."""
         names = {each.name: literal(each, None) for each in values if not self.root.find(each.name)}
         scope = Scope(module, None, self.root, {**names})
-        found = self.root.names[module.name] = self._definition(children(module.node)[3], scope)
-        assert isinstance(found, Definition)
-        todo, seen = [found.body], {found}
+        definition = self.root.fresh_names[module.name] = self._read_definition(children(module.node)[3], scope)
+        assert isinstance(definition, Definition)
+        todo, seen = [definition.body], {definition}
         for each in todo:
             if each.op is Op.UNSUPPORTED and not isinstance(each.data, UntranslatedLevel | UntranslatedEffect):
                 raise each.data
@@ -132,30 +146,30 @@ class Model(Reader):
                 seen.add(local)
                 todo.append(local.body)
 
-    def named(self, word: Word) -> Closure:
-        """A formula that the configuration names."""
+    def formula_named(self, word: Word) -> Closure:
+        """Return a formula that the configuration names."""
         name = word.text
-        if not isinstance(found := self._configured(word), Definition | Expr):
-            hint = did_you_mean(name, self.root.names) or "define it there, or delete it here"
+        if not isinstance(meaning := self._resolve_config_name(word), Definition | Expr):
+            hint = did_you_mean(name, self.root.fresh_names) or "define it there, or delete it here"
             raise BadConfiguration(f"`{name}` is not defined in `{self.root.module.name}`", word.span, hint)
-        if isinstance(found, Definition) and found.parameters:
+        if isinstance(meaning, Definition) and meaning.parameters:
             raise BadConfiguration(f"`{name}` has parameters", word.span, "name a definition without parameters")
-        return Closure(self.use(name, (), self.root, found.span), {})
+        return Closure(self.read_use(name, (), self.root, meaning.span), {})
 
     def behaviour(self) -> Behaviour:
         config = self.config
         if config.init and config.next:
-            return Behaviour([self.named(config.init)], self.named(config.next), None, [])
+            return Behaviour([self.formula_named(config.init)], self.formula_named(config.next), None, [])
         if not config.specification:
             hint = "to explore states, add `SPECIFICATION Spec`, or `INIT Init` and `NEXT Next`"
             start = Span(config.source, 1, 1, 1, 1)
             raise BadConfiguration("the assumptions are true, but the configuration has no behaviour", start, hint)
         inits, steps, others = list[Closure](), list[Closure](), list[Closure]()
-        for part in conjuncts(self.named(config.specification)):
-            whole = part.unfolded()
+        for part in conjuncts(self.formula_named(config.specification)):
+            whole = part.unfold()
             if part.level <= Level.STATE:
                 inits.append(part)
-            elif whole.op is Op.ALWAYS and (box := whole.parts[0].unfolded()).op is Op.BOX:
+            elif whole.op is Op.ALWAYS and (box := whole.parts[0].unfold()).op is Op.BOX:
                 steps.append(box)
             elif part.level is Level.TEMPORAL:
                 others.append(part)
@@ -174,35 +188,37 @@ class Model(Reader):
         declared = {each.span for each in self._constants.values()}
         return [setting for place, setting in self._replaced.items() if place not in declared]
 
-    def outside_subscript(self) -> list[str]:
-        """The variables that `[][Next]_vars` may let change without `Next`. As in TLC, they do not."""
+    def unsubscripted_variables(self) -> list[str]:
+        """Return the variables that `[][Next]_vars` may let change without `Next`. As in TLC, they do not."""
         if (subscript := self.behaviour().subscript) is None:
             return []
-        named = {each.variable() for each in subscript.items()}
+        named = {each.variable_name() for each in subscript.tuple_items()}
         return [name for name in self.variables if name not in named]
 
     # --- the configuration --------------------------------------------------------------------------
 
-    def meaning(self, name: str, scope: Scope, *, is_copy: bool = False) -> Meaning:
-        found = scope.find(name) or name
-        if isinstance(found, Alias):
-            return self.meaning(found.name, found.scope)
-        if isinstance(found, Definition) and found.span and name in scope.holder(name).contested:
-            self.hiding[found.span] = None
-        replaced = self._replaced.get(origin(found, name)) if isinstance(found, Definition | str) else None
-        if replaced and is_copy and is_of_library(found):
+    def resolve(self, name: str, scope: Scope, *, is_copy: bool = False) -> Meaning:
+        original = scope.find(name) or name
+        if isinstance(original, Alias):
+            return self.resolve(original.name, original.scope)
+        if isinstance(original, Definition) and original.span and name in scope.declaring_scope(name).contested:
+            self.library_overrides[original.span] = None
+        replaced = (
+            self._replaced.get(definition_key(original, name)) if isinstance(original, Definition | str) else None
+        )
+        if replaced and is_copy and is_of_library(original):
             message = f"`{name}` of the library has a setting, and is also used as `…!{name}` of an instance"
             raise Unsupported(message, replaced.span, f"extend its module, and write `{name}` without the instance")
         if replaced is None or scope.module.in_library:
-            return found
-        if replaced in self._everywhere:
+            return original
+        if replaced in self._module_settings:
             return replaced
-        holder = scope.holder(name)
+        holder = scope.declaring_scope(name)
         if is_copy or (name in holder.private and holder.module is not self.root.module):
-            if isinstance(found, Definition) and found.at:  # a recursion in the copy would get the setting
+            if isinstance(original, Definition) and original.at:  # a recursion in the copy would get the setting
                 hint = f"name the module in the setting: `{name} <- [Module] Other`"
-                raise Unsupported(f"the function `{name}` has a setting, and is also copied", found.span, hint)
-            return found
+                raise Unsupported(f"the function `{name}` has a setting, and is also copied", original.span, hint)
+            return original
         here, meant = holder.copies.get(name), self.root.copies.get(name)
         mixed = holder.mixed.get(name) or self.root.mixed.get(name)
         if holder is not self.root and (here != meant or mixed):
@@ -211,24 +227,24 @@ class Model(Reader):
             raise Unsupported(message, mixed or here or meant, hint)
         return replaced
 
-    def _configured(self, word: Word) -> Meaning:
-        if isinstance(found := self.meaning(word.text, self.root), Definition) and found in self._everywhere:
+    def _resolve_config_name(self, word: Word) -> Meaning:
+        if isinstance(meaning := self.resolve(word.text, self.root), Definition) and meaning in self._module_settings:
             hint = f"remove `[…]` from the setting, or define `Other == {word.text}` and write `Other` here"
             raise BadConfiguration(f"TLC ignores the setting of `{word.text}` here", word.span, hint)
-        return found
+        return meaning
 
     def scope_of(self, module: Module) -> Scope:
         """Return the names within a module, also the `LOCAL` ones."""
-        return self._load(module, self._constant, {}, Instantiation(None))
+        return self._load_module(module, self._unset_constant, {}, Instantiation(None))
 
-    def _apply(self, setting: Setting) -> None:
+    def _apply_setting(self, setting: Setting) -> None:
         name, home = setting.name.text, self.root
         if setting.module is not None:
             if setting.module not in self.modules.by_name:
                 raise BadConfiguration(f"there is no module `{setting.module}`", setting.name.span, "correct its name")
             home = self.scope_of(self.modules.by_name[setting.module])
         old = home.find(name) or name
-        if is_of_library(old) and (name in home.names or name in BUILT_IN or name in _REPLACEABLE):
+        if is_of_library(old) and (name in home.fresh_names or name in BUILT_IN or name in _REPLACEABLE):
             self._check_library_setting(setting, home)
         elif not isinstance(old, Definition):
             is_option = setting.name.span.source is not self.config.source
@@ -236,14 +252,14 @@ class Model(Reader):
                 hint = did_you_mean(name, self._constants) or "delete this setting"
                 raise BadConfiguration(f"`{name}` is not a constant or a definition", setting.name.span, hint)
             return  # TLC allows a value for an unknown name, which declares a model value
-        if origin(old, name) in self._statements:
+        if definition_key(old, name) in self._statements:
             raise BadConfiguration(f"`{name}` is an assumption or a theorem", setting.name.span, "delete this setting")
         span = old.span if isinstance(old, Definition) and old.span else setting.name.span
         if setting.module and not is_of_library(old) and home.copies.get(name):
             message = f"`{setting.module}` has `{name}` from an instance, where it cannot be replaced"
             raise BadConfiguration(message, setting.name.span, "name the module that defines it")
         given = setting.value, setting.replacement.text if setting.replacement else None
-        if not is_same(self._given.setdefault(origin(old, name), given), given):
+        if not is_same(self._given.setdefault(definition_key(old, name), given), given):
             raise BadConfiguration(f"`{name}` has two settings", setting.name.span, "delete one of them")
         if setting.replacement is None:
             assert setting.value is not None
@@ -258,16 +274,16 @@ class Model(Reader):
             hint = f"define `Other == {setting.replacement.text}` in the module, and write `Other` here"
             raise Unsupported("only a definition of a module can replace a name", setting.replacement.span, hint)
         else:
-            hint = did_you_mean(setting.replacement.text, self.root.names) or "define it in the module"
+            hint = did_you_mean(setting.replacement.text, self.root.fresh_names) or "define it in the module"
             raise BadConfiguration(f"`{setting.replacement.text}` is not defined", setting.replacement.span, hint)
 
         def read() -> Expr:
             if body.op is Op.CALL and body.data is not old:  # the replacement can be replaced, too
-                return self.use(body.data.name, body.args, self.root, span)
+                return self.read_use(body.data.name, body.args, self.root, span)
             return body
 
-        self._replaced[origin(old, name)] = definition = Definition(name, parameters, read, span, setting=True)
-        self._everywhere |= {definition} if setting.module else set()
+        self._replaced[definition_key(old, name)] = definition = Definition(name, parameters, read, span, setting=True)
+        self._module_settings |= {definition} if setting.module else set()
         self.settings.append(definition)
         self.originals[definition] = setting, old
 
@@ -293,15 +309,15 @@ class Model(Reader):
         if is_variable:
             self.variables[name] = span
             return Expr(Op.VARIABLE, (), span, name)
-        self._constants[name] = self._constant(node, scope)
+        self._constants[name] = self._unset_constant(node, scope)
         return self._constants[name]
 
-    def _constant(self, node: Node, scope: Scope, _: bool = False) -> Definition:
+    def _unset_constant(self, node: Node, scope: Scope, _: bool = False) -> Definition:
         name, span = name_of(node), scope.module.span(node)
         error = BadConfiguration(f"the constant `{name}` is replaced by itself", span, "give it a value")
-        return _without_value(node, span, error)
+        return _failing_definition(node, span, error)
 
-    def _load(
+    def _load_module(
         self,
         module: Module,
         declare: _Declare,
@@ -310,21 +326,23 @@ class Model(Reader):
         enclosing: Scope | None = None,
     ) -> Scope:
         if module.is_nested and enclosing is None:
-            raise unsupported_use(module)
+            raise unsupported_use_error(module)
         if module.name in loaded:
             return loaded[module.name]
-        names = (*_BUILT_IN_NAMES.get(module.name, ()), *(omitted(module.name) if module.in_library else ()))
-        loaded[module.name] = scope = Scope(module, mapped, enclosing, names={name: name for name in names})
+        names = (*_BUILT_IN_NAMES.get(module.name, ()), *(omitted_operators(module.name) if module.in_library else ()))
+        loaded[module.name] = scope = Scope(module, mapped, enclosing, fresh_names={name: name for name in names})
         recursive = set[str]()
         for unit in children(module.node):
             match unit.type:
                 case "extends":
                     for base in (self.modules.by_name[text_of(each)] for each in children(unit)):
-                        self._note(scope, (inner := self._load(base, declare, loaded, mapped)).public, is_base=True)
+                        self._check_redefinitions(
+                            scope, (inner := self._load_module(base, declare, loaded, mapped)).public, is_base=True
+                        )
                         scope.include(inner)
                 case "constant_declaration" | "variable_declaration":
                     for item in children(unit):
-                        _enter(scope, item, declare(item, scope, unit.type == "variable_declaration"))
+                        _add_name(scope, item, declare(item, scope, unit.type == "variable_declaration"))
                         scope.parameters.add(name_of(item))
                 case "recursive_declaration" if not module.in_library:
                     recursive.update(map(name_of, children(unit)))
@@ -332,7 +350,7 @@ class Model(Reader):
                     self.define(children(unit)[0], scope, private=True)
                     scope.private -= recursive & {*map(name_of, children(children(unit)[0], "name"))}  # as in TLC
                 case "assumption" | "theorem":
-                    self._statement(
+                    self._read_statement(
                         unit,
                         scope,
                         is_assumed=unit.type == "assumption" and mapped is None and unit.children[0].type != "AXIOM",
@@ -341,28 +359,33 @@ class Model(Reader):
                     self.define(unit, scope)
         return scope
 
-    def _statement(self, node: Node, scope: Scope, *, is_assumed: bool) -> None:
+    def _read_statement(self, node: Node, scope: Scope, *, is_assumed: bool) -> None:
         body, names = (children(node, "statement") or children(node))[-1], children(node, "name")
         name = text_of(names[0]) if names else ""
-        definition = Definition(name, (), lambda: self.expr(body, scope), scope.span(node))
+        definition = Definition(name, (), lambda: self.read_expr(body, scope), scope.span(node))
         self.assumptions += [definition] * is_assumed
         if names:
-            scope.names.setdefault(name, definition)
-            self._statements.add(origin(definition, name))
+            scope.fresh_names.setdefault(name, definition)
+            self._statements.add(definition_key(definition, name))
 
     def define(self, node: Node, scope: Scope, *, private: bool = False) -> None:
         if node.type == "instance":
-            inner = self._instance(node, scope)
-            self._note(scope, {name: each for name, each in inner.public.items() if name not in inner.parameters})
+            inner = self._read_instance(node, scope)
+            self._check_redefinitions(
+                scope, {name: each for name, each in inner.public.items() if name not in inner.parameters}
+            )
             scope.include(inner, node, private=private)
         elif node.type in ("module_definition", "operator_definition", "function_definition"):
-            name, meaning = child(node, "name"), self._definition(node, scope)
-            self._note(scope, {name_of(name): meaning})
-            _enter(scope, name, meaning)
+            name, meaning = child(node, "name"), self._read_definition(node, scope)
+            self._check_redefinitions(scope, {name_of(name): meaning})
+            _add_name(scope, name, meaning)
             scope.private |= {name_of(name)} if private else set()
 
-    def _note(self, scope: Scope, added: Mapping[str, Meaning], *, is_base: bool = False) -> None:
-        """Note the names that a scope already has. A base that lacks the library is not affected by its operators."""
+    def _check_redefinitions(self, scope: Scope, added: Mapping[str, Meaning], *, is_base: bool = False) -> None:
+        """Record the new names that replace an operator of the library. Raises Unsupported for an ambiguous one.
+
+        A base that lacks the library is not affected by its operators.
+        """
         for name, meaning in added.items():
             if not (isinstance(meaning, Definition | Instance) and meaning.span and (old := scope.find(name))):
                 continue
@@ -370,7 +393,7 @@ class Model(Reader):
             if is_of_library(old) and is_base and is_operator and name not in self.config.code:
                 scope.contested.add(name)
             elif is_of_library(old):
-                self.hiding[meaning.span] = None
+                self.library_overrides[meaning.span] = None
             elif isinstance(old, Instance) and isinstance(meaning, Instance):
                 if not old.span or old.span.text != meaning.span.text:
                     raise Unsupported(f"two instances have the name `{name}`", meaning.span, "rename one of them")
@@ -378,7 +401,7 @@ class Model(Reader):
                 for each in (each for each in self.modules.used_by_library if each.contains(old.span)):
                     raise Unsupported(f"`{each.name}` defines `{name}`, too", meaning.span, "rename one of them")
 
-    def _definition(self, node: Node, scope: Scope) -> Meaning:
+    def _read_definition(self, node: Node, scope: Scope) -> Meaning:
         name, body = name_of(child(node, "name")), child(node, "definition")
         names = [name_of(each) for each in children(node, "parameter")]
         span, local = scope.span(node), scope.parent is not None
@@ -388,37 +411,37 @@ class Model(Reader):
                 if len(arguments) != len(names):
                     message = f"the instance `{name}` takes {count(len(names), 'argument')}"
                     raise BadModule(message, span, "correct its use")
-                return self._instance(body, scope.inner(dict(zip(names, arguments, strict=True))))
+                return self._read_instance(body, scope.child_scope(dict(zip(names, arguments, strict=True))))
 
             return Instance(load, span)
         if node.type == "operator_definition":
             binders = {each: Binder(each) for each in names}
-            inner = scope.inner(binders)
+            inner = scope.child_scope(binders)
             is_list = body.type in ("conj_list", "disj_list")
-            parameters, read = (*binders.values(),), lambda: self.expr(body, inner)
+            parameters, read = (*binders.values(),), lambda: self.read_expr(body, inner)
             return Definition(name, parameters, read, span, local, is_list=is_list, is_in_java=scope.module.is_in_java)
-        return self._function(name, node, scope)
+        return self._read_function(name, node, scope)
 
-    def _function(self, name: str, node: Node, scope: Scope) -> Definition:
-        """`f[x \\in S] == e` is a function, and an operator for one of its entries, which can be recursive."""
+    def _read_function(self, name: str, node: Node, scope: Scope) -> Definition:
+        """Return the definition of `f[x \\in S] == e`, with an operator for one entry, which can be recursive."""
         bounds = [each for each in children(node) if each.type == "quantifier_bound"]
         span, local = scope.span(node), scope.parent is not None
-        parameter = key_of(bounds)
+        parameter = function_binder(bounds)
 
         def value() -> Expr:
-            domain, inner = self.parameter(parameter, bounds, scope)
-            entry = self.expr(child(node, "definition"), inner)
-            is_key = entry.derived(Op.IN, Expr(Op.BOUND, (), span, parameter), domain)
-            return entry.derived(Op.IF, is_key, entry, entry.derived(Op.UNDEFINED))
+            domain, inner = self.read_function_domain(parameter, bounds, scope)
+            entry = self.read_expr(child(node, "definition"), inner)
+            is_key = entry.derive(Op.IN, Expr(Op.BOUND, (), span, parameter), domain)
+            return entry.derive(Op.IF, is_key, entry, entry.derive(Op.UNDEFINED))
 
         def whole() -> Expr:
-            domain, inner = self.parameter(key := key_of(bounds), bounds, scope)
-            return Expr(Op.FUNCTION, (domain, self.expr(child(node, "definition"), inner)), span, binds=(key,))
+            domain, inner = self.read_function_domain(key := function_binder(bounds), bounds, scope)
+            return Expr(Op.FUNCTION, (domain, self.read_expr(child(node, "definition"), inner)), span, binds=(key,))
 
         at = Definition(name, (parameter,), value, span, local, is_entry=True)
         return Definition(name, (), whole, span, local, at=at)
 
-    def _instance(self, node: Node, scope: Scope) -> Scope:
+    def _read_instance(self, node: Node, scope: Scope) -> Scope:
         name, *substitutions = children(node)
         given = {name_of(children(each)[0]): children(each)[-1] for each in substitutions}
         module, bases = self.modules.by_name[text_of(name)], self.modules.bases
@@ -437,7 +460,11 @@ class Model(Reader):
                     Definition(
                         word,
                         (),
-                        lambda: self.expr(given[word], scope) if word in given else self.use(word, (), scope, span),
+                        lambda: (
+                            self.read_expr(given[word], scope)
+                            if word in given
+                            else self.read_use(word, (), scope, span)
+                        ),
                         span,
                         is_variable=True,
                     )
@@ -446,14 +473,14 @@ class Model(Reader):
             if (new := given.get(word)) is None or new.type == "identifier_ref" or new.type.endswith("_op_symbol"):
                 return Alias(word if new is None else name_of(new), scope)
             if new.type == "lambda":
-                return self.expr(new, scope).data  # type: ignore[no-any-return]
+                return self.read_expr(new, scope).data  # type: ignore[no-any-return]
             if item.type == "operator_declaration":
                 message = f"only a plain name or a `LAMBDA` is supported for the operator `{text_of(item)}`"
                 error = Unsupported(message, scope.span(new), "write it in the form `LAMBDA a : I!F(a)`")
-                return _without_value(item, scope.span(new), error)
-            return Definition(word, (), lambda: self.expr(new, scope), scope.span(new))
+                return _failing_definition(item, scope.span(new), error)
+            return Definition(word, (), lambda: self.read_expr(new, scope), scope.span(new))
 
-        inner = self._load(module, declare, {}, mapped, find_enclosing_scope(module, node, scope))
+        inner = self._load_module(module, declare, {}, mapped, find_enclosing_scope(module, node, scope))
         for target, *_, value in map(children, substitutions):
             if name_of(target) not in inner.parameters:
                 message = f"`{text_of(target)}` is not a constant or a variable of `{text_of(name)}`"
@@ -465,25 +492,25 @@ class Model(Reader):
 
 
 def check_hidden_names(modules: Modules) -> None:
-    HiddenNames(modules, _BUILT_IN_NAMES).check_modules()
+    ShadowingCheck(modules, _BUILT_IN_NAMES).check_modules()
 
 
-def _without_value(declaration: Node, span: Span | None, error: Refusal) -> Definition:
-    """A constant or an operator that is an error if the model needs it."""
+def _failing_definition(declaration: Node, span: Span | None, error: Refusal) -> Definition:
+    """Return a constant or an operator that is an error if the model needs it."""
     parameters = tuple(Binder("argument") for each in children(declaration) if each.type == "placeholder")
-    return Definition(name_of(declaration), parameters, lambda: refused(error), span)
+    return Definition(name_of(declaration), parameters, lambda: unsupported_expr(error), span)
 
 
-def _enter(scope: Scope, node: Node, meaning: Meaning) -> None:
+def _add_name(scope: Scope, node: Node, meaning: Meaning) -> None:
     name = name_of(node)
-    if name in scope.names and not is_of_library(scope.names[name]):
+    if name in scope.fresh_names and not is_of_library(scope.fresh_names[name]):
         raise BadModule(f"`{text_of(node)}` is declared twice", scope.span(node), "rename one of them")
-    scope.names[name] = meaning
+    scope.fresh_names[name] = meaning
     scope.private.discard(name)
 
 
 def conjuncts(formula: Closure) -> Iterator[Closure]:
-    if formula.level is Level.TEMPORAL and (whole := formula.unfolded()).op is Op.AND:
+    if formula.level is Level.TEMPORAL and (whole := formula.unfold()).op is Op.AND:
         for part in whole.parts:
             yield from conjuncts(part)
     else:

@@ -19,7 +19,7 @@ def find_enclosing_scope(module: Module, instance: Node, scope: Scope) -> Scope 
     while unit.parent and unit.parent.type in ("module_definition", "local_definition"):
         unit = unit.parent
     if unit.parent != module.node.parent or unit.start_byte < module.node.end_byte:  # SANY misses it within a `LET`
-        raise unsupported_use(module)
+        raise unsupported_use_error(module)
     code = text_of(module.node)
     # Its `ENABLED` would have to choose values for the variables of two modules.
     if re.search(r"\bVARIABLES?\b", code) and re.search(r"\bENABLED\b|\b[WS]F_", code):
@@ -29,7 +29,7 @@ def find_enclosing_scope(module: Module, instance: Node, scope: Scope) -> Scope 
     return scope
 
 
-def unsupported_use(module: Module) -> Unsupported:
+def unsupported_use_error(module: Module) -> Unsupported:
     return _refusal(
         module, "a module within a module needs a later `INSTANCE` in the module around it, outside of `LET`"
     )

@@ -1,4 +1,7 @@
-"""The operators that TLC's library has, and `library/` lacks. They cannot be used, but can clash with other names."""
+"""The operators that TLC's library has, and `library/` lacks.
+
+They cannot be used, but can conflict with other names.
+"""
 
 import re
 from functools import cache
@@ -43,7 +46,7 @@ _NAMES = {
 
 
 @cache
-def omitted(module: str) -> tuple[str, ...]:
+def omitted_operators(module: str) -> tuple[str, ...]:
     """Return the operators of one of TLC's modules that `library/` does not define."""
     file = files("quorate.tla") / "library" / f"{module}.tla"
     text = file.read_text(encoding="utf-8") if file.is_file() else ""

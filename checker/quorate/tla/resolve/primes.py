@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, reachable_from
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_reachable
 
 
 def primed_parameters(operators: Sequence[Definition]) -> set[Binder]:
@@ -12,7 +12,7 @@ def primed_parameters(operators: Sequence[Definition]) -> set[Binder]:
 
     In `\\E n \\in 1..k : f[n]' = 0`, it reaches `n` but not `k`.
     """
-    expressions = [each for each in reachable_from([*operators]) if isinstance(each, Expr)]
+    expressions = [each for each in walk_reachable([*operators]) if isinstance(each, Expr)]
     calls = [each for each in expressions if each.op is Op.CALL]
     passed = [*operators, *(each.data for each in expressions if each.op is Op.LAMBDA)]
     primed = {

@@ -15,9 +15,9 @@ from tree_sitter import Node
 
 from quorate.source import Diagnostic, Severity, did_you_mean
 from quorate.support.plurals import count
-from quorate.tla.modules import PROOFS, Module, Modules, text_of
-from quorate.tla.resolve.omitted import omitted
-from quorate.tla.resolve.scopes import child, children, name_of, symbol
+from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
+from quorate.tla.resolve.omitted import omitted_operators
+from quorate.tla.resolve.scopes import child, children, name_of, symbol_name
 
 
 @dataclass(frozen=True)
@@ -40,7 +40,7 @@ _Visible: TypeAlias = ChainMap[str, _Declaration]
 
 _VALUE, _UNARY, _BINARY = _Declaration(), _Declaration((0,)), _Declaration((0, 0))
 _ANY_ARITY = _Declaration(None)
-_UNLISTED = "…"
+_ANY_NAME = "…"
 """A module with this entry may have any further name."""
 
 
@@ -63,12 +63,12 @@ _BUILT_IN = {
     },
     "FiniteSets": {"Cardinality": _UNARY},
     "TLC": {"Assert": _BINARY, "ToString": _UNARY, **_symbols("map_to compose")},
-    "TLAPS": {_UNLISTED: _ANY_ARITY},
+    "TLAPS": {_ANY_NAME: _ANY_ARITY},
 }
-"""The names of the library that are neither in its files nor `omitted`."""
-_HOMES = {
+"""The names of the library that are neither in its files nor `omitted_operators`."""
+_DEFINING_MODULES = {
     **{name: module for module, names in _BUILT_IN.items() for name in names},
-    **dict.fromkeys(("Print", "PrintT", "Permutations", "SortSeq", *omitted("TLC")), "TLC"),
+    **dict.fromkeys(("Print", "PrintT", "Permutations", "SortSeq", *omitted_operators("TLC")), "TLC"),
     "IsFiniteSet": "FiniteSets",
 }
 _WITHOUT_BASES = frozenset({
@@ -78,7 +78,7 @@ _WITHOUT_BASES = frozenset({
 """TLC's copies of these modules extend nothing, unlike those of the library."""
 _PARTLY_KNOWN = ("Theorems", "Induction")
 """The library lacks the names of the modules that end like this, and their bases depend on their version."""
-_ANYTHING = dict.fromkeys(_HOMES, _ANY_ARITY)
+_ANYTHING = dict.fromkeys(_DEFINING_MODULES, _ANY_ARITY)
 
 _NUMBER_SETS = {"nat_number_set": "Nat", "int_number_set": "Int", "real_number_set": "Real"}
 _NAMES = frozenset({
@@ -123,11 +123,11 @@ class _ScopeCheck:
         if module.node == node:
             self._exports[module.name] = _ModuleCheck(module, self).read_units(around)
 
-    def is_users(self, name: str) -> bool:
+    def is_user_module(self, name: str) -> bool:
         return not self._modules.by_name[name].in_library
 
     def _read_library(self, module: Module) -> _Exports:
-        names = {**_BUILT_IN.get(module.name, {}), **dict.fromkeys(omitted(module.name), _ANY_ARITY)}
+        names = {**_BUILT_IN.get(module.name, {}), **dict.fromkeys(omitted_operators(module.name), _ANY_ARITY)}
         for unit in children(module.node):
             if unit.type in _DEFINITIONS:
                 names[name_of(child(unit, "name"))] = _declaration_of(unit)
@@ -151,12 +151,12 @@ class _ModuleCheck:
             match unit.type:
                 case "extends":
                     # As in SANY, the first of the user's modules that defines a name gives it its meaning.
-                    for name in sorted(map(text_of, reversed(children(unit))), key=self._check.is_users):
+                    for name in sorted(map(text_of, reversed(children(unit))), key=self._check.is_user_module):
                         base = self._check.exports_of(name)
                         exports.definitions |= base.definitions
                         exports.parameters |= base.parameters
                 case "constant_declaration" | "variable_declaration":
-                    exports.parameters |= _declared(children(unit))
+                    exports.parameters |= _declarations_of(children(unit))
                 case "module":
                     self._check.read_nested(unit, visible)
                 case "local_definition":
@@ -171,24 +171,24 @@ class _ModuleCheck:
         names = children(unit, "name")
         match unit.type:
             case "recursive_declaration":
-                return _declared(children(unit))
+                return _declarations_of(children(unit))
             case "instance":
                 return self._read_instance(unit, visible).definitions
             case "module_definition":
-                inner = visible.new_child(_declared(children(unit, "parameter")))
+                inner = visible.new_child(_declarations_of(children(unit, "parameter")))
                 members = self._read_instance(child(unit, "definition"), inner)
                 return {name_of(names[0]): _Declaration(_declaration_of(unit).arities, members)}
             case "operator_definition":
                 self._check_expression(
-                    child(unit, "definition"), visible.new_child(_declared(children(unit, "parameter")))
+                    child(unit, "definition"), visible.new_child(_declarations_of(children(unit, "parameter")))
                 )
                 return {name_of(names[0]): _declaration_of(unit)}
             case "function_definition":
                 self._check_parts(unit, visible, names)
-                return _declared(names)
+                return _declarations_of(names)
             case "assumption" | "theorem":
                 self._check_parts(unit, visible)
-                return _declared(names)
+                return _declarations_of(names)
         return {}
 
     def _read_instance(self, instance: Node, visible: _Visible) -> _Exports:
@@ -198,16 +198,16 @@ class _ModuleCheck:
         for parameter, declaration in exports.parameters.items():
             if parameter in given:
                 self._check_argument(given[parameter], len(declaration.arities or ()), visible)
-            elif parameter not in visible and _UNLISTED not in visible:
+            elif parameter not in visible and _ANY_NAME not in visible:
                 what = "an operator" if parameter.startswith("\\") else f"`{parameter}`"
                 hint = "declare it before this `INSTANCE`, or substitute it with `WITH`"
                 self._warn(name, f"`{text_of(name)}` needs {what}, which is not defined here", hint)
         return exports
 
     def _check_recursive_declarations(self, units: Sequence[Node]) -> None:
-        """Each operator after `RECURSIVE` needs a later definition with as many parameters."""
+        """Warn unless each operator after `RECURSIVE` has a later definition with as many parameters."""
         announced: dict[str, Node] = {}
-        for unit in map(_without_local, units):
+        for unit in map(_strip_local, units):
             if unit.type == "recursive_declaration":
                 announced |= {name_of(operator): operator for operator in children(unit)}
             elif unit.type in _DEFINITIONS and (operator := announced.pop(name_of(child(unit, "name")), None)):
@@ -242,13 +242,13 @@ class _ModuleCheck:
                 self._check_expression(child(node, "expression"), inner)
             case "lambda":
                 *parameters, body = children(node)
-                self._check_expression(body, visible.new_child(_declared(parameters)))
+                self._check_expression(body, visible.new_child(_declarations_of(parameters)))
             case "assume_prove" | "inner_assume_prove":
                 inner = visible.new_child()
                 for part in children(node):
                     self._check_expression(part, inner)
                     if part.type == "new":
-                        inner |= _declared(
+                        inner |= _declarations_of(
                             [x for x in children(part) if x.type in ("identifier", "operator_declaration")]
                         )
             case "except_update":
@@ -265,17 +265,25 @@ class _ModuleCheck:
                 self._check_parts(node, visible)
             case "label":
                 self._check_expression(children(node)[-1], visible)
-            case kind if kind not in ("except_update_record_field", "operator_declaration", "string", *PROOFS):
+            case kind if kind not in (
+                "except_update_record_field",
+                "operator_declaration",
+                "string",
+                *PROOF_NODE_TYPES,
+            ):
                 self._check_parts(node, visible)
 
     def _check_parts(self, node: Node, visible: _Visible, defined: Sequence[Node] = ()) -> None:
-        """The names that a node binds or has `defined` are visible in its parts, but not in the sets of its bounds."""
+        """Check the parts of a node.
+
+        The names that it binds or has `defined` are visible in its parts, but not in the sets of its bounds.
+        """
         parts = node.named_children
         bounds = [part for part in parts if part.type == "quantifier_bound"] or [node]
         patterns = [pattern for bound in bounds for pattern in children(bound, "intro")]
         sets = [among for bound in bounds for among in children(bound, "set")] if patterns else []
         names = [*defined, *(name for pattern in patterns for name in children(pattern) or [pattern])]
-        inner = visible.new_child(_declared(names)) if names else visible
+        inner = visible.new_child(_declarations_of(names)) if names else visible
         for among in sets:
             self._check_expression(among, visible)
         for part in parts:
@@ -318,7 +326,7 @@ class _ModuleCheck:
                 callee = self._look_up(name, visible)
             elif names is not None and name.type in _NAMES:
                 callee = names.get(_name_of_use(name), _ANY_ARITY)
-                if _name_of_use(name) not in names and _UNLISTED not in names:
+                if _name_of_use(name) not in names and _ANY_NAME not in names:
                     hint = did_you_mean(text_of(name), names) or "define it in that module, without `LOCAL`"
                     self._warn(name, f"the instance has no definition `{text_of(name)}`", hint)
             is_call = not is_operator and (step is last or callee.members is not None)
@@ -342,10 +350,10 @@ class _ModuleCheck:
         elif place is not None:
             message = f"`{text}` is used before its declaration in line {self._module.span(place).line}"
             self._warn(use, message, "move the declaration up; operators that call each other need `RECURSIVE`")
-        elif home := _HOMES.get(name):
+        elif home := _DEFINING_MODULES.get(name):
             message = f"`{text}` is defined in `{home}`, which `{self._module.name}` does not extend"
             self._warn(use, message, f"add `{home}` to `EXTENDS`", subject=home)
-        elif _UNLISTED not in visible:
+        elif _ANY_NAME not in visible:
             hint = did_you_mean(text, visible) or "define it before this place, or extend the module that has it"
             self._warn(use, f"`{text}` is not defined here", "use it only in `EXCEPT`" if name == "@" else hint)
         return _ANY_ARITY
@@ -359,7 +367,7 @@ class _ModuleCheck:
 
 
 def _name_of_use(use: Node) -> str:
-    return _NUMBER_SETS.get(use.type) or (name_of(use) if use.type in _NAMES else symbol(use))
+    return _NUMBER_SETS.get(use.type) or (name_of(use) if use.type in _NAMES else symbol_name(use))
 
 
 def _split_call(node: Node) -> tuple[Node, list[Node]]:
@@ -372,7 +380,7 @@ def _count_placeholders(name: Node) -> int:
     return sum(part.type == "placeholder" for part in name.named_children)
 
 
-def _declared(names: Sequence[Node]) -> dict[str, _Declaration]:
+def _declarations_of(names: Sequence[Node]) -> dict[str, _Declaration]:
     """Returns the declarations for names such as `x` and `F(_, _)`."""
     return {name_of(name): _Declaration((0,) * _count_placeholders(name)) for name in names}
 
@@ -381,7 +389,7 @@ def _declaration_of(definition: Node) -> _Declaration:
     return _Declaration(tuple(map(_count_placeholders, children(definition, "parameter"))))
 
 
-def _without_local(unit: Node) -> Node:
+def _strip_local(unit: Node) -> Node:
     return children(unit)[0] if unit.type == "local_definition" else unit
 
 
@@ -389,7 +397,7 @@ def _declarations_around(use: Node, name: str) -> Iterator[Node]:
     """Yields the units that declare a name in each `LET` around a use, and in its module."""
     ancestor = use.parent
     while ancestor is not None:
-        for unit in map(_without_local, children(ancestor) if ancestor.type in ("let_in", "module") else ()):
+        for unit in map(_strip_local, children(ancestor) if ancestor.type in ("let_in", "module") else ()):
             if unit.type not in _UNITS_WITH_NAMES:
                 continue
             if name in map(name_of, children(unit, None if unit.type in _LISTS_OF_NAMES else "name")):

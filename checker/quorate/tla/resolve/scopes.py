@@ -31,7 +31,7 @@ class Instance:
     span: Span | None
 
     @cached_property
-    def plain(self) -> Scope:
+    def scope_without_arguments(self) -> Scope:
         return self.load(())
 
 
@@ -52,7 +52,7 @@ class Scope:
     module: Module
     mapped: Instantiation | None
     parent: Scope | None = None
-    names: dict[str, Meaning] = field(default_factory=dict)
+    fresh_names: dict[str, Meaning] = field(default_factory=dict)
     private: set[str] = field(default_factory=set)
     parameters: set[str] = field(default_factory=set)
     copies: dict[str, Span | None] = field(default_factory=dict)
@@ -60,17 +60,17 @@ class Scope:
     contested: set[str] = field(default_factory=set)
 
     def find(self, name: str) -> Meaning | None:
-        return self.names.get(name) or (self.parent.find(name) if self.parent else None)
+        return self.fresh_names.get(name) or (self.parent.find(name) if self.parent else None)
 
     @property
     def public(self) -> dict[str, Meaning]:
-        return {name: meaning for name, meaning in self.names.items() if name not in self.private}
+        return {name: meaning for name, meaning in self.fresh_names.items() if name not in self.private}
 
-    def holder(self, name: str) -> Scope:
-        """The scope that has a name, or else that of the module."""
-        return self.parent.holder(name) if self.parent and name not in self.names else self
+    def declaring_scope(self, name: str) -> Scope:
+        """Return the scope that has a name, or else that of the module."""
+        return self.parent.declaring_scope(name) if self.parent and name not in self.fresh_names else self
 
-    def inner(self, names: Mapping[str, Meaning]) -> Scope:
+    def child_scope(self, names: Mapping[str, Meaning]) -> Scope:
         return Scope(self.module, self.mapped, self, dict(names))
 
     def span(self, node: Node) -> Span | None:
@@ -80,26 +80,28 @@ class Scope:
         """Adds the public names of another module. The first meaning stays, but a user's hides one of the library."""
         for name, meaning in other.public.items():
             if instance is None or name not in other.parameters:
-                if instance and name in self.names and private != (name in self.private):
+                if instance and name in self.fresh_names and private != (name in self.private):
                     if private:
                         self.mixed[name] = self.span(instance)
-                    elif not (is_of_library(self.names[name]) and is_of_library(meaning)):
+                    elif not (is_of_library(self.fresh_names[name]) and is_of_library(meaning)):
                         message = f"this has `{name}`, which the module already has as a local name"
                         raise Unsupported(message, self.span(instance), "remove the `LOCAL`, or rename one of them")
-                if private and name not in self.names:
+                if private and name not in self.fresh_names:
                     self.private.add(name)
                 elif not private:
                     self.private.discard(name)
-                if name not in self.names or (is_of_library(self.names[name]) and not is_of_library(meaning)):
-                    self.names[name] = meaning
+                if name not in self.fresh_names or (
+                    is_of_library(self.fresh_names[name]) and not is_of_library(meaning)
+                ):
+                    self.fresh_names[name] = meaning
                     is_copy = private or (other.parameters and not is_of_library(meaning))
                     self.copies[name] = self.span(instance) if instance and is_copy else other.copies.get(name)
         self.contested |= other.contested
         self.parameters |= other.parameters if instance is None else set()
 
 
-def origin(meaning: Meaning, name: str) -> Span | str:
-    """The place or name that all copies of a definition share."""
+def definition_key(meaning: Meaning, name: str) -> Span | str:
+    """Return the place or name that all copies of a definition share."""
     return (meaning.span if isinstance(meaning, Definition) else None) or name
 
 
@@ -114,9 +116,9 @@ _PUNCTUATION = frozenset({
 
 
 def children(node: Node, role: str | None = None) -> list[Node]:
-    """The children of a syntax tree without punctuation, or those with a role."""
-    found = node.children_by_field_name(role) if role else node.named_children
-    return [each for each in found if each.is_named and each.type not in _PUNCTUATION]
+    """Return the children of a syntax tree without punctuation, or those with a role."""
+    nodes = node.children_by_field_name(role) if role else node.named_children
+    return [each for each in nodes if each.is_named and each.type not in _PUNCTUATION]
 
 
 def child(node: Node, role: str) -> Node:
@@ -124,11 +126,11 @@ def child(node: Node, role: str) -> Node:
 
 
 def name_of(node: Node) -> str:
-    """The name in a declaration or a use. That of a symbol is the same for all spellings, and is no identifier."""
+    """Return the name in a declaration or a use. All spellings of a symbol give one name, which is no identifier."""
     if node.type == "operator_declaration":
         return name_of(child(node, "name"))
-    return symbol(children(node)[0]) if node.type.endswith("_op_symbol") else text_of(node)
+    return symbol_name(children(node)[0]) if node.type.endswith("_op_symbol") else text_of(node)
 
 
-def symbol(node: Node) -> str:
+def symbol_name(node: Node) -> str:
     return f"\\{node.type}"

@@ -15,10 +15,10 @@ from quorate.support.frozen import frozen
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
 from quorate.tla.translate import logic, sets
-from quorate.tla.translate.cases import Case, cases
-from quorate.tla.translate.formulas import Formulas, enabling
+from quorate.tla.translate.cases import Case, split_cases
+from quorate.tla.translate.formulas import Formulas, enabled_variables
 from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.terms import TRUE, Form, Local, Term, same
+from quorate.tla.translate.terms import TRUE, Form, Local, Term, is_same_term
 from quorate.tla.values import is_same
 
 Bounds = tuple[tuple[Local, Term], ...]
@@ -49,27 +49,30 @@ class Fairness:
 
 @frozen
 class Conjunct:
-    """A temporal conjunct of the specification within quantifiers. The user can leave it out by any of its `names`."""
+    """A temporal conjunct of the specification within quantifiers.
+
+    The user can leave it out by any of its `fresh_names`.
+    """
 
     formula: Closure
     bounds: Bounds = ()
-    names: tuple[str, ...] = ()
+    fresh_names: tuple[str, ...] = ()
 
-    def parts(self, formulas: Formulas) -> Iterator[Conjunct]:
-        """Its conjuncts, with quantifiers only around fairness conditions."""
+    def split(self, formulas: Formulas) -> Iterator[Conjunct]:
+        """Yield its conjuncts, with quantifiers only around fairness conditions."""
         formula = self.formula
-        if (following := formulas.parameters.behind(formula)) is not None:
-            formulas.spend(formula.expr.span)
-            yield from Conjunct(following, self.bounds, (*self.names, formula.expr.data.name)).parts(formulas)
+        if (following := formulas.parameters.unfold_once(formula)) is not None:
+            formulas.count_work(formula.expr.span)
+            yield from Conjunct(following, self.bounds, (*self.fresh_names, formula.expr.data.name)).split(formulas)
         elif formula.op is Op.AND:
             for part in formula.parts:
-                yield from replace(self, formula=part).parts(formulas)
+                yield from replace(self, formula=part).split(formulas)
         elif formula.op is Op.FORALL and formula.parts[0].level is Level.CONSTANT:
-            [bound], body = formulas.bounds(_with_premise_in_set(formula))
-            inner = [*Conjunct(body, (*self.bounds, bound), self.names).parts(formulas)] if bound[0].type else []
-            yield from inner if all(each.is_fairness for each in inner) else [self]
+            [bound], body = formulas.bind_names(_with_premise_in_set(formula))
+            inner = [*Conjunct(body, (*self.bounds, bound), self.fresh_names).split(formulas)] if bound[0].type else []
+            yield from inner if all(conjunct.is_fairness for conjunct in inner) else [self]
         elif self.is_fairness and isinstance(action := formula.expr.args[0].args[0].data, Definition):
-            yield replace(self, names=(*self.names, action.name))
+            yield replace(self, fresh_names=(*self.fresh_names, action.name))
         else:
             yield self
 
@@ -79,7 +82,7 @@ class Conjunct:
 
 
 def _with_premise_in_set(forall: Closure) -> Closure:
-    """`\\A x \\in S : P => F` as `\\A x \\in {x \\in S : P} : F`, if P is constant."""
+    """Rewrite `\\A x \\in S : P => F` as `\\A x \\in {x \\in S : P} : F`, if P is constant."""
     among, body = forall.expr.args
     if body.op is not Op.IMPLIES or Closure(body.args[0], forall.env).level > Level.CONSTANT:
         return forall
@@ -87,125 +90,145 @@ def _with_premise_in_set(forall: Closure) -> Closure:
     return Closure(Expr(Op.FORALL, (chosen, body.args[1]), forall.expr.span, binds=forall.expr.binds), forall.env)
 
 
-class Matcher:
-    """Finds the steps of a fairness condition among the `actions`, which are the cases of the definition `whole`."""
+class FairnessMatcher:
+    """Finds the steps of a fairness condition among the `actions`, the cases of the definition `next_name`."""
 
     def __init__(self, formulas: Formulas, actions: Sequence[Case], whole: str, variables: frozenset[str]) -> None:
-        self._formulas, self._actions, self._whole, self._variables = formulas, actions, whole, variables
+        self._formulas, self._actions, self._next_name, self._variables = formulas, actions, whole, variables
 
-    def matched(self, conjunct: Conjunct) -> Fairness | None:
-        patterns = self._patterns(conjunct)
-        if patterns is None or len({each.action for each in patterns}) < len(patterns):
+    def match_actions(self, conjunct: Conjunct) -> Fairness | None:
+        """Return a condition as fairness of the existing actions, or None if it needs an action of its own."""
+        patterns = self._find_patterns(conjunct)
+        if patterns is None or len({pattern.action for pattern in patterns}) < len(patterns):
             return None
-        return self._fairness(conjunct, patterns, is_within=True)
+        return self._make_fairness(conjunct, patterns, is_within=True)
 
-    def _patterns(self, conjunct: Conjunct) -> list[Pattern] | None:
-        """Its steps, if all are known to be steps of the actions."""
-        action, changes = self._step(conjunct)
+    def _find_patterns(self, conjunct: Conjunct) -> list[Pattern] | None:
+        """Return the patterns for the steps of a condition, if all are known to be steps of the actions."""
+        action, changes = self._action_and_change(conjunct)
         patterns: list[Pattern] = []
-        for case in cases(self._formulas, action, self._whole):
-            found = (self._pattern(number, case, changes, conjunct.bounds) for number in range(len(self._actions)))
-            if (pattern := min(filter(None, found), key=lambda each: each.condition.size, default=None)) is None:
+        for case in split_cases(self._formulas, action, self._next_name):
+            candidates = (
+                self._match_case(number, case, changes, conjunct.bounds) for number in range(len(self._actions))
+            )
+            if (
+                pattern := min(filter(None, candidates), key=lambda candidate: candidate.condition.size, default=None)
+            ) is None:
                 return None
             patterns.append(pattern)
         return patterns
 
-    def added(self, conjunct: Conjunct, next_: Closure, number: int) -> tuple[Case, Fairness]:
-        """One more action, with this number, for a condition that is not `matched`. It adds no step."""
-        action, changes = self._step(conjunct)
-        word = conjunct.names[-1] if action.op is Op.CALL else self._whole
+    def make_extra_action(self, conjunct: Conjunct, next_: Closure, number: int) -> tuple[Case, Fairness]:
+        """Return one more action with this number, and its fairness, for an unmatched condition. It adds no step."""
+        action, changes = self._action_and_change(conjunct)
+        word = conjunct.fresh_names[-1] if action.op is Op.CALL else self._next_name
         case = Case(word, action.expr.span, conjunct.bounds, (action, next_, *changes))
         pattern = Pattern(number, tuple(name for name, _ in conjunct.bounds), TRUE)
-        return case, self._fairness(conjunct, [pattern], is_within=self._patterns(conjunct) is not None)
+        return case, self._make_fairness(conjunct, [pattern], is_within=self._find_patterns(conjunct) is not None)
 
-    def _fairness(self, conjunct: Conjunct, patterns: Sequence[Pattern], *, is_within: bool) -> Fairness:
-        """That of an instance is exact only if its variables stand for different variables."""
+    def _make_fairness(self, conjunct: Conjunct, patterns: Sequence[Pattern], *, is_within: bool) -> Fairness:
+        """Return the fairness for these patterns.
+
+        That of an instance is exact only if its variables stand for different variables.
+        """
         formula, span = conjunct.formula, conjunct.formula.expr.span
-        names = [Closure(Expr(Op.CALL, (), span, each), formula.env).variable() for each in enabling(formula)]
+        names = [
+            Closure(Expr(Op.CALL, (), span, variable), formula.env).variable_name()
+            for variable in enabled_variables(formula)
+        ]
         is_exact = is_within and len({*names} - {None}) == len(names)
         return Fairness(formula.op is Op.STRONG_FAIRNESS, conjunct.bounds, tuple(patterns), span, is_exact)
 
-    def _step(self, conjunct: Conjunct) -> tuple[Closure, list[Closure]]:
-        """The action, and the condition that its subscript changes. Only steps that change the state count anyway."""
-        action, unchanged = conjunct.formula.parts[0].parts
-        is_all = {each.variable() for each in unchanged.parts[0].items()} >= self._variables
-        return action, [] if is_all else [unchanged.derived(Op.NOT, unchanged.expr)]
+    def _action_and_change(self, conjunct: Conjunct) -> tuple[Closure, list[Closure]]:
+        """Return the action of a condition, and the formula that its subscript changes.
 
-    def _pattern(self, number: int, case: Case, changes: list[Closure], bounds: Bounds) -> Pattern | None:
-        """The steps of an action that are those of a case, if the action is known to have all steps of the case."""
+        The formula is left out if the subscript has all variables: only steps that change the state count anyway.
+        """
+        action, unchanged = conjunct.formula.parts[0].parts
+        is_all = {item.variable_name() for item in unchanged.parts[0].tuple_items()} >= self._variables
+        return action, [] if is_all else [unchanged.derive(Op.NOT, unchanged.expr)]
+
+    def _match_case(self, number: int, case: Case, changes: list[Closure], bounds: Bounds) -> Pattern | None:
+        """Return the steps of an action that are those of a case, if the action is known to have all of these."""
         formulas, action = self._formulas, self._actions[number]
-        if (found := self._instance(action, case)) is None:
+        if (unified := self._unify_conjuncts(action, case)) is None:
             return None
-        given, others = found
+        given, others = unified
         outer, inner, choices = dict(bounds), dict(case.parameters), dict((*bounds, *case.parameters))
         arguments, renamed, conditions = dict[Local, Local](), dict[Local, Term](), list[Term]()
         for name, among in action.parameters:
-            declared = Substitution({key: each.term for key, each in arguments.items()})(among)
-            alike = [each for each in choices if same(declared, Substitution(renamed)(choices[each]))]
-            if (value := given[name] or next((each.term for each in alike if each in inner), None)) is None:
+            declared = Substitution({key: argument.term for key, argument in arguments.items()})(among)
+            alike = [bound for bound in choices if is_same_term(declared, Substitution(renamed)(choices[bound]))]
+            if (value := given[name] or next((bound.term for bound in alike if bound in inner), None)) is None:
                 return None
-            own: Any = value.data if value.form is Form.LOCAL and value.type == name.type else None
-            if own not in alike and not sets.surely_contains(formulas.ty, declared, value):
+            local: Any = value.data if value.form is Form.LOCAL and value.type == name.type else None
+            if local not in alike and not sets.surely_contains(formulas.ty, declared, value):
                 return None
-            arguments[name] = own if own in outer and own not in arguments.values() else name
-            if own in inner:
-                renamed[own] = name.term
-                conditions += [] if own in alike else [sets.contains(formulas.ty, inner[own], name.term)]
-                del inner[own]
+            arguments[name] = local if local in outer and local not in arguments.values() else name
+            if local in inner:
+                renamed[local] = name.term
+                conditions += [] if local in alike else [sets.contains(formulas.ty, inner[local], name.term)]
+                del inner[local]
             elif arguments[name] is name:
                 conditions.append(logic.equality(formulas.ty, name.term, value))
         if not set(outer) <= set(arguments.values()):
             return None
         condition = logic.conjunction([*map(formulas.formula, others), *conditions, *map(formulas.formula, changes)])
         for name, among in reversed(inner.items()):
-            condition = logic.quantified(Form.EXISTS, name, among, condition)
+            condition = logic.quantifier(Form.EXISTS, name, among, condition)
         return Pattern(number, tuple(arguments.values()), Substitution(renamed)(condition))
 
-    def _instance(self, action: Case, case: Case) -> tuple[dict[Local, Term | None], list[Closure]] | None:
-        """Arguments with which the case has all conjuncts of the action, and its other conjuncts."""
+    def _unify_conjuncts(self, action: Case, case: Case) -> tuple[dict[Local, Term | None], list[Closure]] | None:
+        """Return arguments with which the case has all conjuncts of the action, and its other conjuncts."""
         given: dict[Local, Term | None] = {name: None for name, _ in action.parameters}
-        others = [*_flattened(case.conjuncts)]
-        for conjunct in _flattened(action.conjuncts):
+        others = [*_flatten_conjuncts(case.conjuncts)]
+        for conjunct in _flatten_conjuncts(action.conjuncts):
             for other in others:
-                if self._unifies(conjunct, other, tried := dict(given)):
-                    others, given = [each for each in others if each is not other], tried
+                if self._unify(conjunct, other, tried := dict(given)):
+                    others, given = [unmatched for unmatched in others if unmatched is not other], tried
                     break
             else:
                 return None
         return given, others
 
-    def _unifies(self, first: Closure | Term, second: Closure | Term, given: dict[Local, Term | None]) -> bool:
+    def _unify(self, first: Closure | Term, second: Closure | Term, given: dict[Local, Term | None]) -> bool:
         """Whether two formulas are the same for some values of the parameters in the first. Records these."""
-        first, second = _meaning(first), _meaning(second)
+        first, second = _resolve_name(first), _resolve_name(second)
         if isinstance(first, Term):
             if isinstance(second, Closure) and (second.level > Level.CONSTANT or second.op is Op.LAMBDA):
                 return False  # an argument is passed by name, so the action could prime it
             value = second if isinstance(second, Term) else self._formulas.term(second)
             if first.form is Form.LOCAL and first.data in given:
-                given[first.data] = known = given[first.data] or value
-                return same(known, value)
-            return same(first, value)
+                given[first.data] = recorded = given[first.data] or value
+                return is_same_term(recorded, value)
+            return is_same_term(first, value)
         if isinstance(second, Term):
             return False
         one, other = first.expr, second.expr
         if one is other:
-            return all(self._unifies(first.env[name], second.env[name], given) for name in one.facts.free)
+            return all(self._unify(first.env[name], second.env[name], given) for name in one.facts.free)
         captures = isinstance(one.data, Binder) or (isinstance(one.data, Definition) and one.data.facts.free)
         if one.binds or captures or (one.op, len(one.args)) != (other.op, len(other.args)):
             return False
         if not is_same(one.data, other.data):
             return False
-        return all(self._unifies(mine, theirs, given) for mine, theirs in zip(first.parts, second.parts, strict=True))
+        return all(self._unify(mine, theirs, given) for mine, theirs in zip(first.parts, second.parts, strict=True))
 
 
-def _meaning(found: Closure | Term) -> Closure | Term:
-    return _meaning(found.env[found.expr.data]) if isinstance(found, Closure) and found.op is Op.BOUND else found
+def _resolve_name(meaning: Closure | Term) -> Closure | Term:
+    return (
+        _resolve_name(meaning.env[meaning.expr.data])
+        if isinstance(meaning, Closure) and meaning.op is Op.BOUND
+        else meaning
+    )
 
 
-def _flattened(conjuncts: Iterable[Closure]) -> Iterator[Closure]:
-    for each in conjuncts:
-        is_action = each.op is Op.CALL and each.level is Level.ACTION and not each.operator()[0].is_recursive
-        if is_action and (body := each.behind()):
-            yield from _flattened([body])
+def _flatten_conjuncts(conjuncts: Iterable[Closure]) -> Iterator[Closure]:
+    for conjunct in conjuncts:
+        is_action = (
+            conjunct.op is Op.CALL and conjunct.level is Level.ACTION and not conjunct.operator()[0].is_recursive
+        )
+        if is_action and (body := conjunct.unfold_once()):
+            yield from _flatten_conjuncts([body])
         else:
-            yield from _flattened(each.parts) if each.op is Op.AND else [each]
+            yield from _flatten_conjuncts(conjunct.parts) if conjunct.op is Op.AND else [conjunct]

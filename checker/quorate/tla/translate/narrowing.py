@@ -12,22 +12,22 @@ from quorate.tla.translate.terms import Term
 from quorate.tla.translate.types import Record, Types
 
 
-def without(ty: Types, record: Record, formula: Closure) -> tuple[list[Term], Closure]:
-    """Conditions that the names in a formula do not contain a record, and the formula for the case that these hold."""
+def exclude_record(ty: Types, record: Record, formula: Closure) -> tuple[list[Term], Closure]:
+    """Return conditions that the names in a formula do not contain a record, and the formula for that case."""
     conditions: dict[Term, Term] = {}
 
     def narrowed(meaning: Closure | Term) -> Closure | Term:
         if isinstance(meaning, Closure):
             return rebound(meaning)
-        kept = tuple(member for member in meaning.type if record not in ty.parts((member,)))
-        if kept in ((), meaning.type) or meaning.may_read_state:  # a prime could give it another value
+        remaining = tuple(member for member in meaning.type if record not in ty.all_members((member,)))
+        if remaining in ((), meaning.type) or meaning.may_read_state:  # a prime could give it another value
             return meaning
-        conditions[meaning] = logic.disjunction([logic.is_member(meaning, member) for member in kept])
-        return logic.as_type(meaning, kept)
+        conditions[meaning] = logic.disjunction([logic.has_member_type(meaning, member) for member in remaining])
+        return logic.as_type(meaning, remaining)
 
     def rebound(closure: Closure) -> Closure:
         used = {name: narrowed(meaning) for name, meaning in closure.env.items() if name in closure.expr.facts.free}
         return Closure(closure.expr, {**closure.env, **used}, closure.value)
 
-    found = rebound(formula)
-    return [*conditions.values()], found
+    narrower = rebound(formula)
+    return [*conditions.values()], narrower

@@ -13,11 +13,11 @@ from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
-from quorate.tla.translate.statements import Statement, Verb, nested
+from quorate.tla.translate.statements import Statement, Verb, walk_statements
 from quorate.tla.translate.terms import Form, Term
 from quorate.tla.translate.types import BOOL
 
-_OTHER = {Form.FORALL: Form.EXISTS, Form.EXISTS: Form.FORALL, None: None}
+_DUAL = {Form.FORALL: Form.EXISTS, Form.EXISTS: Form.FORALL, None: None}
 _HINT = "use a finite set here, or replace it in the configuration: `Nat <- FiniteNat`"
 
 
@@ -29,41 +29,44 @@ class _Position(NamedTuple):
 
     @property
     def negated(self) -> _Position:
-        return self._replace(kind=_OTHER[self.kind])
+        return self._replace(kind=_DUAL[self.kind])
 
     @property
-    def of_operand(self) -> _Position:
+    def operand_position(self) -> _Position:
         return self._replace(kind=None)
 
 
-class NumberUses:
-    """Its methods raise Unsupported. If it `has_cut_quantifier`, a run for a small bound may not be real."""
+class InfiniteSetChecker:
+    """Checks where terms use `Nat` or `Int`. Its methods raise Unsupported for a use that a proof cannot cover.
+
+    If it `has_cut_quantifier`, a run for a small bound may not be real.
+    """
 
     def __init__(self) -> None:
         self.has_cut_quantifier = False
         self._seen: set[tuple[Term, _Position]] = set()
         self._span: Span | None = None
 
-    def claim(self, formula: Term, span: Span | None) -> None:
-        self._start(formula, Form.FORALL, span)
+    def check_claim(self, formula: Term, span: Span | None) -> None:
+        self._check_term(formula, Form.FORALL, span)
 
-    def guard(self, formula: Term, span: Span | None) -> None:
-        self._start(formula, Form.EXISTS, span)
+    def check_guard(self, formula: Term, span: Span | None) -> None:
+        self._check_term(formula, Form.EXISTS, span)
 
     def value(self, term: Term, span: Span | None) -> None:
-        self._start(term, None, span)
+        self._check_term(term, None, span)
 
-    def choices(self, among: Term, span: Span | None) -> None:
+    def check_choices(self, among: Term, span: Span | None) -> None:
         self._span = span
-        self._in_choices(among, _Position(None))
+        self._visit_choices(among, _Position(None))
 
-    def statements(self, statements: Iterable[Statement]) -> None:
-        for each in nested(statements):
-            check = {Verb.PICK: self.choices, Verb.REQUIRE: self.guard}.get(each.verb, self.value)
-            for term in each.terms:
-                check(term, each.span)
+    def check_statements(self, statements: Iterable[Statement]) -> None:
+        for statement in walk_statements(statements):
+            check = {Verb.PICK: self.check_choices, Verb.REQUIRE: self.check_guard}.get(statement.verb, self.value)
+            for term in statement.terms:
+                check(term, statement.span)
 
-    def _start(self, term: Term, kind: Form | None, span: Span | None) -> None:
+    def _check_term(self, term: Term, kind: Form | None, span: Span | None) -> None:
         self._span = span
         self._visit(term, _Position(kind))
 
@@ -71,18 +74,18 @@ class NumberUses:
         if (term, position) in self._seen:
             return
         self._seen.add((term, position))
-        positions = [position.of_operand] * len(term.args)
+        positions = [position.operand_position] * len(term.args)
         match term.form:
             case Form.NUMBERS:
                 raise self._refusal("an infinite set of numbers would have to be listed")
-            case Form.FORALL | Form.EXISTS if is_endless(term.args[0]):
-                inner = self._below(term.form, position)
-                self._in_choices(term.args[0], inner.of_operand)
+            case Form.FORALL | Form.EXISTS if is_unbounded(term.args[0]):
+                inner = self._enter_quantifier(term.form, position)
+                self._visit_choices(term.args[0], inner.operand_position)
                 return self._visit(term.args[1], inner)
-            case Form.IN | Form.SUBSET | Form.MINUS | Form.INTERSECT if is_endless(term.args[1]):
-                of_test = position if term.type == BOOL else position.of_operand
-                self._in_choices(term.args[1], self._below(Form.EXISTS, of_test).of_operand)
-                return self._visit(term.args[0], position.of_operand)
+            case Form.IN | Form.SUBSET | Form.MINUS | Form.INTERSECT if is_unbounded(term.args[1]):
+                of_test = position if term.type == BOOL else position.operand_position
+                self._visit_choices(term.args[1], self._enter_quantifier(Form.EXISTS, of_test).operand_position)
+                return self._visit(term.args[0], position.operand_position)
             case Form.AND | Form.OR | Form.NAMED | Form.PRIMED:
                 positions = [position] * len(term.args)
             case Form.NOT:
@@ -92,16 +95,17 @@ class NumberUses:
             case Form.FORALL | Form.EXISTS | Form.LET | Form.IF:
                 positions[1:] = [position] * (len(term.args) - 1)
             case Form.CALL:
-                self._visit(term.data.body, position.of_operand if term.data.is_recursive else position)
-        for each, own in zip(term.args, positions, strict=True):
-            self._visit(each, own)
+                self._visit(term.data.body, position.operand_position if term.data.is_recursive else position)
+        for operand, operand_position in zip(term.args, positions, strict=True):
+            self._visit(operand, operand_position)
         return None
 
     def _refusal(self, message: str) -> Unsupported:
         self._seen.clear()  # a caller can leave out this formula, and its parts must then be refused elsewhere too
         return Unsupported(message, self._span, _HINT)
 
-    def _below(self, quantifier: Form, position: _Position) -> _Position:
+    def _enter_quantifier(self, quantifier: Form, position: _Position) -> _Position:
+        """Return the position within a quantifier over an infinite set. Raises Unsupported if it is not allowed."""
         if quantifier is position.kind:
             return position
         if position.is_in_cut:
@@ -109,22 +113,23 @@ class NumberUses:
         self.has_cut_quantifier = True
         return _Position(quantifier, is_in_cut=True)
 
-    def _in_choices(self, among: Term, of_operand: _Position) -> None:
-        if not is_endless(among):
+    def _visit_choices(self, among: Term, of_operand: _Position) -> None:
+        if not is_unbounded(among):
             return self._visit(among, of_operand)
         sets = _growing_operands(among)
-        for each in sets:
-            self._in_choices(each, of_operand)
-        for each in among.args[len(sets) :]:
-            self._visit(each, of_operand)
+        for operand in sets:
+            self._visit_choices(operand, of_operand)
+        for operand in among.args[len(sets) :]:
+            self._visit(operand, of_operand)
         return None
 
 
 def _growing_operands(among: Term) -> tuple[Term, ...]:
-    """The first operands of a set, with which it only gains elements."""
+    """Return the first operands of a set, with which it only gains elements."""
     counts = {Form.NAMED: 1, Form.UNION: 2, Form.MINUS: 1, Form.INTERSECT: 1, Form.IMAGE: len(among.binds)}
     return among.args[: counts.get(among.form, 0)]
 
 
-def is_endless(among: Term) -> bool:
-    return among.form is Form.NUMBERS or any(map(is_endless, _growing_operands(among)))
+def is_unbounded(among: Term) -> bool:
+    """Whether a set is `Nat` or `Int`, or grows with one of them."""
+    return among.form is Form.NUMBERS or any(map(is_unbounded, _growing_operands(among)))

@@ -8,17 +8,22 @@ from quorate.tla.translate.substitution import Substitution
 from quorate.tla.translate.terms import Form, Local, Term, subterms
 
 
-def with_lets(term: Term) -> Term:
-    """The term with LET for each costly name that it uses repeatedly, and that it evaluates in any case."""
+def share_costly_terms(term: Term) -> Term:
+    """Return the term with LET for each costly name that it uses repeatedly, and that it evaluates in any case."""
     if term.form is Form.NAMED or all(count < 2 for count in term.costly.values()):
         return term
     for part in subterms(term, strict=True):
         if term.costly.get(part, 0) > 1:
             name = Local(part.data.word, part.type)
             return Term(
-                Form.LET, term.type, (part, with_lets(Substitution(terms={part: name.term})(term))), binds=(name,)
+                Form.LET,
+                term.type,
+                (part, share_costly_terms(Substitution(terms={part: name.term})(term))),
+                binds=(name,),
             )
     if term.form in (Form.AND, Form.OR) and len(term.args) > 2:
-        rest = with_lets(replace(term, args=term.args[1:]))
-        return replace(term, args=(with_lets(term.args[0]), *(rest.args if rest.form is term.form else [rest])))
-    return replace(term, args=tuple(map(with_lets, term.args)))
+        rest = share_costly_terms(replace(term, args=term.args[1:]))
+        return replace(
+            term, args=(share_costly_terms(term.args[0]), *(rest.args if rest.form is term.form else [rest]))
+        )
+    return replace(term, args=tuple(map(share_costly_terms, term.args)))

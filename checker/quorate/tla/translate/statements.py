@@ -34,26 +34,27 @@ class Statement:
     name: Local | None = None
     variable: str = ""
 
-    def mapped(self, change: Callable[[Term], Term]) -> Statement:
-        """The statement with changed terms, also in its blocks."""
-        blocks = tuple([each.mapped(change) for each in block] for block in self.blocks)
+    def map_terms(self, change: Callable[[Term], Term]) -> Statement:
+        """Return the statement with changed terms, also in its blocks."""
+        blocks = tuple([inner.map_terms(change) for inner in block] for block in self.blocks)
         return replace(self, terms=tuple(map(change, self.terms)), blocks=blocks)
 
 
-def nested(statements: Iterable[Statement]) -> Iterator[Statement]:
+def walk_statements(statements: Iterable[Statement]) -> Iterator[Statement]:
+    """Yield the statements, each followed by those in its blocks."""
     for statement in statements:
         yield statement
         for block in statement.blocks:
-            yield from nested(block)
+            yield from walk_statements(block)
 
 
-def reads(statements: Iterable[Statement]) -> set[str]:
-    return {name for each in nested(statements) for term in each.terms for name in term.reads}
+def variables_read(statements: Iterable[Statement]) -> set[str]:
+    return {name for statement in walk_statements(statements) for term in statement.terms for name in term.reads}
 
 
-def primed(statements: Iterable[Statement]) -> set[str]:
-    return {name for each in nested(statements) for term in each.terms for name in term.next}
+def variables_primed(statements: Iterable[Statement]) -> set[str]:
+    return {name for statement in walk_statements(statements) for term in statement.terms for name in term.next}
 
 
-def writes(statements: Iterable[Statement]) -> set[str]:
-    return {each.variable for each in nested(statements) if each.verb is Verb.ASSIGN}
+def variables_written(statements: Iterable[Statement]) -> set[str]:
+    return {statement.variable for statement in walk_statements(statements) if statement.verb is Verb.ASSIGN}

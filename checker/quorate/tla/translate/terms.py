@@ -97,8 +97,8 @@ class Routine:
 
 
 _NONE: frozenset[Any] = frozenset()
-_ROUNDS, _MUCH = 4, 200
-_PARTIAL = {Form.UNDEFINED, Form.RECUR, Form.INDEX, Form.CHOOSE, Form.EXTREME, Form.TAIL, Form.SLICE, Form.NEXT}
+_LOOP_COST_FACTOR, _HIGH_COST = 4, 200
+_PARTIAL_FORMS = {Form.UNDEFINED, Form.RECUR, Form.INDEX, Form.CHOOSE, Form.EXTREME, Form.TAIL, Form.SLICE, Form.NEXT}
 """NEXT stands for an assignment, which can wait until its value is needed."""
 
 
@@ -106,10 +106,10 @@ _PARTIAL = {Form.UNDEFINED, Form.RECUR, Form.INDEX, Form.CHOOSE, Form.EXTREME, F
 class Term:
     """An expression with its type, and what it depends on.
 
-    It `reads` variables before the step, and `next` ones after it. `open` has the routines of which it is a part, and
-    that it calls. `cost` estimates the work of an evaluation, and `costly` counts the uses of named terms with much.
-    It `is_typed` if no part has the empty type, and `can_fail` if one `is_partial`. These include the parts of the
-    routines that it calls. An INDEX `has_key` if that is evident.
+    It `reads` variables before the step, and `next_reads` has those after it. `open_calls` has the routines of which it
+    is a part, and that it calls. `cost` estimates the work of an evaluation, and `costly` counts the uses of named
+    terms with a high cost. It `is_typed` if no part has the empty type, and `can_fail` if one `is_partial`. These
+    include the parts of the routines that it calls. An INDEX `has_key` if that is evident.
     """
 
     form: Form
@@ -130,9 +130,11 @@ class Term:
 
     def __post_init__(self) -> None:
         self.is_typed, self.can_fail = bool(self.type), self.is_partial
-        for position, each in enumerate(self.args):
-            self.size += each.size
-            self._depend_on(each, self.binds, _ROUNDS if position and self.binds and self.form is not Form.LET else 1)
+        for position, operand in enumerate(self.args):
+            self.size += operand.size
+            self._include_part(
+                operand, self.binds, _LOOP_COST_FACTOR if position and self.binds and self.form is not Form.LET else 1
+            )
         self.free = self.free.difference(self.binds) if self.binds else self.free
         match self.form:
             case Form.LOCAL:
@@ -144,15 +146,15 @@ class Term:
             case Form.PRIMED:
                 self.reads, self.next, self.costly = _NONE, self.reads, {}
             case Form.NAMED:
-                is_costly = self.cost > _MUCH and (self.reads or self.free or self.open)
+                is_costly = self.cost > _HIGH_COST and (self.reads or self.free or self.open)
                 self.size, self.costly = 2, {**self.costly, self: 1} if is_costly else self.costly
             case Form.RECUR:
-                self.open, self.cost = self.open | {self.data}, self.cost + _MUCH
+                self.open, self.cost = self.open | {self.data}, self.cost + _HIGH_COST
             case Form.CALL:
-                own, called = (self.free, self.open), self.data.body
-                self._depend_on(called, self.data.parameters, _ROUNDS if self.data.is_recursive else 1)
-                self.free = own[0] | called.free.difference(self.data.parameters)
-                self.open = own[1] | (called.open - {self.data})
+                of_arguments, called = (self.free, self.open), self.data.body
+                self._include_part(called, self.data.parameters, _LOOP_COST_FACTOR if self.data.is_recursive else 1)
+                self.free = of_arguments[0] | called.free.difference(self.data.parameters)
+                self.open = of_arguments[1] | (called.open - {self.data})
 
     @property
     def is_partial(self) -> bool:
@@ -161,17 +163,20 @@ class Term:
             return not {*self.args[0].type} <= {*self.type} and self.args[0].type != (Seq(EMPTY),)
         if self.form is Form.FIELD:
             whole = self.args[0].type
-            return len(whole) > 1 and not all(isinstance(each, Record) and self.data in each.fields for each in whole)
+            return len(whole) > 1 and not all(
+                isinstance(member, Record) and self.data in member.fields for member in whole
+            )
         if self.form is Form.ARITHMETIC:
             return self.data in "/%" and (self.args[1].literal or 0) <= 0
-        return self.form in _PARTIAL and not self.has_key
+        return self.form in _PARTIAL_FORMS and not self.has_key
 
     @property
     def may_read_state(self) -> bool:
-        """Whether it can depend on a state. The reads of an `open` routine are not known yet."""
+        """Whether it can depend on a state. The reads of a routine in `open_calls` are not known yet."""
         return bool(self.reads or self.next or self.open)
 
-    def _depend_on(self, other: Term, bound: tuple[Local, ...], times: int) -> None:
+    def _include_part(self, other: Term, bound: tuple[Local, ...], times: int) -> None:
+        """Add the cost and the dependencies of a part that is evaluated so many `times`."""
         self.cost += times * other.cost
         self.is_typed &= other.is_typed
         self.can_fail |= other.can_fail
@@ -182,13 +187,13 @@ class Term:
         self.reads, self.next = _union(self.reads, other.reads), _union(self.next, other.next)
 
     @property
-    def unnamed(self) -> Term:
-        return self.args[0].unnamed if self.form is Form.NAMED else self
+    def without_names(self) -> Term:
+        return self.args[0].without_names if self.form is Form.NAMED else self
 
     @property
     def literal(self) -> Any:
         """Its value if it is a literal, or else None."""
-        return self.unnamed.data if self.unnamed.form is Form.LITERAL else None
+        return self.without_names.data if self.without_names.form is Form.LITERAL else None
 
 
 def _union(first: frozenset[Any], second: frozenset[Any]) -> frozenset[Any]:
@@ -199,7 +204,7 @@ TRUE, FALSE = Term(Form.LITERAL, BOOL, data=True), Term(Form.LITERAL, BOOL, data
 UNDEFINED = Term(Form.UNDEFINED, EMPTY)
 
 
-def truth(value: bool) -> Term:
+def boolean(value: bool) -> Term:
     return TRUE if value else FALSE
 
 
@@ -207,9 +212,9 @@ def number(value: int) -> Term:
     return Term(Form.LITERAL, INT, data=value)
 
 
-def same(first: Term, second: Term, renamed: Mapping[Local, Local] | None = None) -> bool:
+def is_same_term(first: Term, second: Term, renamed: Mapping[Local, Local] | None = None) -> bool:
     """Whether the two are written alike, except for their own bound names. This implies that they are equal."""
-    first, second = first.unnamed, second.unnamed
+    first, second = first.without_names, second.without_names
     if first is second and not renamed:
         return True
     data = renamed.get(first.data, first.data) if renamed and first.form is Form.LOCAL else first.data
@@ -219,19 +224,19 @@ def same(first: Term, second: Term, renamed: Mapping[Local, Local] | None = None
         return False
     if first.binds:
         renamed = {**(renamed or {}), **{a: b for a, b in zip(first.binds, second.binds, strict=True) if a is not b}}
-    return all(same(one, other, renamed) for one, other in zip(first.args, second.args, strict=True))
+    return all(is_same_term(one, other, renamed) for one, other in zip(first.args, second.args, strict=True))
 
 
 def subterms(term: Term, *, strict: bool = False) -> Iterator[Term]:
-    """The term and its parts, the inner ones first. The `strict` ones are evaluated whenever the term is."""
+    """Yield the term and its parts, inner ones first. The `strict` ones are evaluated whenever the term is."""
     seen: set[Term] = set()
 
     def visit(part: Term) -> Iterator[Term]:
         if part.form is not Form.NAMED or part not in seen:
             seen.add(part)
             lazy = part.binds or part.form in (Form.AND, Form.OR, Form.IMPLIES, Form.IF)
-            for each in part.args[: 0 if part.form is Form.PRIMED else 1 if lazy else None] if strict else part.args:
-                yield from visit(each)
+            for operand in part.args[: 0 if part.form is Form.PRIMED else 1 if lazy else None] if strict else part.args:
+                yield from visit(operand)
             yield part
 
     return visit(term)

@@ -16,41 +16,41 @@ from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.resolve.omissions import Omission, find_omissions
 from quorate.tla.translate import identifiers, logic, properties
-from quorate.tla.translate.cases import Case, cases
-from quorate.tla.translate.context import placed
+from quorate.tla.translate.cases import Case, split_cases
+from quorate.tla.translate.context import errors_at
 from quorate.tla.translate.domains import find_domain_lemmas
-from quorate.tla.translate.fairness import Conjunct, Fairness, Matcher
+from quorate.tla.translate.fairness import Conjunct, Fairness, FairnessMatcher
 from quorate.tla.translate.formulas import Formulas
-from quorate.tla.translate.initial import Start, initial
-from quorate.tla.translate.numbers import NumberUses
-from quorate.tla.translate.parameters import Parameters, stated
+from quorate.tla.translate.initial import InitialStates, translate_init
+from quorate.tla.translate.numbers import InfiniteSetChecker
+from quorate.tla.translate.parameters import Parameters, named_assumption
 from quorate.tla.translate.properties import Goal, Kind, Property
-from quorate.tla.translate.schedule import scheduled
-from quorate.tla.translate.statements import Statement, Verb, nested, writes
+from quorate.tla.translate.schedule import schedule_statements
+from quorate.tla.translate.statements import Statement, Verb, variables_written, walk_statements
 from quorate.tla.translate.temporal import Literal, Mode
 from quorate.tla.translate.terms import TRUE, Term
 from quorate.tla.translate.types import Types
 from quorate.tla.values import Value
 
-_MOST_PASSES = 60
+_MAX_PASSES = 60
 
 
 @frozen
-class Choices:
+class TranslationOptions:
     """What the translation needs to know beside the model.
 
-    It leaves out the properties and fairness conditions `without`. A spec that one keeps `is_kept`: it gets the
-    assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to read.
-    Values of different kinds are unequal in one that is kept, and in the comparisons that are `relaxed`.
-    One `for_proof` has the `lemmas` among its invariants, but no liveness or fairness, and can list `Nat`.
-    If it `has_identifiers`, a set of strings or numbers can become a sort.
+    It leaves out the properties and fairness conditions `without`. A spec `for_import` is for the user to edit: it gets
+    the assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to
+    read. Values of different kinds are unequal in one for an import, and in the comparisons that are `relaxed`. One
+    `for_proof` has the `lemmas` among its invariants, but no liveness or fairness, and can list `Nat`. If it
+    `has_identifiers`, a set of strings or numbers can become a sort.
     """
 
     without: Collection[str] = ()
-    is_kept: bool = False
+    for_import: bool = False
     unbounded: bool = False
     cautious: bool = False
-    deepest_action: int = 4
+    max_action_depth: int = 4
     symmetric: frozenset[Value] | None = None
     relaxed: frozenset[Span | None] = frozenset()
     for_proof: bool = False
@@ -58,15 +58,18 @@ class Choices:
     has_identifiers: bool = False
 
     def is_strict(self, comparison: Span | None) -> bool:
-        return not (self.is_kept or comparison in self.relaxed)
+        """Whether the comparison at this place is undefined for incomparable values, as in TLC."""
+        return not (self.for_import or comparison in self.relaxed)
 
 
 @dataclass
 class Translation:
+    """The typed terms and statements of a model, from which a spec is written."""
+
     model: Model
     ty: Types
     parameters: Parameters
-    start: Start = field(default_factory=Start)
+    start: InitialStates = field(default_factory=InitialStates)
     actions: list[tuple[Case, list[Statement]]] = field(default_factory=list)
     fairness: list[Fairness] = field(default_factory=list)
     properties: list[Property] = field(default_factory=list)
@@ -80,7 +83,7 @@ class Translation:
     """Whether a proof takes as safety what TLC checks with the fairness, such as `P => []Q`."""
     has_temporal_assumptions: bool = False
     is_machine_closed: bool = True
-    numbers: NumberUses = field(default_factory=NumberUses)
+    numbers: InfiniteSetChecker = field(default_factory=InfiniteSetChecker)
     unproved: dict[str, Span | None] = field(default_factory=dict)
     """The properties whose liveness a translation for a proof lacks."""
     domain_lemmas: list[str] = field(default_factory=list)
@@ -90,230 +93,260 @@ class Translation:
         return [*dict.fromkeys(find_omissions(self.translated_formulas()))]
 
     def translated_formulas(self) -> list[Closure]:
+        """Return the formulas of the module that the translation covers."""
         model, config, behaviour = self.model, self.model.config, self.model.behaviour()
         words = (*config.invariants, *config.properties, *config.constraints, *config.action_constraints)
-        named = [model.named(word) for word in words if word.text not in self.left_out]
+        named = [model.formula_named(word) for word in words if word.text not in self.left_out]
         assumed = behaviour.others if self.fairness or self.has_temporal_assumptions else []
         return [*behaviour.inits, behaviour.next, *assumed, *named]
 
 
-def translate(model: Model, choices: Choices) -> Translation:
-    """Raises a Refusal for what has no translation."""
+def translate(model: Model, choices: TranslationOptions) -> Translation:
+    """Translate a model. Raises a Refusal for what has no translation.
+
+    It starts again with fewer sets of strings or numbers as sorts if one of these is not used only as identifiers.
+    """
     candidates = identifiers.find_candidates(model) if choices.has_identifiers else []
     while True:
         ty = Types(model.order, cautious=choices.cautious, for_proof=choices.for_proof)
         parameters = Parameters(model, ty, choices.symmetric, choices.for_proof, candidates)
         try:
-            result = settled(Translation(model, ty, parameters), choices)
+            result = translate_until_stable(Translation(model, ty, parameters), choices)
         except Refusal:
             if not candidates:
                 raise
             result = None
-        valid = [x for x in candidates if x not in parameters.fixed and not identifiers.is_distinguished(ty, x.name)]
+        valid = [
+            x for x in candidates if x not in parameters.fixed and not identifiers.is_used_beyond_equality(ty, x.name)
+        ]
         if result and valid == candidates:
             return result
         candidates = valid if valid != candidates else []
 
 
-def settled(earlier: Translation, choices: Choices) -> Translation:
-    """A translation that starts with the types of an earlier one, and does not change them in its last pass."""
+def translate_until_stable(earlier: Translation, choices: TranslationOptions) -> Translation:
+    """Repeat passes, from the types of an earlier translation, until a pass changes no type."""
     model, ty, parameters = earlier.model, earlier.ty, earlier.parameters
-    for _ in range(_MOST_PASSES):
-        ty.refresh()
+    for _ in range(_MAX_PASSES):
+        ty.begin_pass()
         current = _Pass(Translation(model, ty, parameters), choices)
-        current.behaviour()
+        current.translate_behaviour()
         if not ty.changed:
-            current.claims()
+            current.translate_claims()
         if not ty.changed:
-            return current.finished()
-    raise TooLarge(f"the types still change after {_MOST_PASSES} passes", None, "simplify the values of variables")
+            return current.finish()
+    raise TooLarge(f"the types still change after {_MAX_PASSES} passes", None, "simplify the values of variables")
 
 
 class _Pass:
-    def __init__(self, result: Translation, choices: Choices) -> None:
+    """One pass over the whole model, which fills a translation and can widen its types."""
+
+    def __init__(self, result: Translation, choices: TranslationOptions) -> None:
         self._result, self._choices, self._model = result, choices, result.model
         self._variables = frozenset(self._model.variables)
-        self._new_formulas = partial(Formulas, result.ty, result.parameters, self._variables, choices.deepest_action)
+        self._new_formulas = partial(Formulas, result.ty, result.parameters, self._variables, choices.max_action_depth)
         self._formulas = self._new_formulas(is_strict=choices.is_strict)
         self._init, self._next, _, self._temporal = self._model.behaviour()
-        self._whole = self._next.expr.data.name if self._next.op is Op.CALL else "Next"
+        self._next_name = self._next.expr.data.name if self._next.op is Op.CALL else "Next"
         self._has_all_starts = True
 
-    def behaviour(self) -> None:
-        with placed(self._next.expr.span):
-            self._has_all_starts = self._formulas.actions.start(self._init)
-            for case in cases(self._formulas, self._next, self._whole):
-                self._add(case)
+    def translate_behaviour(self) -> None:
+        with errors_at(self._next.expr.span):
+            self._has_all_starts = self._formulas.actions.widen_by_init(self._init)
+            for case in split_cases(self._formulas, self._next, self._next_name):
+                self._add_action(case)
 
-    def _add(self, case: Case) -> None:
-        with placed(case.span):
-            self._result.actions.append((case, self._formulas.actions.step(case.conjuncts)))
+    def _add_action(self, case: Case) -> None:
+        with errors_at(case.span):
+            self._result.actions.append((case, self._formulas.actions.translate_step(case.conjuncts)))
 
-    def _start(self) -> Start:
-        """A spec tests `Init` on values that TLC never tries, so only the reference evaluator reports a clash there."""
+    def _translate_init(self) -> InitialStates:
+        """Translate `Init` without failures for incomparable values.
+
+        A spec tests `Init` on values that TLC never tries, so only the reference evaluator reports these there.
+        """
         ty, unbounded = self._result.ty, self._choices.unbounded
-        clashes = ty.clashes.copy()
-        start = initial(self._formulas, self._init, self._variables, unbounded=unbounded)
-        if ty.clashes and start.conditions and not self._choices.is_kept:
+        saved = ty.incomparable_at.copy()
+        start = translate_init(self._formulas, self._init, self._variables, unbounded=unbounded)
+        if ty.incomparable_at and start.conditions and not self._choices.for_import:
             relaxed = self._new_formulas(is_strict=lambda _: False)
-            start = initial(relaxed, self._init, self._variables, unbounded=unbounded)
-        ty.clashes = clashes
+            start = translate_init(relaxed, self._init, self._variables, unbounded=unbounded)
+        ty.incomparable_at = saved
         return start
 
-    def claims(self) -> None:
-        result, formulas, config, named = self._result, self._formulas, self._model.config, self._model.named
-        result.start = self._start()
-        for word in self._wanted(config.invariants):
-            with _optional(word.text, word.span):
+    def translate_claims(self) -> None:
+        """Translate all but the actions: `Init`, the properties, fairness, constraints, view and assumptions."""
+        result, formulas, config, named = self._result, self._formulas, self._model.config, self._model.formula_named
+        result.start = self._translate_init()
+        for word in self._skip_left_out(config.invariants):
+            with _suggest_leaving_out(word.text, word.span):
                 kind = Kind.LEMMA if word.text in self._choices.lemmas else Kind.INVARIANT
-                result.properties.append(properties.invariant(formulas, word.text, named(word), kind))
-        for word in self._wanted(config.properties):
-            with _optional(word.text, word.span):
+                result.properties.append(properties.translate_invariant(formulas, word.text, named(word), kind))
+        for word in self._skip_left_out(config.properties):
+            with _suggest_leaving_out(word.text, word.span):
                 result.properties += self._temporal_property(word.text, named(word))
-        for word in self._wanted(config.postcondition):
-            with _optional(word.text, word.span):
+        for word in self._skip_left_out(config.postcondition):
+            with _suggest_leaving_out(word.text, word.span):
                 raise Unsupported("`POSTCONDITION` is not supported", word.span, "delete it")
-        self._fairness([each for each in result.properties if each.kind is Kind.LIVENESS])
+        self._add_temporal_conjuncts([claim for claim in result.properties if claim.kind is Kind.LIVENESS])
         for words, level in ((config.constraints, Level.STATE), (config.action_constraints, Level.ACTION)):
-            result.constraints += ((formulas.formula(self._at_most(word, level)), level) for word in words)
+            result.constraints += ((formulas.formula(self._formula_up_to_level(word, level)), level) for word in words)
         if config.view:
-            result.view = [formulas.term(each) for each in self._at_most(config.view, Level.STATE).items()] or [TRUE]
+            result.view = [
+                formulas.term(item) for item in self._formula_up_to_level(config.view, Level.STATE).tuple_items()
+            ] or [TRUE]
         if self._choices.for_proof and result.properties:
             self._add_domain_lemmas()
-        if self._choices.is_kept:
-            self._assumptions()
+        if self._choices.for_import:
+            self._add_assumptions()
 
     def _add_domain_lemmas(self) -> None:
         result, spans = self._result, self._model.variables
         statements = [statement for _, block in result.actions for statement in block]
         for name, clauses in find_domain_lemmas(result.ty, [*spans], result.start, statements).items():
-            goals = [Goal(Literal(Mode.ALWAYS, each), spans[name]) for each in clauses]
+            goals = [Goal(Literal(Mode.ALWAYS, clause), spans[name]) for clause in clauses]
             result.domain_lemmas.append(word := f"{name}_keeps_its_domain")
             result.properties.append(Property(Kind.LEMMA, word, "", spans[name], goals))
 
     def _temporal_property(self, name: str, formula: Closure) -> list[Property]:
+        """Translate a `PROPERTY`. A proof gets only its safety parts, and the rest is recorded as unproved."""
         parts = [*conjuncts(formula)]
-        changing = writes(each for _, statements in self._result.actions for each in statements)
+        changing = variables_written(statement for _, statements in self._result.actions for statement in statements)
         if not self._choices.for_proof:
-            return properties.temporal(self._formulas, name, formula, parts, self._init, changing)
-        others = [each for each in parts if not self._is_liveness(each)]
+            return properties.translate_temporal(self._formulas, name, formula, parts, self._init, changing)
+        others = [part for part in parts if not self._is_liveness(part)]
         self._result.has_guarded_properties |= not all(map(properties.is_written_as_safety, others))
-        found = properties.temporal(self._formulas, name, formula, others, self._init, changing) if others else []
-        safety = [each for each in found if each.kind is not Kind.LIVENESS]
-        if len(others) < len(parts) or len(safety) < len(found):
+        translated = (
+            properties.translate_temporal(self._formulas, name, formula, others, self._init, changing) if others else []
+        )
+        safety = [part for part in translated if part.kind is not Kind.LIVENESS]
+        if len(others) < len(parts) or len(safety) < len(translated):
             self._result.unproved[name] = formula.expr.span
-            for each in (each for each in safety if each.word == name):
-                each.word += each.suffix
+            for part in (part for part in safety if part.word == name):
+                part.word += part.suffix
         return safety
 
     def _is_liveness(self, formula: Closure) -> bool:
-        free = [each for each in formula.settings if self._choices.for_proof and self._result.parameters.term(each)]
+        free = [
+            setting for setting in formula.settings if self._choices.for_proof and self._result.parameters.term(setting)
+        ]
         return is_liveness(formula, free)
 
-    def _wanted(self, words: Sequence[Word]) -> Iterator[Word]:
-        self._result.left_out.update(each.text for each in words if each.text in self._choices.without)
-        return (each for each in words if each.text not in self._choices.without)
+    def _skip_left_out(self, words: Sequence[Word]) -> Iterator[Word]:
+        self._result.left_out.update(word.text for word in words if word.text in self._choices.without)
+        return (word for word in words if word.text not in self._choices.without)
 
-    def _at_most(self, word: Word, level: Level) -> Closure:
-        if (formula := self._model.named(word)).level > level:
+    def _formula_up_to_level(self, word: Word, level: Level) -> Closure:
+        """Return the formula with this name. Raises BadConfiguration if its level is higher."""
+        if (formula := self._model.formula_named(word)).level > level:
             hint = "name a formula without temporal operators; only `ACTION_CONSTRAINT` allows primes"
             raise BadConfiguration(f"`{word.text}` does not fit this section", word.span, hint)
         return formula
 
-    def _fairness(self, liveness: Sequence[Property]) -> None:
+    def _add_temporal_conjuncts(self, liveness: Sequence[Property]) -> None:
+        """Translate the fairness and the other temporal conjuncts of the specification, as far as they are needed."""
         result, formulas, spec = self._result, self._formulas, self._model.config.specification
-        matcher = Matcher(formulas, [case for case, _ in result.actions], self._whole, self._variables)
-        claimed = {each.text for each in self._model.config.properties}  # `without` means these, not the fairness
-        whole = (Conjunct(each, (), (spec.text,)) for each in self._temporal if spec)
-        for conjunct in (part for each in whole for part in each.parts(formulas)):
-            if names := {*conjunct.names}.intersection(self._choices.without) - claimed:
+        matcher = FairnessMatcher(formulas, [case for case, _ in result.actions], self._next_name, self._variables)
+        claimed = {word.text for word in self._model.config.properties}  # `without` means these, not the fairness
+        whole = (Conjunct(formula, (), (spec.text,)) for formula in self._temporal if spec)
+        for conjunct in (part for outer in whole for part in outer.split(formulas)):
+            if names := {*conjunct.fresh_names}.intersection(self._choices.without) - claimed:
                 result.left_out |= names
                 result.has_all_fairness = False
             elif self._choices.for_proof and self._is_liveness(conjunct.formula):
                 result.has_all_fairness = result.is_machine_closed = False
-            elif liveness or any(each.needs_behaviour for each in result.properties):
-                with _optional(conjunct.names[-1], conjunct.formula.expr.span):
-                    self._condition(conjunct, matcher, liveness)
-            elif self._choices.is_kept and conjunct.is_fairness:
+            elif liveness or any(claim.needs_behaviour for claim in result.properties):
+                with _suggest_leaving_out(conjunct.fresh_names[-1], conjunct.formula.expr.span):
+                    self._add_temporal_conjunct(conjunct, matcher, liveness)
+            elif self._choices.for_import and conjunct.is_fairness:
                 with suppress(Refusal):  # no property depends on it
-                    result.fairness += filter(None, [matcher.matched(conjunct)])
+                    result.fairness += filter(None, [matcher.match_actions(conjunct)])
             elif not self._is_liveness(conjunct.formula):
-                with _optional(conjunct.names[-1], span := conjunct.formula.expr.span):
+                with _suggest_leaving_out(conjunct.fresh_names[-1], span := conjunct.formula.expr.span):
                     message = "this conjunct of the specification is not supported"
                     raise Unsupported(message, span, "move it into `Init` or `Next`")
 
-    def _condition(self, conjunct: Conjunct, matcher: Matcher, liveness: Sequence[Property]) -> None:
+    def _add_temporal_conjunct(
+        self, conjunct: Conjunct, matcher: FairnessMatcher, liveness: Sequence[Property]
+    ) -> None:
+        """Add a fairness condition, or make another conjunct an assumption of each liveness property."""
         if not conjunct.is_fairness:
-            assumed = [*properties.assumed(self._formulas, conjunct.formula)]
+            assumed = [*properties.translate_assumptions(self._formulas, conjunct.formula)]
             self._result.has_temporal_assumptions, self._result.is_machine_closed = True, False
-            for each in liveness:
-                each.assumptions += assumed
-        elif (found := matcher.matched(conjunct)) is None:
-            case, found = matcher.added(conjunct, self._next, len(self._result.actions))
-            self._add(case)
+            for claim in liveness:
+                claim.assumptions += assumed
+        elif (fairness := matcher.match_actions(conjunct)) is None:
+            case, fairness = matcher.make_extra_action(conjunct, self._next, len(self._result.actions))
+            self._add_action(case)
             self._result.is_machine_closed = False
-        if conjunct.is_fairness and found and found.patterns:
-            self._result.fairness.append(found)
-            self._result.is_machine_closed &= found.is_exact
+        if conjunct.is_fairness and fairness and fairness.patterns:
+            self._result.fairness.append(fairness)
+            self._result.is_machine_closed &= fairness.is_exact
 
-    def _assumptions(self) -> None:
-        """Those that a proof can use. To leave one out only makes a proof more general."""
+    def _add_assumptions(self) -> None:
+        """Add the assumptions that a proof can use. To leave one out only makes a proof more general."""
         parameters = self._result.parameters
-        for body in (each.body for each in self._model.assumptions):
-            for part in (Closure(each, {}) for each in (body.args if body.op is Op.AND else [body])):
+        for body in (assumption.body for assumption in self._model.assumptions):
+            for part in (Closure(expr, {}) for expr in (body.args if body.op is Op.AND else [body])):
                 fixed, helpers = parameters.fixed.copy(), self._result.ty.helpers.copy()
                 with suppress(Refusal):
-                    if any(parameters.term(each) for each in part.settings) and not part.expr.facts.recursions:
+                    if any(parameters.term(setting) for setting in part.settings) and not part.expr.facts.recursions:
                         term = self._formulas.formula(part)
                         self._result.numbers.value(term, part.expr.span)
                         is_useful = term is not TRUE and term.type and parameters.fixed.keys() == fixed.keys()
                         self._result.assumptions += [(term, part.expr.span)] if is_useful else []
                 if parameters.fixed.keys() != fixed.keys():  # a cached term would hide that it fixes them
                     parameters.fixed, self._result.ty.helpers = fixed, helpers
-                    self._formulas.calls.forget()
-        outside = self._model.outside_subscript()
-        self._result.assumptions += ((stated(f"{name}_changes_only_in_steps"), None) for name in outside)
-        if any(each.verb is Verb.GUESS for _, statements in self._result.actions for each in nested(statements)):
+                    self._formulas.calls.clear_caches()
+        outside = self._model.unsubscripted_variables()
+        self._result.assumptions += ((named_assumption(f"{name}_changes_only_in_steps"), None) for name in outside)
+        if any(
+            statement.verb is Verb.GUESS
+            for _, statements in self._result.actions
+            for statement in walk_statements(statements)
+        ):
             # A failed proof can still prove some properties, but the missing steps could violate any of them.
-            self._result.assumptions.append((stated("translation_lacks_no_step"), None))
+            self._result.assumptions.append((named_assumption("translation_lacks_no_step"), None))
         self._result.fixed = parameters.fixed_formulas()
-        self._result.fixed += [stated("Init_gives_each_variable_a_value")] * (not self._has_all_starts)
-        ends = (logic.comparison("<=", *each.term.unnamed.args) for each in parameters.inhabited)
-        self._result.fixed += (each for each in ends if any(part.literal is None for part in each.args))
+        self._result.fixed += [named_assumption("Init_gives_each_variable_a_value")] * (not self._has_all_starts)
+        ends = (logic.comparison("<=", *interval.term.unnamed.args) for interval in parameters.inhabited)
+        self._result.fixed += (test for test in ends if any(part.literal is None for part in test.args))
 
-    def finished(self) -> Translation:
+    def finish(self) -> Translation:
+        """Raise the refusals that only count in the last pass, schedule the statements, and return the result."""
         result = self._result
         if refusals := result.ty.refusals:
-            raise next((each for each in refusals if each.span), refusals[0])
+            raise next((refusal for refusal in refusals if refusal.span), refusals[0])
         for name, span in self._model.variables.items():
-            if not result.ty.variable(name):
+            if not result.ty.variable_type(name):
                 raise Unsupported(f"the variable `{name}` never gets a value", span, f"add `{name} = …` to `Init`")
         if unknown := sorted(set(self._choices.without) - result.left_out):
             message = f"`--without {unknown[0]}` names no property and no fairness condition of this model"
             raise BadConfiguration(message, None, "name one that the configuration or its specification has")
         if self._choices.for_proof:
-            self._check_numbers()
-        result.actions = [(case, scheduled(result.ty, statements)) for case, statements in result.actions]
+            self._check_infinite_sets()
+        result.actions = [(case, schedule_statements(result.ty, statements)) for case, statements in result.actions]
         return result
 
-    def _check_numbers(self) -> None:
+    def _check_infinite_sets(self) -> None:
         result, uses = self._result, self._result.numbers
         for name, value in result.start.values.items():
             uses.value(value, self._model.variables[name])
         for condition, span in result.start.conditions:
-            uses.guard(condition, span)
+            uses.check_guard(condition, span)
         for case, statements in result.actions:
             for _, among in case.parameters:
-                uses.choices(among, case.span)
-            uses.statements(statements)
-        for each in result.properties:
-            with _optional(each.origin, each.span):
-                for goal in each.goals:
-                    uses.claim(goal.literal.formula, goal.span)
+                uses.check_choices(among, case.span)
+            uses.check_statements(statements)
+        for claim in result.properties:
+            with _suggest_leaving_out(claim.origin, claim.span):
+                for goal in claim.goals:
+                    uses.check_claim(goal.literal.formula, goal.span)
 
 
 @contextmanager
-def _optional(name: str, span: Span | None) -> Iterator[None]:
+def _suggest_leaving_out(name: str, span: Span | None) -> Iterator[None]:
+    """Turn Unsupported in the block into an error which says that `--without` can leave out this name."""
     try:
         yield
     except Unsupported as error:

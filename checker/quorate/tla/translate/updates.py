@@ -14,7 +14,7 @@ from quorate.tla.resolve.expressions import Expr, Op
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.context import Context
 from quorate.tla.translate.definedness import with_operands
-from quorate.tla.translate.terms import UNDEFINED, Form, Term, same
+from quorate.tla.translate.terms import UNDEFINED, Form, Term, is_same_term
 from quorate.tla.translate.types import Map, Record, Seq, Types
 
 _MAX_PLAIN_CLAUSES, _MAX_PLAIN_ENTRIES = 2, 4
@@ -26,15 +26,16 @@ class _Update(NamedTuple):
 
 
 def translate_except(formulas: Context, closure: Closure) -> Term:
-    base, clauses = _split(closure)
+    """Translate an `EXCEPT`. For a proof, many clauses become one update."""
+    base, clauses = _split_clauses(closure)
     if not formulas.ty.for_proof or len(clauses) <= _MAX_PLAIN_CLAUSES:
         changed, key = map(formulas.term, closure.parts[:2])
-        return functions.replaced(formulas.ty, changed, key, partial(formulas.inside, closure))
+        return functions.replace_entry(formulas.ty, changed, key, partial(formulas.body_with_value, closure))
     return _apply_clauses(formulas, clauses, formulas.term(base))
 
 
-def _split(closure: Closure) -> tuple[Closure, list[Closure]]:
-    """The function before all clauses, and the clauses in their order. A clause is an EXCEPT with one key."""
+def _split_clauses(closure: Closure) -> tuple[Closure, list[Closure]]:
+    """Return the function before all clauses, and the clauses in their order. A clause is an EXCEPT with one key."""
     clauses: list[Closure] = []
     while closure.op is Op.EXCEPT:
         clauses.insert(0, closure)
@@ -43,40 +44,47 @@ def _split(closure: Closure) -> tuple[Closure, list[Closure]]:
 
 
 def _inner_clauses(clause: Closure) -> list[Closure]:
-    """The clauses for the entry that a clause changes, such as `!.a = 1` for `![k].a = 1`; none for a new value."""
-    (old,), (base, clauses) = clause.expr.binds, _split(clause.parts[-1])
-    operands: list[Expr] = [operand for each in clauses for operand in each.expr.args[1:]]
-    is_nested = base.op is Op.BOUND and base.expr.data is old and all(old not in each.facts.free for each in operands)
+    """Return the clauses for the entry that a clause changes, such as `!.a = 1` for `![k].a = 1`.
+
+    A clause that gives the entry a new value has none.
+    """
+    (old,), (base, clauses) = clause.expr.binds, _split_clauses(clause.parts[-1])
+    operands: list[Expr] = [operand for inner in clauses for operand in inner.expr.args[1:]]
+    is_nested = (
+        base.op is Op.BOUND and base.expr.data is old and all(old not in operand.facts.free for operand in operands)
+    )
     return clauses if is_nested else []
 
 
 def _apply_clauses(formulas: Context, clauses: Sequence[Closure], whole: Term) -> Term:
-    keys = [formulas.term(each.parts[1]) for each in clauses]
+    keys = [formulas.term(clause.parts[1]) for clause in clauses]
     updates: list[_Update] = []
     inner: list[Closure] = []
     for key, clause in zip(keys, clauses, strict=True):
-        own = _inner_clauses(clause)
-        if own and inner and same(key, updates[-1].key):
-            inner = [*inner, *own]
+        nested = _inner_clauses(clause)
+        if nested and inner and is_same_term(key, updates[-1].key):
+            inner = [*inner, *nested]
             key = updates.pop().key
         else:
-            inner = own
+            inner = nested
         updates.append(
-            _Update(key, partial(_apply_clauses, formulas, inner) if own else partial(formulas.inside, clause))
+            _Update(
+                key, partial(_apply_clauses, formulas, inner) if nested else partial(formulas.body_with_value, clause)
+            )
         )
     return with_operands(formulas.ty, [whole, *keys], _apply_updates(formulas.ty, updates, whole))
 
 
 def _apply_updates(ty: Types, updates: Sequence[_Update], whole: Term) -> Term:
-    literals = [each.key.literal for each in updates]
+    literals = [update.key.literal for update in updates]
     if len(updates) > 1 and None not in literals and len({*literals}) == len(updates):
         match whole.type:
             case (Record(fields) as record,) if {*literals} <= {*fields}:
-                return logic.shared(whole, partial(_new_record, ty, record, updates), "changed")
-            case (Map() | Seq() as member,) if len(updates) > _MAX_PLAIN_ENTRIES and ty.values(member):
-                return logic.shared(whole, partial(_new_function, ty, updates), "changed")
+                return logic.evaluate_once(whole, partial(_new_record, ty, record, updates), "changed")
+            case (Map() | Seq() as member,) if len(updates) > _MAX_PLAIN_ENTRIES and ty.value_type(member):
+                return logic.evaluate_once(whole, partial(_new_function, ty, updates), "changed")
     for key, new_value in updates:
-        whole = with_operands(ty, [whole], functions.replaced(ty, whole, key, new_value))
+        whole = with_operands(ty, [whole], functions.replace_entry(ty, whole, key, new_value))
     return whole
 
 
@@ -84,18 +92,20 @@ def _new_record(ty: Types, record: Record, updates: Sequence[_Update], old: Term
     values = {name: functions.field(ty, old, name) for name in record.fields}
     for key, new_value in updates:
         values[key.literal] = value = new_value(values[key.literal])
-        ty.store(record, key.literal, value.type, value.literal)
+        ty.widen_field(record, key.literal, value.type, value.literal)
     return (
-        Term(Form.RECORD, (record,), (*values.values(),)) if all(each.type for each in values.values()) else UNDEFINED
+        Term(Form.RECORD, (record,), (*values.values(),))
+        if all(field_value.type for field_value in values.values())
+        else UNDEFINED
     )
 
 
 def _new_function(ty: Types, updates: Sequence[_Update], old: Term) -> Term:
-    domain = functions.keys(ty, old)
-    name = sets.each_of("k", domain)
-    value = functions.applied(ty, old, name.term)
+    domain = functions.domain_of(ty, old)
+    name = sets.element_name("k", domain)
+    value = functions.apply(ty, old, name.term)
     for key, new_value in updates:
         value = logic.conditional(
-            ty, logic.equality(ty, name.term, key), new_value(functions.applied(ty, old, key)), value
+            ty, logic.equality(ty, name.term, key), new_value(functions.apply(ty, old, key)), value
         )
     return functions.function(ty, name, domain, value)

@@ -20,18 +20,18 @@ class Comments:
         self._at: dict[tuple[Source, int], list[Comment]] = {}
         for text in texts:
             lines = text.code.split("\n")
-            for comment in (each for each in text.comments if not _GENERATED.search(each.text)):
+            for comment in (candidate for candidate in text.comments if not _GENERATED.search(candidate.text)):
                 line = comment.span.line if comment.trailing else comment.span.end_line
                 while line < len(lines) and not lines[line - 1].strip():
                     line += 1
                 self._at.setdefault((text.source, line), []).append(comment)
 
     def take(self, span: Span | None, *, whole: bool = False) -> list[str]:
-        """The comments of the first line of a span, or of all its lines, as those of a spec."""
+        """Remove and return the comments of a span's first line, or of the `whole` span, as lines of a spec."""
         span = span and span_in_code(span)
         numbers = range(span.line, (span.end_line if whole else span.line) + 1) if span else ()
-        found = [each for number in numbers for each in self._at.pop((span.source, number), ())]  # type: ignore[union-attr]
-        rows = [_DELIMITERS.sub("", row).rstrip() for each in found for row in each.text.split("\n")]
+        comments = [comment for number in numbers for comment in self._at.pop((span.source, number), ())]  # type: ignore[union-attr]
+        rows = [_DELIMITERS.sub("", row).rstrip() for comment in comments for row in comment.text.split("\n")]
         text = textwrap.dedent("\n".join(row if re.search(r"[^\W_]", row) else "" for row in rows)).strip("\n")
         parts = (
             part

@@ -22,21 +22,21 @@ from quorate.tla.translate.types import (
     Tuple,
     Type,
     Types,
-    find,
+    find_member,
 )
-from quorate.tla.values import Atom, word
-from quorate.tla.write.layout import Doc, Group, Mark, listed
-from quorate.tla.write.names import Names, field_name, identifier
-from quorate.tla.write.ranges import Part, Ranges, keys_of, without_sentinel
+from quorate.tla.values import Atom, atom_text
+from quorate.tla.write.layout import Doc, Group, Mark, comma_list
+from quorate.tla.write.names import Names, field_name, to_identifier
+from quorate.tla.write.ranges import Part, Ranges, key_slot, without_sentinel
 
-_UNNAMED = {Boolean: "Bool", Integer: "Int", SetOf: "Set", Seq: "Seq", Map: "Map"}
+_KIND_NAMES = {Boolean: "Bool", Integer: "Int", SetOf: "Set", Seq: "Seq", Map: "Map"}
 
 
 class Declarations:
-    """Writes types. `interval` writes a range of keys.
+    """Writes types, and collects their declarations. `interval` writes a range of keys.
 
-    With `unbounded`, stored numbers and lengths have no end, and `limits` has their bounds for the instance.
-    `for_proof`: neither have keys. `listed` has the types for `Nat` and `Int` as the sets of bound names.
+    With `unbounded`, stored numbers and lengths have no end, and `limits` has their bounds for the instance. With
+    `for_proof`, keys have none either. `infinite_types` has the types for `Nat` and `Int` as the sets of bound names.
     """
 
     def __init__(
@@ -48,7 +48,7 @@ class Declarations:
         unbounded: bool,
         for_proof: bool,
     ) -> None:
-        self._for_proof, self.listed = for_proof, set[str]()
+        self._for_proof, self.infinite_types = for_proof, set[str]()
         self._ty, self._names, self._ranges, self._interval, self._unbounded = ty, names, ranges, interval, unbounded
         self._declared: dict[Hashable, str] = {}
         self.docs: list[tuple[Doc, Span | None]] = []
@@ -59,116 +59,128 @@ class Declarations:
         self.products: dict[str, Record | Tuple] = {}
 
     def text(self, type_: Type, slot: Hashable = None, hint: str = "") -> str:
-        """A type. Numbers are those of a slot, or else `Int`. The `hint` says where its values are kept."""
+        """Return the text of a type. Numbers are those of a slot, or else `Int`.
+
+        The `hint` says where its values are stored, and gives a new declaration its name.
+        """
         plain = without_sentinel(self._ty, type_) or BOOL
-        text = self._member(plain[0], slot, hint) if len(plain) == 1 else self._union(plain, hint)
+        text = self._member_text(plain[0], slot, hint) if len(plain) == 1 else self._declare_union(plain, hint)
         if sentinel := self._ty.sentinel(type_):
             self.sentinels[text] = sentinel.atom
-        return _optional(text) if sentinel else text
+        return _optional_text(text) if sentinel else text
 
     def name(self, type_: Type) -> str:
-        """A type as one word."""
+        """Return a type as one word, and declare an alias if necessary."""
         text = self.text(type_)
         if text.isidentifier():
             return text
         return self._declare(text, self.label(type_), lambda name: f"type {name} = {text}")
 
     def label(self, type_: Type) -> str:
-        """A word that describes a type."""
+        """Return a word that describes a type."""
         plain = without_sentinel(self._ty, type_) or BOOL
         if len(plain) == 1 and isinstance(member := plain[0], SetOf | Seq | Map):
-            text = self.label(member.value if isinstance(member, Map) else member.item) + _UNNAMED[type(member)]
+            text = self.label(member.value if isinstance(member, Map) else member.item) + _KIND_NAMES[type(member)]
         else:
             text = self.text(plain)
         return "Optional" * bool(self._ty.sentinel(type_)) + text
 
-    def case(self, member: Member, union: Type) -> str:
-        """The name of a member in a union."""
+    def case_name(self, member: Member, union: Type) -> str:
+        """Return the name of a member in a union."""
         if self.is_boxed(member, union):
             return self._declare(
-                Boolean(), "Truth", lambda name: f"enum {name} = {self.atom(False)}, {self.atom(True)}"
+                Boolean(), "Truth", lambda name: f"enum {name} = {self.atom_name(False)}, {self.atom_name(True)}"
             )
-        return _UNNAMED.get(type(member)) or self._member(member, None, "")
+        return _KIND_NAMES.get(type(member)) or self._member_text(member, None, "")
 
     def is_boxed(self, member: Member, union: Type) -> bool:
-        """A union cannot have numbers and Booleans, so there an enum stands for the latter."""
-        return isinstance(member, Boolean) and find(union, Integer) is not None
+        """Whether an enum stands for this member. A union cannot have both numbers and Booleans."""
+        return isinstance(member, Boolean) and find_member(union, Integer) is not None
 
-    def atom(self, atom: Atom | bool) -> str:
-        name = self._names.value(("atom", atom), str(atom).upper() if isinstance(atom, bool) else word(atom))
+    def atom_name(self, atom: Atom | bool) -> str:
+        name = self._names.value(("atom", atom), str(atom).upper() if isinstance(atom, bool) else atom_text(atom))
         self.atoms[name] = atom
         return name
 
-    def numbers(self, *, is_signed: bool) -> str:
+    def infinite_type(self, *, is_signed: bool) -> str:
+        """Declare the type for `Int` or `Nat` as the set of a bound name, and return its name."""
         text, label = ("..", "AnyInteger") if is_signed else ("0..", "AnyNatural")
-        self.listed.add(name := self._declare(label, label, lambda name: f"type {name} = {text}"))
+        self.infinite_types.add(name := self._declare(label, label, lambda name: f"type {name} = {text}"))
         self.limits[name] = LAST_NUMBER
         return name
 
-    def keys(self, member: Map, hint: str = "") -> str:
+    def key_type_text(self, member: Map, hint: str = "") -> str:
         if isinstance(member.domain, Interval):
             if member.domain not in self._declared:
                 self._declared[member.domain] = self._interval(member.domain)
             return self._declared[member.domain]
-        if (key := keys_of(member)) not in self._declared:
+        if (key := key_slot(member)) not in self._declared:
             self._declared[key] = self.text(member.key, key, f"{hint}_key")
         return self._declared[key]
 
-    def _member(self, member: Member, slot: Hashable, hint: str) -> str:
+    def _member_text(self, member: Member, slot: Hashable, hint: str) -> str:
         match member:
             case Boolean():
                 return "Bool"
             case Integer():
-                return "Int" if slot is None else self._range(slot, hint)
+                return "Int" if slot is None else self._range_text(slot, hint)
             case Sort(name):
-                return self._names.own(("setting", name), name)
+                return self._names.declared_name(("setting", name), name)
             case Enum():
                 atoms = self._ty.atoms(member)
-                label = f"{word(atoms[0])}_only" if len(atoms) == 1 else hint or f"{word(atoms[0])}_kind"
+                label = f"{atom_text(atoms[0])}_only" if len(atoms) == 1 else hint or f"{atom_text(atoms[0])}_kind"
                 return self._declare(
-                    member, label, lambda name: Group(f"enum {name} = ", listed(map(self.atom, atoms)))
+                    member, label, lambda name: Group(f"enum {name} = ", comma_list(map(self.atom_name, atoms)))
                 )
             case SetOf(item):
                 return f"Set[{self.text(item, slot, _singular(hint))}]"
             case Seq(item):
-                lengths = self._range((Part.LENGTH, member), f"{hint}_length")
+                lengths = self._range_text((Part.LENGTH, member), f"{hint}_length")
                 return f"Seq[{lengths}, {self.text(item, slot, _singular(hint))}]"
             case Map():
                 value = self.text(member.value, slot, hint)
-                return f"Map[{self.keys(member, hint)}, {value if self._ty.is_total(member) else _optional(value)}]"
+                return (
+                    f"Map[{self.key_type_text(member, hint)}, "
+                    f"{value if self._ty.is_total(member) else _optional_text(value)}]"
+                )
             case Tuple(items):
                 label = hint or ("pair" if len(items) == 2 else "tuple")
-                return self._product(member, label, dict(enumerate(items, 1)))
+                return self._declare_record(member, label, dict(enumerate(items, 1)))
             case Record(fields):
-                tags = self._ty.names.get(member, ())
+                tags = self._ty.fresh_names.get(member, ())
                 label = "_".join(sorted(tags)) if 0 < len(tags) < 3 else hint or "_".join(fields[:2])
-                return self._product(member, label, {name: self._ty.field(member, name) for name in fields})
+                return self._declare_record(member, label, {name: self._ty.field_type(member, name) for name in fields})
 
-    def _product(self, member: Record | Tuple, label: str, fields: Mapping[Any, Type]) -> str:
+    def _declare_record(self, member: Record | Tuple, label: str, fields: Mapping[Any, Type]) -> str:
         def declaration(name: str) -> Doc:
             self.products[name] = member
             texts = (
                 self.text(type_, (member, key), key if isinstance(key, str) else "") for key, type_ in fields.items()
             )
-            return listed(
+            return comma_list(
                 (f"{field_name(key)}: {text}" for key, text in zip(fields, texts, strict=True)), f"record {name}(", ")"
             )
 
         return self._declare(member, label, declaration)
 
-    def _union(self, members: Type, hint: str) -> str:
+    def _declare_union(self, members: Type, hint: str) -> str:
         def declaration(name: str) -> Doc:
             texts = (
-                self.case(each, members) if self.is_boxed(each, members) else self._member(each, members, "")
-                for each in sorted(members, key=self._ty.ends)
+                self.case_name(member, members)
+                if self.is_boxed(member, members)
+                else self._member_text(member, members, "")
+                for member in sorted(members, key=self._ty.order_bounds)
             )
             return Group(f"type {name} = ", *[part for text in texts for part in (Mark.GAP, "| ", text)][2:])
 
         return self._declare(members, hint or "Either", declaration)
 
-    def _range(self, slot: Hashable, hint: str) -> str:
-        """A range that is part of a type has a name, because its uses must agree."""
-        low, high = self._ranges.of(slot)
+    def _range_text(self, slot: Hashable, hint: str) -> str:
+        """Return the text of the range of a slot.
+
+        A range that is part of a type has a name, because its uses must agree.
+        """
+        low, high = self._ranges.range_of(slot)
         part = slot[0] if isinstance(slot, tuple) and isinstance(slot[0], Part) else None
         if self._for_proof or (self._unbounded and part is not Part.KEYS and not self._is_in_keys(slot)):
             is_length = part is Part.LENGTH
@@ -182,20 +194,21 @@ class Declarations:
         return self._declare(slot, hint, lambda name: f"type {name} = {low}..{high}") if part else f"{low}..{high}"
 
     def _is_in_keys(self, slot: Hashable) -> bool:
-        return isinstance(slot, tuple) and any(self._ty.is_in_keys(each) for each in slot if isinstance(each, Member))
+        return isinstance(slot, tuple) and any(self._ty.is_in_keys(part) for part in slot if isinstance(part, Member))
 
     def _declare(self, key: Hashable, label: str, make: Callable[[str], Doc]) -> str:
+        """Return the name for a key. The first call invents it from the label, and `make` writes its declaration."""
         if key not in self._declared:
             suffix = "Record" if isinstance(key, Record) else "Type"
-            words = identifier(label).split("_")
-            self._declared[key] = name = self._names.invented(
-                "".join(each[:1].upper() + each[1:] for each in words), suffix
+            words = to_identifier(label).split("_")
+            self._declared[key] = name = self._names.invent(
+                "".join(part[:1].upper() + part[1:] for part in words), suffix
             )
             self.docs.append((make(name), None))
         return self._declared[key]
 
 
-def _optional(text: str) -> str:
+def _optional_text(text: str) -> str:
     return f"({text})?" if ".." in text and not text.endswith("]") else f"{text}?"
 
 

@@ -4,29 +4,32 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.tla.translate.terms import Form, Term, same
+from quorate.tla.translate.terms import Form, Term, is_same_term
 
 
-def changed_entry(cases: Term) -> tuple[Term, Term] | None:
-    """The function and the key, if each result is that function, perhaps with a new value for the key or without it."""
-    results = [*_results(cases)]
-    entries = [(each, _entry(each)) for each in results]
+def common_changed_entry(cases: Term) -> tuple[Term, Term] | None:
+    """Return the function and the key if each case is that function, perhaps with that entry changed or removed."""
+    results = [*_case_results(cases)]
+    entries = [(result, _function_and_key(result)) for result in results]
     whole, key = next((entry for _, entry in entries if entry), (cases, cases))
-    if whole.args or key.can_fail or any(each.type != cases.type for each in (whole, *results)):
+    if whole.args or key.can_fail or any(part.type != cases.type for part in (whole, *results)):
         return None
-    is_alike = all(same(entry[0], whole) and same(entry[1], key) if entry else same(x, whole) for x, entry in entries)
+    is_alike = all(
+        is_same_term(entry[0], whole) and is_same_term(entry[1], key) if entry else is_same_term(x, whole)
+        for x, entry in entries
+    )
     return (whole, key) if is_alike else None
 
 
-def _results(cases: Term) -> Iterator[Term]:
+def _case_results(cases: Term) -> Iterator[Term]:
     if cases.form is Form.IF:
-        yield from (result for each in cases.args[1:] for result in _results(each))
+        yield from (result for branch in cases.args[1:] for result in _case_results(branch))
     else:
         yield cases
 
 
-def _entry(changed: Term) -> tuple[Term, Term] | None:
-    """For an `UPDATED`, and for `[x \\in DOMAIN f \\ {key} |-> f[x]]`."""
+def _function_and_key(changed: Term) -> tuple[Term, Term] | None:
+    """Return the function and the key of an `UPDATED`, or of `[x \\in DOMAIN f \\ {key} |-> f[x]]`."""
     if changed.form is Form.UPDATED:
         return changed.args[0], changed.args[1]
     if changed.form is not Form.FUNCTION:
@@ -36,4 +39,4 @@ def _entry(changed: Term) -> tuple[Term, Term] | None:
         return None
     domain, removed = keys.args
     is_one = domain.form is Form.KEYS and removed.form is Form.SET and len(removed.args) == 1
-    return (value.args[0], removed.args[0]) if is_one and same(domain.args[0], value.args[0]) else None
+    return (value.args[0], removed.args[0]) if is_one and is_same_term(domain.args[0], value.args[0]) else None

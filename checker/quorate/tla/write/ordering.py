@@ -5,117 +5,131 @@ from __future__ import annotations
 from functools import partial
 
 from quorate.tla.translate import functions, logic, sets
-from quorate.tla.translate.terms import FALSE, TRUE, Form, Term, number, truth
-from quorate.tla.translate.types import INT, Enum, Map, Record, Seq, SetOf, Sort, Tuple, Types, find
+from quorate.tla.translate.terms import FALSE, TRUE, Form, Term, boolean, number
+from quorate.tla.translate.types import INT, Enum, Map, Record, Seq, SetOf, Sort, Tuple, Types, find_member
 
-_LEAST = "least"
+_LEAST_HELPER = "least"
 
 
-class Unordered(Exception):
+class InterleavedOrder(Exception):
     """The values of two members of a union alternate in the order."""
 
 
-def first(ty: Types, among: Term) -> Term:
-    """The least element of a set. Raises Unordered."""
+def least_element(ty: Types, among: Term) -> Term:
+    """Return the least element of a set in TLC's order. Raises InterleavedOrder."""
 
     def least(items: Term) -> Term:
         def is_least(one: Term) -> Term:
-            return sets.for_all(items, lambda other: _by_difference(ty, one, other, TRUE), "other")
+            return sets.for_all(items, lambda other: _precedes_or_else(ty, one, other, TRUE), "other")
 
-        name = sets.each_of("one", items)
-        return sets.any_of(name, items, is_least(name.term))
+        name = sets.element_name("one", items)
+        return sets.choose_any(name, items, is_least(name.term))
 
     if ty.is_ordered(sets.item_type(among)):
-        return sets.chosen(sets.each_of("e", among), among, TRUE)
-    return logic.helper(ty, _LEAST, {"items": among}, least)
+        return sets.choose_element(sets.element_name("e", among), among, TRUE)
+    return logic.call_helper(ty, _LEAST_HELPER, {"items": among}, least)
 
 
-def without_greater_numbers(ty: Types, choice: Term) -> Term:
-    """The same choice, which only the least of its numbers fits. A tie among numbers is harmless."""
+def exclude_greater_numbers(ty: Types, choice: Term) -> Term:
+    """Return the same choice, which only the least of its numbers fits. A tie among numbers is harmless."""
     if INT[0] not in choice.type:
         return choice
 
     def rivals(items: Term) -> Term:
-        one, other = sets.each_of("one", items), sets.each_of("other", items)
-        numbers = sets.image([(other, items)], logic.as_type(other.term, INT), logic.is_member(other.term, INT[0]))
-        is_least = logic.equality(ty, logic.as_type(one.term, INT), first(ty, numbers))
-        return sets.image([(one, items)], one.term, logic.implication(logic.is_member(one.term, INT[0]), is_least))
+        one, other = sets.element_name("one", items), sets.element_name("other", items)
+        numbers = sets.image(
+            [(other, items)], logic.as_type(other.term, INT), logic.has_member_type(other.term, INT[0])
+        )
+        is_least = logic.equality(ty, logic.as_type(one.term, INT), least_element(ty, numbers))
+        return sets.image(
+            [(one, items)], one.term, logic.implication(logic.has_member_type(one.term, INT[0]), is_least)
+        )
 
     fitting = sets.image([(name := choice.binds[0], choice.args[0])], name.term, choice.args[1])
-    among = logic.helper(ty, "rivals", {"items": fitting}, rivals)
-    return sets.chosen(sets.each_of("e", among), among, TRUE) if sets.item_type(among) == choice.type else choice
+    among = logic.call_helper(ty, "rivals", {"items": fitting}, rivals)
+    return (
+        sets.choose_element(sets.element_name("e", among), among, TRUE)
+        if sets.item_type(among) == choice.type
+        else choice
+    )
 
 
 def is_order_written(ty: Types) -> bool:
-    """Whether `first` has spelled out the order. A proof can then use it, unlike the order of a plain `choose`."""
-    return any(each.word == _LEAST for each in ty.helpers.values())
+    """Whether `least_element` has spelled out the order.
+
+    A proof can then use it, unlike the order of a plain `choose`.
+    """
+    return any(routine.word == _LEAST_HELPER for routine in ty.helpers.values())
 
 
-def _by_difference(ty: Types, a: Term, b: Term, if_equal: Term) -> Term:
+def _precedes_or_else(ty: Types, a: Term, b: Term, if_equal: Term) -> Term:
+    """Return the formula that `a` precedes `b` if they differ, and `if_equal` otherwise."""
     is_equal = logic.equality(ty, a, b)
     return if_equal if is_equal is TRUE else logic.conditional(ty, is_equal, if_equal, _precedes(ty, a, b))
 
 
 def _precedes(ty: Types, a: Term, b: Term) -> Term:
-    """Whether `a` is the lesser of two different values of one type."""
+    """Return the formula that `a` is the lesser of two different values of one type."""
     if a.type == INT:
         return logic.comparison("<", a, b)
-    return logic.helper(ty, "precedes", {"a": a, "b": b}, partial(_compared, ty))
+    return logic.call_helper(ty, "precedes", {"a": a, "b": b}, partial(_precedes_body, ty))
 
 
-def _compared(ty: Types, a: Term, b: Term) -> Term:
+def _precedes_body(ty: Types, a: Term, b: Term) -> Term:
     def of_members(one: Term, other: Term) -> Term:
         if one.type == other.type:
             return FALSE if logic.equality(ty, one, other) is TRUE else _precedes(ty, one, other)
-        if (opposite := _of_kinds(ty, other, one)) is not None:
+        if (opposite := _member_precedes(ty, other, one)) is not None:
             return logic.negation(opposite)
-        if (found := _of_kinds(ty, one, other)) is None:
-            raise Unordered
-        return found
+        if (direct := _member_precedes(ty, one, other)) is None:
+            raise InterleavedOrder
+        return direct
 
     if ty.is_ordered(a.type):
-        return logic.equality(ty, a, first(ty, sets.enumeration(ty, [a, b])))
+        return logic.equality(ty, a, least_element(ty, sets.enumeration(ty, [a, b])))
     match a.type:
         case (Record() | Tuple(),):
             result = FALSE
-            for pair in reversed([*zip(functions.parts(ty, a), functions.parts(ty, b), strict=True)]):
-                result = _by_difference(ty, *pair, result)
+            for pair in reversed([*zip(functions.all_fields(ty, a), functions.all_fields(ty, b), strict=True)]):
+                result = _precedes_or_else(ty, *pair, result)
             return result
         case (SetOf(),):
-            in_one = sets.union(ty, sets.related(ty, Form.MINUS, a, b), sets.related(ty, Form.MINUS, b, a))
-            return _by_difference(ty, sets.size(a), sets.size(b), sets.contains(ty, a, first(ty, in_one)))
+            in_one = sets.union(ty, sets.set_relation(ty, Form.MINUS, a, b), sets.set_relation(ty, Form.MINUS, b, a))
+            return _precedes_or_else(ty, sets.size(a), sets.size(b), sets.contains(ty, a, least_element(ty, in_one)))
         case (Seq() | Map(),):
-            return _of_functions(ty, a, b)
-    return logic.holds_for(ty, a, lambda one: logic.holds_for(ty, b, partial(of_members, one)))
+            return _function_precedes(ty, a, b)
+    return logic.test_by_member(ty, a, lambda one: logic.test_by_member(ty, b, partial(of_members, one)))
 
 
-def _of_functions(ty: Types, a: Term, b: Term) -> Term:
-    """The domains decide, and then the first entry that differs."""
+def _function_precedes(ty: Types, a: Term, b: Term) -> Term:
+    """Return `_precedes` for two functions. The domains decide, and then the first entry that differs."""
 
     def entries(key: Term) -> tuple[Term, Term]:
-        return functions.applied(ty, a, key), functions.applied(ty, b, key)
+        return functions.apply(ty, a, key), functions.apply(ty, b, key)
 
-    keys = functions.keys(ty, a)
-    differing = sets.filtered(keys, lambda key: logic.negation(logic.equality(ty, *entries(key))), "k")
+    keys = functions.domain_of(ty, a)
+    differing = sets.filter_set(keys, lambda key: logic.negation(logic.equality(ty, *entries(key))), "k")
     by_entries = FALSE
     if sets.item_type(differing):
-        by_entries = logic.shared(first(ty, differing), lambda key: _precedes(ty, *entries(key)), "key")
-    return _by_difference(ty, keys, functions.keys(ty, b), by_entries)
+        by_entries = logic.evaluate_once(least_element(ty, differing), lambda key: _precedes(ty, *entries(key)), "key")
+    return _precedes_or_else(ty, keys, functions.domain_of(ty, b), by_entries)
 
 
-def _of_kinds(ty: Types, a: Term, b: Term) -> Term | None:
-    """`_precedes` for two members of a union. None if no rule takes them in this order."""
+def _member_precedes(ty: Types, a: Term, b: Term) -> Term | None:
+    """Return `_precedes` for two members of a union. None if no rule takes them in this order."""
     (one,), (other,) = a.type, b.type
-    low, high = ty.ends(other)
-    if ty.ends(one)[1] < low:
+    low, high = ty.order_bounds(other)
+    if ty.order_bounds(one)[1] < low:
         return TRUE
     match one, other:
-        case Enum(), Sort() if not any(low < ty.order.key(each) < high for each in ty.atoms(one)):
-            earlier = (logic.atom(ty, each) for each in ty.atoms(one) if ty.order.key(each) < low)
-            return logic.disjunction(logic.equality(ty, a, each) for each in earlier)
+        case Enum(), Sort() if not any(low < ty.order.sort_key(atom) < high for atom in ty.atoms(one)):
+            earlier = (logic.atom(ty, atom) for atom in ty.atoms(one) if ty.order.sort_key(atom) < low)
+            return logic.disjunction(logic.equality(ty, a, literal) for literal in earlier)
         case Seq() | Map(), Record():  # model values come before the names of fields, and all other keys after them
-            keys = functions.keys(ty, a)
-            is_late = partial(logic.holds_for, ty, test=lambda key: truth(not find(key.type, Sort | Enum)))
+            keys = functions.domain_of(ty, a)
+            is_late = partial(
+                logic.test_by_member, ty, test=lambda key: boolean(not find_member(key.type, Sort | Enum))
+            )
             sizes = sets.size(keys), number(len(other.fields))
-            return _by_difference(ty, *sizes, logic.negation(sets.for_all(keys, is_late, "k")))
+            return _precedes_or_else(ty, *sizes, logic.negation(sets.for_all(keys, is_late, "k")))
     return None

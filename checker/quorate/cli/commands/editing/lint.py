@@ -14,7 +14,7 @@ from quorate.cli.options import console_options, module_options, specs_argument
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options, report_of
 from quorate.report.text.style import count_or_no
-from quorate.tla.request import ModuleChoice
+from quorate.tla.request import ModuleOptions
 
 
 @click.command("lint", cls=JsonCommand)
@@ -38,7 +38,7 @@ def command(
     from quorate.cli.output.outline import module_outline_text, outline_document, outline_text
     from quorate.language.lint import heuristic_warnings
 
-    choice = ModuleChoice(
+    choice = ModuleOptions(
         of_modules["configs"], of_modules["libraries"], of_modules["without"], retranslate=retranslate
     )
     found = read_with_modules(files, choice, console, needs_config=False)

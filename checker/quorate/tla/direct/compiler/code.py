@@ -14,7 +14,7 @@ class Word(str):
     __slots__ = ()
 
 
-class Local(Word):
+class LocalVariable(Word):
     __slots__ = ()
 
 
@@ -32,7 +32,7 @@ class Immediate(Word):
     __slots__ = ()
 
     @staticmethod
-    def of(word: int) -> Immediate:
+    def from_word(word: int) -> Immediate:
         return Immediate(f"{word}u")
 
     @property
@@ -40,7 +40,7 @@ class Immediate(Word):
         return int(self[:-1])
 
 
-NO_VALUE = Immediate.of(0)
+NO_VALUE = Immediate.from_word(0)
 
 Env: TypeAlias = "dict[int, Word]"
 """The value of each register that has one."""
@@ -53,7 +53,7 @@ class Function:
 
     def __init__(self) -> None:
         self.lines: list[str] = []
-        self.known: _Known = {}
+        self.computed: _Known = {}
         self.is_reached = True
         self._declarations: list[str] = []
         self._arriving: dict[str, _Known] = {}
@@ -63,13 +63,13 @@ class Function:
         if self.is_reached:
             self.lines += lines
 
-    def end(self, line: str) -> None:
+    def add_terminator(self, line: str) -> None:
         """Add a line that does not go on to the next one."""
         self.add(line)
         self.is_reached = False
 
-    def local(self, value: str = "0", kind: str = "Value ") -> Local:
-        name = Local(f"t{next(self._numbers)}")
+    def new_local(self, value: str = "0", kind: str = "Value ") -> LocalVariable:
+        name = LocalVariable(f"t{next(self._numbers)}")
         if self.is_reached:
             self._declarations.append(f"{kind}{name} UNUSED;")
             self.lines.append(f"{name} = {value};")
@@ -77,60 +77,61 @@ class Function:
 
     def require(self, condition: str) -> None:
         """Make the evaluation undefined unless a condition on words is true."""
-        if condition not in self.known:
+        if condition not in self.computed:
             self.add(f"if (RARE(!({condition}))) fail(m);")
-            self.known[condition] = NO_VALUE
+            self.computed[condition] = NO_VALUE
 
     def fail(self) -> Word:
         """Make the evaluation undefined, and return a word for the lines that are then dropped."""
-        self.end("fail(m);")
+        self.add_terminator("fail(m);")
         return NO_VALUE
 
-    def label(self) -> str:
+    def new_label(self) -> str:
         return f"l{next(self._numbers)}"
 
     def jump(self, label: str, condition: str | None = None) -> None:
         if self.is_reached:
-            self._arrive(label)
+            self._record_jump(label)
             self.add(f"if ({condition}) goto {label};" if condition else f"goto {label};")
             self.is_reached = condition is not None
 
-    def place(self, label: str) -> None:
+    def place_label(self, label: str) -> None:
         if label in self._arriving:
             if self.is_reached:
-                self._arrive(label)
-            self.known, self.is_reached = self._arriving.pop(label), True
+                self._record_jump(label)
+            self.computed, self.is_reached = self._arriving.pop(label), True
             self.add(f"{label}:;")
 
-    def _arrive(self, label: str) -> None:
+    def _record_jump(self, label: str) -> None:
+        """Note that control reaches a label. Only terms that are computed on each way there stay known."""
         other = self._arriving.get(label)
-        self._arriving[label] = {**self.known} if other is None else dict(other.items() & self.known.items())
+        self._arriving[label] = {**self.computed} if other is None else dict(other.items() & self.computed.items())
 
     @contextmanager
     def block(self) -> Iterator[str]:
         """Yield the label of the end of a block."""
-        yield (end := self.label())
-        self.place(end)
+        yield (end := self.new_label())
+        self.place_label(end)
 
     @contextmanager
-    def loop(self, over: Word) -> Iterator[Local]:
+    def loop(self, over: Word) -> Iterator[LocalVariable]:
         """Repeat a block for each item of a stored value, and yield the item."""
-        at = self.local(f"ITEMS({over})", "const Value *")
-        end, again = self.local(f"{at} + LENGTH({over})", "const Value *"), self.label()
+        at = self.new_local(f"ITEMS({over})", "const Value *")
+        end, again = self.new_local(f"{at} + LENGTH({over})", "const Value *"), self.new_label()
         self.add(f"{again}: UNUSED;")
         with self.block() as done:
             self.jump(done, f"{at} == {end}")
             self.add("SPEND(2);")
-            yield self.local(f"*{at}++")
-            self.end(f"goto {again};")
+            yield self.new_local(f"*{at}++")
+            self.add_terminator(f"goto {again};")
 
     @contextmanager
-    def search(self, over: Word, found: str) -> Iterator[tuple[Local, str]]:
-        """A `loop` that also yields a label for an item that decides it. Such an item leads to `found`.
+    def search_loop(self, over: Word, found: str) -> Iterator[tuple[LocalVariable, str]]:
+        """Open a `loop` that also yields a label for an item that decides it. Such an item leads to `found`.
 
         The later items may have to be evaluated first; see `needs_all_elements` in reordering.h.
         """
-        is_decided = self.local()
+        is_decided = self.new_local()
         with self.loop(over) as item, self.block() as undecided:
             with self.block() as decided:
                 yield item, decided
@@ -145,13 +146,16 @@ class Function:
 
 
 class Unit:
-    """The functions of a file, each after those that it calls. `watch` gets the number of lines, and may raise."""
+    """The functions of a file, each after those that it calls.
+
+    `check_lines` gets the number of lines, and may raise.
+    """
 
     def __init__(self, watch: Callable[[int], None]) -> None:
         self.texts: list[str] = []
         self.function = Function()
         self._names: dict[Hashable, str] = {}
-        self._watch, self._lines = watch, 0
+        self._check_lines, self._lines = watch, 0
 
     def name_for(self, key: Hashable) -> tuple[str, bool]:
         """Return the name of the function for a key, and whether it still has to be defined."""
@@ -159,17 +163,17 @@ class Unit:
         return self._names.setdefault(key, f"f{len(self._names)}"), is_new
 
     @contextmanager
-    def defining(self, head: str) -> Iterator[Function]:
-        """A block in which `function` is a new one."""
+    def define_function(self, head: str) -> Iterator[Function]:
+        """Make `function` a new one during a `with` block, and then add its text to the file."""
         outer, self.function = self.function, Function()
         yield self.function
-        self.report()
+        self.check_size()
         self._lines += len(self.function.lines)
         self.texts.append(self.function.text(head))
         self.function = outer
 
-    def report(self) -> None:
-        self._watch(self._lines + len(self.function.lines))
+    def check_size(self) -> None:
+        self._check_lines(self._lines + len(self.function.lines))
 
 
 class Parameters:
@@ -178,22 +182,22 @@ class Parameters:
     def __init__(self) -> None:
         self._arguments: list[Word] = []
 
-    def passing(self, env: Env, registers: Iterable[int]) -> Env:
+    def pass_registers(self, env: Env, registers: Iterable[int]) -> Env:
         """Return some registers of a caller as the function sees them."""
-        return {k: self._passing(env[k]) for k in registers if k in env}
+        return {k: self._pass_word(env[k]) for k in registers if k in env}
 
-    def _passing(self, word: Word) -> Word:
+    def _pass_word(self, word: Word) -> Word:
         if isinstance(word, Register):
             return word
         self._arguments.append(word)
-        return Local(f"p{len(self._arguments)}")
+        return LocalVariable(f"p{len(self._arguments)}")
 
     @property
-    def declared(self) -> str:
+    def declarations(self) -> str:
         return "".join(f", Value p{i + 1} UNUSED" for i in range(len(self._arguments)))
 
     @property
-    def names(self) -> str:
+    def fresh_names(self) -> str:
         return "".join(f", p{i + 1}" for i in range(len(self._arguments)))
 
     @property

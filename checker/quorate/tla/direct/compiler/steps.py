@@ -16,26 +16,32 @@ from quorate.tla.direct.compiler.terms import Term
 from quorate.tla.direct.graph import Code
 from quorate.tla.direct.image import Atoms, Sizes
 
-_MOST_CHOICES = 4  # as in types.h
+_MAX_CHOICES = 4  # as in types.h
 
 
-class _Pending(NamedTuple):
-    """A statement that is still to be executed, with its names. With `is_apart`, it begins a function."""
+class _PendingStatement(NamedTuple):
+    """A statement that is still to be executed, with its names. With `starts_function`, it begins a function."""
 
     statement: Term
-    names: Env
-    is_apart: bool = False
+    fresh_names: Env
+    starts_function: bool = False
 
 
-class _Aim(NamedTuple):
-    """Without a label to jump to when one way is `found`, each way is a step. `ENABLED` leaves variables open."""
+class _Target(NamedTuple):
+    """What to do with each way through a statement: jump to the label `found`, or without one take a step.
+
+    `ENABLED` leaves variables open.
+    """
 
     found: str | None = None
     is_enabling: bool = False
 
 
 class StepWriter(FormulaWriter):
-    """A `state` has the variables, and the primed ones that have values. With `has_walks`, labels note choices."""
+    """Writes C for statements.
+
+    A `state` has the variables, and the primed ones that have values. With `has_walks`, labels note choices.
+    """
 
     def __init__(self, unit: Unit, sizes: Sizes, atoms: Atoms, *, has_walks: bool) -> None:
         super().__init__(unit, sizes.width, atoms)
@@ -43,117 +49,123 @@ class StepWriter(FormulaWriter):
         self._variables = range(1, 1 + sizes.variables)
         self._primes = [k + sizes.width for k in self._variables]
 
-    def take_steps(self, statement: Term, names: Env) -> None:
-        """Go on with `rest` for each step of a statement. No primed variable may have a value."""
+    def write_steps(self, statement: Term, names: Env) -> None:
+        """Write code that goes on with `rest` for each step of a statement. No primed variable may have a value."""
         count, first = len(self._variables), 1 + self.width
         self.f.add(f"memcpy(r + {first}, r + 1, {count} * sizeof *r);", "m->unassigned = 0;")
-        self._execute([_Pending(statement, names)], {k: Register.at(k) for k in self._variables}, _Aim())
+        self._write_statements(
+            [_PendingStatement(statement, names)], {k: Register.at(k) for k in self._variables}, _Target()
+        )
         self.f.add(f"memset(r + {first}, 0, {count} * sizeof *r);", f"m->unassigned = {count};")
 
     def jump_if_enabled(self, action: Term, env: Env, to: str) -> None:
         names, state = {k: env[k] for k in env if k > 2 * self.width}, {k: env[k] for k in env if k <= self.width}
         self.f.add("SPEND(8);")
-        self._execute([_Pending(action, names)], state, _Aim(to, is_enabling=True))
+        self._write_statements([_PendingStatement(action, names)], state, _Target(to, is_enabling=True))
 
-    def _execute(self, todo: Sequence[_Pending], state: Env, aim: _Aim) -> None:
+    def _write_statements(self, todo: Sequence[_PendingStatement], state: Env, aim: _Target) -> None:
         """Write the code for each way through some statements. It then reaches its end, to try the next choice."""
         if not self.f.is_reached:
             return
-        self.unit.report()
+        self.unit.check_size()
         if not todo:
-            self._finish(state, aim)
-        elif todo[0].is_apart:
-            self._call([todo[0]._replace(is_apart=False), *todo[1:]], state, aim)
+            self._write_step_end(state, aim)
+        elif todo[0].starts_function:
+            self._write_as_function([todo[0]._replace(starts_function=False), *todo[1:]], state, aim)
         else:
             with self.f.block() as blocked:
-                self._execute_first(todo, state, aim, blocked)
+                self._write_first(todo, state, aim, blocked)
 
-    def _execute_first(self, todo: Sequence[_Pending], state: Env, aim: _Aim, blocked: str) -> None:
+    def _write_first(self, todo: Sequence[_PendingStatement], state: Env, aim: _Target, blocked: str) -> None:
         f, (term, names, _), rest = self.f, todo[0], todo[1:]
         env, parts = {**state, **names}, term.parts
         is_complete = not aim.is_enabling and all(k in state for k in self._primes)
         match term.code:
             case Code.LABEL:
-                self._note_label(term, env)
-                self._execute([*_action(parts[0], names), *rest], state, aim)
+                self._write_label(term, env)
+                self._write_statements([*_action_conjuncts(parts[0], names), *rest], state, aim)
             case Code.ALL:
-                self._execute([*(_Pending(each, names) for each in parts), *rest], state, aim)
+                self._write_statements([*(_PendingStatement(each, names) for each in parts), *rest], state, aim)
             case Code.ANY | Code.PICK if is_complete:
                 with f.block() as possible:
-                    self._choose(term, names, [], state, _Aim(possible))
+                    self._write_choice(term, names, [], state, _Target(possible))
                     f.jump(blocked)
-                self._execute(rest, state, aim)
+                self._write_statements(rest, state, aim)
             case Code.ANY | Code.PICK:
-                self._choose(term, names, rest, state, aim)
+                self._write_choice(term, names, rest, state, aim)
             case Code.BRANCH:
                 for arm in self.arms(term, env):
-                    self._execute([_Pending(arm, names), *_shared(rest)], state, aim)
+                    self._write_statements([_PendingStatement(arm, names), *_shared_continuation(rest)], state, aim)
             case Code.BIND:
                 inner = {**names, parts[0].register: self.value(parts[1], env)}
-                self._execute([_Pending(parts[2], inner), *rest], state, aim)
+                self._write_statements([_PendingStatement(parts[2], inner), *rest], state, aim)
             case Code.ASSIGN:
                 word, target = self.value(parts[1], env), parts[0].register
                 if target in state:
-                    f.jump(blocked, f"!({self.are_equal(term, state[target], word)})")
-                self._execute(rest, {target: word, **state}, aim)
+                    f.jump(blocked, f"!({self.equality_test(term, state[target], word)})")
+                self._write_statements(rest, {target: word, **state}, aim)
             case Code.ASSIGN_ANY if parts[0].register in state:
-                self._execute([_Pending(parts[2], names), *rest], state, aim)
+                self._write_statements([_PendingStatement(parts[2], names), *rest], state, aim)
             case Code.ASSIGN_ANY:
-                with self._each_of(self.stored(parts[1], env), aim) as (item, own):
-                    self._execute(rest, {**state, parts[0].register: item}, own)
+                with self._element_loop(self.value_with_form(parts[1], env), aim) as (item, item_aim):
+                    self._write_statements(rest, {**state, parts[0].register: item}, item_aim)
             case Code.KEEP:
-                self._execute(rest, self._keep(term, state, blocked), aim)
+                self._write_statements(rest, self._write_unchanged(term, state, blocked), aim)
             case _:
-                self.test(parts[is_complete] if term.code is Code.GUARD else term, env, blocked, on=False)
-                self._execute(rest, state, aim)
+                self.jump_on(parts[is_complete] if term.code is Code.GUARD else term, env, blocked, on=False)
+                self._write_statements(rest, state, aim)
 
-    def _choose(self, choice: Term, names: Env, rest: Sequence[_Pending], state: Env, aim: _Aim) -> None:
+    def _write_choice(
+        self, choice: Term, names: Env, rest: Sequence[_PendingStatement], state: Env, aim: _Target
+    ) -> None:
         if choice.code is Code.ANY:
             for part in choice.parts:
-                self._execute([_Pending(part, names), *_shared(rest)], state, aim)
+                self._write_statements([_PendingStatement(part, names), *_shared_continuation(rest)], state, aim)
         else:
             name, among, body = choice.parts
-            with self._each_of(self.stored(among, {**state, **names}), aim) as (item, own):
-                self._execute([_Pending(body, {**names, name.register: item}), *rest], state, own)
+            with self._element_loop(self.value_with_form(among, {**state, **names}), aim) as (item, item_aim):
+                self._write_statements(
+                    [_PendingStatement(body, {**names, name.register: item}), *rest], state, item_aim
+                )
 
     @contextmanager
-    def _each_of(self, elements: Word, aim: _Aim) -> Iterator[tuple[Word, _Aim]]:
+    def _element_loop(self, elements: Word, aim: _Target) -> Iterator[tuple[Word, _Target]]:
         """Repeat a block for each element of a set, and yield the element with its aim."""
         if aim.found is None:
             with self.f.loop(elements) as item:
                 yield item, aim
         else:
-            with self.f.search(elements, aim.found) as (item, found):
+            with self.f.search_loop(elements, aim.found) as (item, found):
                 yield item, aim._replace(found=found)
 
-    def _keep(self, keep: Term, state: Env, blocked: str) -> Env:
+    def _write_unchanged(self, keep: Term, state: Env, blocked: str) -> Env:
         after = {**state}
-        for k in keep.kept:
+        for k in keep.unchanged:
             if k not in state:
                 self.f.fail()
             elif (new := after.setdefault(k + self.width, state[k])) != state[k]:
-                self.f.jump(blocked, f"!({self.are_equal(keep, new, state[k])})")
+                self.f.jump(blocked, f"!({self.equality_test(keep, new, state[k])})")
         return after
 
-    def _note_label(self, label: Term, env: Env) -> None:
+    def _write_label(self, label: Term, env: Env) -> None:
         self.f.add(f"m->label = m->nodes + {label.number};")
         if self._has_walks:
             choices = [
                 *(env.get(each.register, NO_VALUE) for each in label.parts[1].parts),
-                *[NO_VALUE] * _MOST_CHOICES,
+                *[NO_VALUE] * _MAX_CHOICES,
             ]
-            self.f.add(*(f"m->choices[{i}] = {choices[i]};" for i in range(_MOST_CHOICES)))
+            self.f.add(*(f"m->choices[{i}] = {choices[i]};" for i in range(_MAX_CHOICES)))
 
-    def _finish(self, state: Env, aim: _Aim) -> None:
+    def _write_step_end(self, state: Env, aim: _Target) -> None:
         if aim.found:
             self.f.jump(aim.found)
         elif missing := [k for k in self._primes if k not in state]:
             call = f"m->unassigned = {len(missing)}; rest->resume(m, rest); m->unassigned = 0;"
-            self._with_primes(state | dict.fromkeys(missing, NO_VALUE), call)
+            self._call_with_primes(state | dict.fromkeys(missing, NO_VALUE), call)
         else:
-            self._with_primes(state, "rest->resume(m, rest);")
+            self._call_with_primes(state, "rest->resume(m, rest);")
 
-    def _with_primes(self, state: Env, call: str) -> None:
+    def _call_with_primes(self, state: Env, call: str) -> None:
         """Add a call during which the primed variables are in their registers."""
         at, width = Register.at, self.width
         changed = [k for k in self._primes if k in state and state[k] not in (at(k), at(k - width))]
@@ -161,39 +173,46 @@ class StepWriter(FormulaWriter):
             *(f"{at(k)} = {state[k]};" for k in changed), call, *(f"{at(k)} = {at(k - width)};" for k in changed)
         )
 
-    def _call(self, todo: Sequence[_Pending], state: Env, aim: _Aim) -> None:
+    def _write_as_function(self, todo: Sequence[_PendingStatement], state: Env, aim: _Target) -> None:
         """Execute some statements in a function, which all callers with the same assigned variables share."""
         parameters = Parameters()
-        inner = [each._replace(names=parameters.passing(each.names, each.statement.reads)) for each in todo]
-        own: Env = parameters.passing(state, sorted(state)) if aim.found else {k: Register.at(k) for k in sorted(state)}
-        pending = ((each.statement, each.is_apart, *each.names.items()) for each in inner)
-        name, is_new = self.unit.name_for((*pending, *own.items(), aim.found is None, aim.is_enabling))
+        inner = [
+            each._replace(fresh_names=parameters.pass_registers(each.fresh_names, each.statement.reads))
+            for each in todo
+        ]
+        inner_state: Env = (
+            parameters.pass_registers(state, sorted(state)) if aim.found else {k: Register.at(k) for k in sorted(state)}
+        )
+        pending = ((each.statement, each.starts_function, *each.fresh_names.items()) for each in inner)
+        name, is_new = self.unit.name_for((*pending, *inner_state.items(), aim.found is None, aim.is_enabling))
         if aim.found:
             if is_new:
-                with self.unit.defining(f"APART bool {name}(Machine *m{parameters.declared})") as f:
+                with self.unit.define_function(f"APART bool {name}(Machine *m{parameters.declarations})") as f:
                     f.add("SPEND(1);")
                     with f.block() as found:
-                        self._execute(inner, own, aim._replace(found=found))
-                        f.end("return false;")
-                    f.end("return true;")
+                        self._write_statements(inner, inner_state, aim._replace(found=found))
+                        f.add_terminator("return false;")
+                    f.add_terminator("return true;")
             self.f.jump(aim.found, f"{name}(m{parameters.arguments})")
         else:
             if is_new:
-                with self.unit.defining(f"APART void {name}(Machine *m, const Rest *rest UNUSED{parameters.declared})"):
+                with self.unit.define_function(
+                    f"APART void {name}(Machine *m, const Rest *rest UNUSED{parameters.declarations})"
+                ):
                     self.f.add("SPEND(1);")
-                    self._execute(inner, own, aim)
-            self._with_primes(state, f"{name}(m, rest{parameters.arguments});")
+                    self._write_statements(inner, inner_state, aim)
+            self._call_with_primes(state, f"{name}(m, rest{parameters.arguments});")
 
 
-def _action(body: Term, names: Env) -> list[_Pending]:
+def _action_conjuncts(body: Term, names: Env) -> list[_PendingStatement]:
     """Return the conjuncts of an action. Its first guards stay inline, where other actions share their terms."""
     parts = body.parts if body.code is Code.ALL else [body]
     guards = next((i for i, each in enumerate(parts) if each.is_statement and each.code is not Code.GUARD), None)
-    return [_Pending(each, names, i == guards) for i, each in enumerate(parts)]
+    return [_PendingStatement(each, names, i == guards) for i, each in enumerate(parts)]
 
 
-def _shared(rest: Sequence[_Pending]) -> Sequence[_Pending]:
+def _shared_continuation(rest: Sequence[_PendingStatement]) -> Sequence[_PendingStatement]:
     """Return the statements after one of several branches, as a function unless they need almost no code."""
     if not rest or (len(rest) == 1 and rest[0].statement.code is Code.KEEP):
         return rest
-    return [rest[0]._replace(is_apart=True), *rest[1:]]
+    return [rest[0]._replace(starts_function=True), *rest[1:]]

@@ -44,7 +44,7 @@ OPERATION(iff)
     return truth(a == test(m, n->b));
 }
 
-/* Of pairs of a condition and an arm, and one more arm. */
+/* The arm that applies. The parts are pairs of a condition and an arm, and one more arm. */
 HOT const Node *chosen_arm(Machine *m, const Node *n)
 {
     uint32_t i = 0;
@@ -67,19 +67,20 @@ OPERATION(same)
     return truth(are_same(m, n, a, evaluate(m, n->b)));
 }
 
-/* It reads only the registers, because a variable of an instance must not fall back on its expression here. */
+/* Fails unless each part has a value. It reads only registers: a variable of an instance must not fall back on its
+ * expression. */
 OPERATION(assigned)
 {
     for (uint32_t i = 0; i < n->count; i++) require(m, m->registers[n->parts[i]->reg]);
     return TRUE_VALUE;
 }
 
-/* The test of a kind before a membership. Another kind is undefined, or only gets a remark. */
+/* The test of a kind before a membership. Another kind is undefined, or only gets a flag. */
 OPERATION(of_kind)
 {
     Value v = evaluate(m, n->a);
     require(m, kind_of(v) == (Kind)n->detail || is_model_value(v));
-    if (type_of(v)) remark_clash(m, n);
+    if (type_of(v)) flag_incomparable(m, n);
     return truth(!is_model_value(v));
 }
 
@@ -87,7 +88,7 @@ OPERATION(perhaps_of_kind)
 {
     Value v = evaluate(m, n->a);
     if (kind_of(v) == (Kind)n->detail) return TRUE_VALUE;
-    if (!is_model_value(v) || type_of(v)) remark_clash(m, n);
+    if (!is_model_value(v) || type_of(v)) flag_incomparable(m, n);
     return FALSE_VALUE;
 }
 
@@ -104,7 +105,8 @@ OPERATION(prime)
     return v;
 }
 
-/* --- numbers --------------------------------------------------------------------------------------------------------- */
+/* --- numbers ---------------------------------------------------------------------------------------------------------
+ * */
 
 /* An operation on the integers `a` and `b`. */
 #define ON_INTEGERS(name) \
@@ -116,7 +118,7 @@ OPERATION(prime)
     } \
     HOT Value name##_body(Machine *m UNUSED, const Node *n UNUSED, int64_t a, int64_t b)
 
-/* TLC stops if a result needs more than 32 bits. */
+/* The value of a result. As in TLC, it is undefined if it needs more than 32 bits. */
 HOT Value result(Machine *m, int64_t i, bool has_overflowed)
 {
     require(m, !has_overflowed && i == (int32_t)i);

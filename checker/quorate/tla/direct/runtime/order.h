@@ -1,7 +1,8 @@
 /* The order of values, as `Order` in values.py, and comparisons of values of different kinds.
  *
  * TLC stops at such a comparison, but whether it gets there can depend on its order of strings. So a comparison fails
- * only if the values clash in each order, as in clashes.py. Otherwise its node gets a remark, which becomes a warning.
+ * only if the values are incomparable in each order, as in incomparable.py. Otherwise its node gets a flag, which
+ * becomes a warning.
  */
 #ifndef TLA_ORDER_H
 #define TLA_ORDER_H
@@ -50,7 +51,8 @@ HOT Value domain_of(Machine *m, Value f)
     return interval(m, 1, length_of(with_form(m, f, SEQUENCE)));
 }
 
-/* --- the order ------------------------------------------------------------------------------------------------------- */
+/* --- the order -------------------------------------------------------------------------------------------------------
+ * */
 
 static int compare_different(Machine *m, Value a, Value b);
 
@@ -63,17 +65,17 @@ static int compare_different(Machine *m, Value a, Value b)
             const Value *x = items_of(a), *y = items_of(b);
             uint32_t length = length_of(a);
             uint32_t i = form_of(a) == FUNCTION && x[length] != y[length] ? length : first_difference(x, y, length);
-            if (reordering.is_on) doubt_mixed_pair(m, a, b);
+            if (reordering.is_on) check_mixed_pair(m, a, b);
             a = x[i];
             b = y[i];
             continue;
         }
         Kind kind = kind_of(a), other = kind_of(b);
         if (kind != other) {
-            m->has_clashed |= (kind != MODEL_KIND && other != MODEL_KIND) || type_of(a) || type_of(b);
+            m->met_incomparable |= (kind != MODEL_KIND && other != MODEL_KIND) || type_of(a) || type_of(b);
             return kind < other ? -1 : 1;
         }
-        if (type_of(a) && type_of(b)) m->has_clashed |= type_of(a) != type_of(b);
+        if (type_of(a) && type_of(b)) m->met_incomparable |= type_of(a) != type_of(b);
         if (a < FIRST_STORED && b < FIRST_STORED) return a < b ? -1 : 1;
         if (kind == NUMBER_KIND) return integer(m, a) < integer(m, b) ? -1 : 1;
         if (a < FIRST_STORED || b < FIRST_STORED) return a < b ? -1 : 1; /* computed strings come last */
@@ -110,13 +112,15 @@ HOT uint32_t position_in(Machine *m, Value set, Value v)
     uint32_t count = length_of(set);
     if (__builtin_expect(count <= SCANNED, 1)) return find_word(items, count, v);
     uint32_t i = rank_among(m, items, count, v);
-    m->has_clashed = false; /* the set itself is mixed, or the caller compares again */
+    m->met_incomparable = false; /* the set itself is mixed, or the caller compares again */
     return i < count && items[i] == v ? i : count;
 }
 
-/* --- what is known of TLC's order ------------------------------------------------------------------------------------ */
+/* --- what is known of TLC's order ------------------------------------------------------------------------------------
+ * */
 
-/* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are known. */
+/* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are known.
+ * */
 static struct {
     const uint32_t *ranks;
     bool has_lazy_unions, has_k_subsets;
@@ -126,7 +130,7 @@ HOT uint32_t other_rank(Value string) { return string < FIRST_STORED ? known_ord
 
 static bool is_known_less(Machine *m, Value a, Value b);
 
-/* For sets of one size. The least element that only one of them has decides. */
+/* `is_known_less` for sets of one size. The least element that only one of them has decides. */
 static bool is_known_less_set(Machine *m, Value a, Value b)
 {
     if (known_order.has_k_subsets) return false;
@@ -136,7 +140,7 @@ static bool is_known_less_set(Machine *m, Value a, Value b)
     return true;
 }
 
-/* For functions of one size. The domains decide, and then the least key at which the values differ. */
+/* `is_known_less` for functions of one size. The domains decide, and then the least key at which the values differ. */
 static bool is_known_less_function(Machine *m, Value a, Value b)
 {
     Value domain = domain_of(m, a);
@@ -170,55 +174,56 @@ static bool has_known_order(Machine *m, Value set)
     return true;
 }
 
-/* --- clashes --------------------------------------------------------------------------------------------------------- */
+/* --- incomparable values---------------------------------------------------------------------------------------------
+ * */
 
-static bool always_clash(Machine *m, Value a, Value b)
+static bool always_incomparable(Machine *m, Value a, Value b)
 {
     Kind kind = kind_of(a), other = kind_of(b);
     check_depth(m);
     if (kind != other) return kind != MODEL_KIND && other != MODEL_KIND;
     if (a == b || kind < SET_KIND || length_of(a) != length_of(b)) return false;
     if (kind == SET_KIND) {
-        FOR_EACH_ITEM(x, a) FOR_EACH_ITEM(y, b) if (!always_clash(m, *x, *y)) return false;
+        FOR_EACH_ITEM(x, a) FOR_EACH_ITEM(y, b) if (!always_incomparable(m, *x, *y)) return false;
         return true;
     }
-    if (domain_of(m, a) != domain_of(m, b)) return always_clash(m, domain_of(m, a), domain_of(m, b));
+    if (domain_of(m, a) != domain_of(m, b)) return always_incomparable(m, domain_of(m, a), domain_of(m, b));
     for (uint32_t i = 0; i < length_of(a); i++)
-        if (items_of(a)[i] != items_of(b)[i] && !always_clash(m, items_of(a)[i], items_of(b)[i])) return false;
+        if (items_of(a)[i] != items_of(b)[i] && !always_incomparable(m, items_of(a)[i], items_of(b)[i])) return false;
     return true;
 }
 
-static __attribute__((noinline, cold)) void remark_clash(Machine *m, const Node *n)
+static __attribute__((noinline, cold)) void flag_incomparable(Machine *m, const Node *n)
 {
-    m->has_clashed = false;
+    m->met_incomparable = false;
     remark(n, CLASH);
-    __atomic_store_n(&program.has_clashed, true, __ATOMIC_RELAXED);
+    __atomic_store_n(&program.met_incomparable, true, __ATOMIC_RELAXED);
 }
 
-/* Call this after the comparisons of a node. */
-HOT void note_clash(Machine *m, const Node *n)
+/* Flags a node if it has compared incomparable values. Call this after its comparisons. */
+HOT void flag_if_incomparable(Machine *m, const Node *n)
 {
-    if (m->has_clashed) remark_clash(m, n);
+    if (m->met_incomparable) flag_incomparable(m, n);
 }
 
-/* For `UNCHANGED`. TLC compares the values only in some cases, so a clash only gets a remark. */
+/* Equality for `UNCHANGED`. TLC compares the values only in some cases, so incomparable ones only get a flag. */
 HOT bool are_same(Machine *m, const Node *n, Value a, Value b)
 {
     compare(m, a, b);
     m->has_compared_moved = false;
-    note_clash(m, n);
+    flag_if_incomparable(m, n);
     return a == b;
 }
 
-/* At a node with `detail`, a clash only gets a remark. */
+/* Equality, which is undefined for incomparable values. At a node with `detail`, these only get a flag. */
 HOT bool are_equal(Machine *m, const Node *n, Value a, Value b)
 {
     if (a == b) return true;
     if ((a | b) < FIRST_STORED && kind_of(a) == kind_of(b) && !heap.types) return false;
     compare_different(m, a, b);
     m->has_compared_moved = false;
-    if (m->has_clashed && !n->detail) require(m, !always_clash(m, a, b));
-    note_clash(m, n);
+    if (m->met_incomparable && !n->detail) require(m, !always_incomparable(m, a, b));
+    flag_if_incomparable(m, n);
     return false;
 }
 
@@ -226,9 +231,9 @@ HOT bool are_equal(Machine *m, const Node *n, Value a, Value b)
 static void compare_missing(Machine *m, const Node *n, Value set, Value v)
 {
     rank_among(m, items_of(set), length_of(set), v);
-    doubt_mixed_set(m, set, v);
-    if (m->has_clashed && !n->detail) FOR_EACH_ITEM(item, set) require(m, !always_clash(m, v, *item));
-    note_clash(m, n);
+    check_mixed_set(m, set, v);
+    if (m->met_incomparable && !n->detail) FOR_EACH_ITEM(item, set) require(m, !always_incomparable(m, v, *item));
+    flag_if_incomparable(m, n);
 }
 
 HOT bool is_element(Machine *m, const Node *n, Value set, Value v)
@@ -238,19 +243,20 @@ HOT bool is_element(Machine *m, const Node *n, Value set, Value v)
     return false;
 }
 
-/* Whether a set within a value has neighbours that clash. TLC sorts each set of a state, and so stops at these. */
+/* Whether a set within a value has incomparable neighbours. TLC sorts each set of a state, and so stops at these. */
 static bool has_mixed_set(Machine *m, Value v)
 {
     if (kind_of(v) < SET_KIND) return false;
     check_depth(m);
     if (form_of(v) == FUNCTION && has_mixed_set(m, domain_of(m, v))) return true;
     FOR_EACH_ITEM(item, v)
-        if (has_mixed_set(m, *item) || (form_of(v) == SET && item > items_of(v) && always_clash(m, item[-1], *item)))
+        if (has_mixed_set(m, *item) || (form_of(v) == SET && item > items_of(v) && always_incomparable(m, item[-1], *item)))
             return true;
     return false;
 }
 
-/* --- sorting --------------------------------------------------------------------------------------------------------- */
+/* --- sorting ---------------------------------------------------------------------------------------------------------
+ * */
 
 /* Pushes the union of two sorted lists. */
 static void push_union(Machine *m, const Value *a, uint32_t a_count, const Value *b, uint32_t b_count)
@@ -286,8 +292,8 @@ static uint32_t sort_items(Machine *m, Value *items, uint32_t count)
 static Value pop_set(Machine *m, const Node *n, Value *first)
 {
     m->top = first + sort_items(m, first, (uint32_t)(m->top - first));
-    note_clash(m, n);
-    return doubt_mixed_set(m, pop_value(m, SET, first), NO_VALUE);
+    flag_if_incomparable(m, n);
+    return check_mixed_set(m, pop_value(m, SET, first), NO_VALUE);
 }
 
 /* Like `pop_value`, for the values of a function in the order of its domain. */

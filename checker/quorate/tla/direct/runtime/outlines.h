@@ -10,7 +10,7 @@
 
 #define MAX_KEYS 3     /* as in features.py, like the next one */
 #define LENGTH_BITS 6
-#define OUTLINE_DEPTH 4 /* of nested values */
+#define FEATURE_DEPTH 4 /* of nested values */
 
 /* The entry of a variable at some `keys`, which belongs to the node `own`. Parts of one `field` are neighbours. */
 typedef struct {
@@ -24,7 +24,7 @@ static struct {
     uint32_t node_count, part_count;
 } outlines;
 
-/* From 1 on, or 0 if the value is no node. */
+/* The number of a node from 1 on, or 0 if the value is not a node. */
 HOT uint32_t node_number(Value v)
 {
     uint32_t i = find_word(outlines.nodes, outlines.node_count, v);
@@ -45,7 +45,7 @@ static uint64_t outline_of(Machine *m, Value v, Value own, uint32_t depth)
     return hash;
 }
 
-/* NO_VALUE if the variable has no such entry. */
+/* The value of a part, or NO_VALUE if the variable has no such entry. */
 static Value value_of_part(Machine *m, const Part *part, const Value *values)
 {
     Value v = values[part->variable];
@@ -58,10 +58,10 @@ static Value value_of_part(Machine *m, const Part *part, const Value *values)
     return v;
 }
 
-HOT uint32_t *outlines_in(State *s) { return (uint32_t *)s->w + BUNDLES; }
+HOT uint32_t *feature_words(State *s) { return (uint32_t *)s->w + BUNDLES; }
 
-/* A number is written as it is. For any other value, the lowest bits have its length. */
-static void write_outlines(Machine *m, const Value *values, const Value *old, State *s)
+/* Writes a word for each changed part: a number as it is, or else a hash with the length in the lowest bits. */
+static void write_features(Machine *m, const Value *values, const Value *old, State *s)
 {
     for (uint32_t i = 0; i < outlines.part_count; i++) {
         const Part *part = &outlines.parts[i];
@@ -69,8 +69,8 @@ static void write_outlines(Machine *m, const Value *values, const Value *old, St
         Value v = value_of_part(m, part, values);
         if (old && v == value_of_part(m, part, old)) continue;
         uint32_t word = v - ZERO, length = form_of(v) ? length_of(v) % (1 << LENGTH_BITS) : 0;
-        if (!is_small_number(v)) word = (uint32_t)outline_of(m, v, part->own, OUTLINE_DEPTH) << LENGTH_BITS | length;
-        memcpy(outlines_in(s) + i, &word, sizeof word);
+        if (!is_small_number(v)) word = (uint32_t)outline_of(m, v, part->own, FEATURE_DEPTH) << LENGTH_BITS | length;
+        memcpy(feature_words(s) + i, &word, sizeof word);
     }
 }
 

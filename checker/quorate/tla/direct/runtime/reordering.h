@@ -22,24 +22,26 @@ static __attribute__((noinline)) bool has_moved_atom(Machine *m, Value v)
     return found;
 }
 
-/* Whether a loop over a set must go on after its result is known, because a later element may be undefined or clash. */
+/* Whether a loop over a set must go on after its result is known, because a later element may be undefined or
+ * incomparable. */
 HOT bool needs_all_elements(Machine *m, Value set)
 {
     return __builtin_expect(reordering.is_on, 0) && length_of(set) > 1 && has_moved_atom(m, set);
 }
 
-/* --- values of different kinds ------------------------------------------------------------------------------------------
+/* --- values of different kinds
+ * ------------------------------------------------------------------------------------------
  *
- * Whether a comparison clashes can depend on the order of the items of a set or a function. It cannot if the values have
+ * Whether a comparison fails can depend on the order of the items of a set or a function. It cannot if the values have
  * only one kind at each place. A place is a way into a value, on which all items that can be reordered count as one.
- * No model value has a type here, so they clash with nothing.
+ * No model value has a type here, so they are comparable with all values.
  */
 
-#define MOST_PLACES 128
+#define MAX_PLACES 128
 
 typedef struct {
-    uint64_t places[MOST_PLACES]; /* their hashes. Two that collide can only cause a doubt */
-    Kind kinds[MOST_PLACES];
+    uint64_t places[MAX_PLACES]; /* their hashes. Two that collide can only give up the symmetry */
+    Kind kinds[MAX_PLACES];
     uint32_t count;
 } Places;
 
@@ -54,7 +56,7 @@ static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
     if (kind == MODEL_KIND) return true;
     uint32_t at = 0;
     while (at < known->count && known->places[at] != place) at++;
-    if (at == MOST_PLACES) return false;
+    if (at == MAX_PLACES) return false;
     if (at == known->count) known->places[at] = place, known->kinds[known->count++] = kind;
     if (known->kinds[at] != kind) return false;
     if (kind < SET_KIND) return true;
@@ -68,32 +70,34 @@ static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
     return !domain || note_kinds(m, known, domain, mix(mix(place, DOMAIN_STEP), length_of(v))); /* of one size, they are compared */
 }
 
-/* Doubts the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of `a`. */
-static __attribute__((noinline)) void doubt_mixed_kinds(Machine *m, Value a, Value b, bool is_element)
+/* Gives up the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of
+ * `a`. */
+static __attribute__((noinline)) void check_mixed_kinds(Machine *m, Value a, Value b, bool is_element)
 {
     uint64_t pair = (uint64_t)a << 32 | b | (is_element ? IS_MOVED : 0), *unmixed = &m->unmixed_pairs[pair % MOVED_VALUES];
     if (*unmixed == pair) return;
     Places known;
     known.count = 0;
     if (note_kinds(m, &known, a, 0) && note_kinds(m, &known, b, is_element ? mix(0, ELEMENT_STEP) : 0)) *unmixed = pair;
-    else doubt_order();
+    else note_order_dependence();
 }
 
 /* The set that gives the items of a set or a function their order. */
 HOT Value ordering_set(Value v) { return form_of(v) == FUNCTION ? items_of(v)[length_of(v)] : v; }
 
-/* Call this for two values of one form and length that are compared. */
-HOT void doubt_mixed_pair(Machine *m, Value a, Value b)
+/* Checks the kinds in two compared values of one form and length, if a permutation reorders their items. */
+HOT void check_mixed_pair(Machine *m, Value a, Value b)
 {
     if (form_of(a) == SEQUENCE || !(needs_all_elements(m, ordering_set(a)) || needs_all_elements(m, ordering_set(b)))) return;
     m->has_compared_moved = true;
-    doubt_mixed_kinds(m, a, b, false);
+    check_mixed_kinds(m, a, b, false);
 }
 
-/* Returns a set that was sorted, or searched for a value. Only neighbours were compared, which another order can change. */
-HOT Value doubt_mixed_set(Machine *m, Value set, Value sought)
+/* Checks the kinds in a set that was sorted or searched, and returns it. Another order would compare other neighbours.
+ * */
+HOT Value check_mixed_set(Machine *m, Value set, Value sought)
 {
-    if (__builtin_expect(m->has_compared_moved, 0)) doubt_mixed_kinds(m, set, sought, true);
+    if (__builtin_expect(m->has_compared_moved, 0)) check_mixed_kinds(m, set, sought, true);
     m->has_compared_moved = false;
     return set;
 }

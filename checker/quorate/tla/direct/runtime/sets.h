@@ -20,8 +20,8 @@ OPERATION(between)
     int64_t low = integer(m, evaluate(m, n->b)), high = integer(m, evaluate(m, n->parts[2]));
     if (is_small_number(v) || kind_of(v) == NUMBER_KIND) return truth(integer(m, v) >= low && integer(m, v) <= high);
     if (low > high) return FALSE_VALUE;
-    require(m, n->detail || is_model_value(v)); /* with a `detail`, another kind only gets a remark */
-    if (!is_model_value(v) || type_of(v)) remark_clash(m, n);
+    require(m, n->detail || is_model_value(v)); /* with a `detail`, another kind only gets a flag */
+    if (!is_model_value(v) || type_of(v)) flag_incomparable(m, n);
     return FALSE_VALUE;
 }
 
@@ -40,8 +40,8 @@ OPERATION(with)
     uint32_t count = length_of(set);
     if (position_in(m, set, v) < count) return set;
     uint32_t rank = rank_among(m, items_of(set), count, v);
-    doubt_mixed_set(m, set, v);
-    note_clash(m, n);
+    check_mixed_set(m, set, v);
+    flag_if_incomparable(m, n);
     push_words(m, items_of(set), rank);
     push_word(m, v);
     push_words(m, items_of(set) + rank, count - rank);
@@ -71,8 +71,8 @@ static Value union_of(Machine *m, const Node *n, Value a, Value b)
 {
     Value *first = m->top;
     push_union(m, items_of(a), length_of(a), items_of(b), length_of(b));
-    note_clash(m, n);
-    return doubt_mixed_set(m, pop_related_set(m, length_of(a) < length_of(b) ? b : a, first), NO_VALUE);
+    flag_if_incomparable(m, n);
+    return check_mixed_set(m, pop_related_set(m, length_of(a) < length_of(b) ? b : a, first), NO_VALUE);
 }
 
 OPERATION(union)
@@ -114,7 +114,8 @@ OPERATION(flatten)
     return pop_set(m, n, first);
 }
 
-/* --- subsets. They come by size, and those of one size in the order of their elements. So they are sorted ------------- */
+/* --- subsets. They come by size, and those of one size in the order of their elements. So they are sorted
+ * ------------- */
 
 /* Pushes the positions of the elements of the first subset of a size. */
 static uint32_t *push_positions(Machine *m, uint32_t size)
@@ -170,7 +171,8 @@ OPERATION(subsets)
     return pop_value(m, SET, first);
 }
 
-/* The candidates for a filter that compares their size with `b`. If that is no possible size, the empty set stands for all
+/* The candidates for a filter that compares their size with `b`. If that is no possible size, the empty set stands for
+ * all
  * of them: the comparison is false for each, or undefined. */
 OPERATION(subsets_of_size)
 {
@@ -179,7 +181,8 @@ OPERATION(subsets_of_size)
     return pop_value(m, SET, first);
 }
 
-/* --- products -------------------------------------------------------------------------------------------------------- */
+/* --- products --------------------------------------------------------------------------------------------------------
+ * */
 
 /* All functions with a value of each of the sets on the stack. The last one changes fastest, so they are sorted. */
 static Value pop_product(Machine *m, Value domain, Value *sets)

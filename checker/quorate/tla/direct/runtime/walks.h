@@ -18,14 +18,14 @@ typedef struct {
 } Offers;
 
 /* Adds a value to the nodes of a step, if it is one. Returns whether the walk admits it. */
-HOT bool joins_party(const Worker *w, Value v, uint64_t *party)
+HOT bool add_participant(const Worker *w, Value v, uint64_t *party)
 {
     uint32_t node = node_number(v);
     if (node && *party < UINT16_MAX) *party = *party * (outlines.node_count + 1) + node;
     return !node || admits(w, node - 1);
 }
 
-/* The nodes of a step are among its arguments, or are named in a message there. */
+/* Offers a step to the walk. Its nodes are among its arguments, or are named in a message there. */
 static void offer_step(Machine *m, const Rest *rest)
 {
     Offers *offers = (Offers *)rest;
@@ -33,10 +33,10 @@ static void offer_step(Machine *m, const Rest *rest)
     uint64_t key = 0, party = 0;
     bool is_admitted = true;
     for (const Value *choice = m->choices; choice < m->choices + MOST_CHOICES; choice++) {
-        key = mix(key, outline_of(m, *choice, NO_VALUE, OUTLINE_DEPTH));
-        is_admitted &= joins_party(w, *choice, &party);
+        key = mix(key, outline_of(m, *choice, NO_VALUE, FEATURE_DEPTH));
+        is_admitted &= add_participant(w, *choice, &party);
         if (form_of(*choice) != FUNCTION && form_of(*choice) != SEQUENCE) continue;
-        FOR_EACH_ITEM(item, *choice) is_admitted &= is_small_number(*item) || joins_party(w, *item, &party);
+        FOR_EACH_ITEM(item, *choice) is_admitted &= is_small_number(*item) || add_participant(w, *item, &party);
     }
     key += offers->tallies[mix(key, party) % TALLIES]++;
     spend(m, 16);
@@ -58,7 +58,8 @@ static void test_step(Machine *m, const Rest *rest UNUSED)
     first_cut(m, roots.step_constraints);
 }
 
-/* An action can fail in a branch that the whole relation does not reach, so that one decides. */
+/* Offers the steps of an action. It can fail in a branch that the whole relation does not reach, so the latter decides
+ * on errors. */
 static inline void expand_action(Worker *w, uint32_t action, const State *s)
 {
     if (action >= roots.actions->count) return;
