@@ -255,7 +255,7 @@ class Verdict:
 COMPLETE = frozenset({Assurance.EXHAUSTIVE, Assurance.INDUCTIVE, Assurance.PROVED})
 """The assurances that cover all states of an instance."""
 
-_PARTS = (Assurance.SAMPLED, Assurance.SELECTED)
+_PARTIAL_ASSURANCES = (Assurance.SAMPLED, Assurance.SELECTED)
 """The user has asked for a part of the work, which shows no property to hold."""
 
 
@@ -290,10 +290,10 @@ def checklist(verdict: Verdict, known: Collection[str] = ()) -> tuple[Entry, ...
 
     `known` names the results that a baseline excuses: violations, and those that a finished check has left undecided.
     """
-    entries = [_entry(verdict, item, known) for item in verdict.agenda]
-    others = (_of_result(verdict, _item_of(verdict, p), p, known) for p in verdict.properties)
+    entries = [_entry_for_item(verdict, item, known) for item in verdict.agenda]
+    others = (_entry_for_result(verdict, _item_of(verdict, p), p, known) for p in verdict.properties)
     entries += [new for new in others if all(new.result is not each.result for each in entries)]
-    others = (_of_expectation(verdict, expect_line(e.text, e.place), e) for e in verdict.expectations)
+    others = (_entry_for_expectation(verdict, expect_line(e.text, e.place), e) for e in verdict.expectations)
     return (*entries, *(new for new in others if all(new.expectation is not each.expectation for each in entries)))
 
 
@@ -331,18 +331,18 @@ def _item_of(verdict: Verdict, result: PropertyResult) -> Item:
     return NO_DEADLOCK if result.kind == "deadlock" else Item(Topic.PROPERTY, result.name, result.place)
 
 
-def _entry(verdict: Verdict, item: Item, known: Collection[str]) -> Entry:
-    for result in _results(verdict, item):
-        return _of_result(verdict, item, result, known)
+def _entry_for_item(verdict: Verdict, item: Item, known: Collection[str]) -> Entry:
+    for result in _results_for_item(verdict, item):
+        return _entry_for_result(verdict, item, result, known)
     match item.topic:
         case Topic.PROPERTY:
-            return _open(item, is_warning=False)
+            return _open_entry(item, is_warning=False)
         case Topic.DEADLOCK:  # not every engine looks for one
-            return _open(item, is_warning=True)
+            return _open_entry(item, is_warning=True)
         case Topic.LIES:  # only a limit on messages settles it
-            return _open(item, is_warning=True)
+            return _open_entry(item, is_warning=True)
         case Topic.ERRORS if verdict.error_free is not None:
-            return _in_all_states(verdict, Entry(item, Standing.PASSED, verdict.error_free))
+            return _unchecked_if_view_assumed(verdict, Entry(item, Standing.PASSED, verdict.error_free))
         case Topic.ERRORS if _is_liveness_known(verdict, known):
             return Entry(item, Standing.KNOWN)
         case Topic.PROOF if verdict.assurance in COMPLETE:
@@ -350,11 +350,11 @@ def _entry(verdict: Verdict, item: Item, known: Collection[str]) -> Entry:
         case Topic.PROOF if _are_obligations_known(verdict, known):
             return Entry(item, Standing.KNOWN)
         case Topic.ERRORS | Topic.PROOF:  # an expected or known violation can end the work
-            return _open(item, is_warning=verdict.assurance is not Assurance.INCONCLUSIVE)
+            return _open_entry(item, is_warning=verdict.assurance is not Assurance.INCONCLUSIVE)
         case Topic.EXPECTATION:
             for expectation in (e for e in verdict.expectations if e.place == item.place):
-                return _of_expectation(verdict, item, expectation)
-            return _open(item, is_warning=verdict.assurance in _PARTS)
+                return _entry_for_expectation(verdict, item, expectation)
+            return _open_entry(item, is_warning=verdict.assurance in _PARTIAL_ASSURANCES)
         case _:
             assert_never(item.topic)
 
@@ -375,14 +375,14 @@ def _are_obligations_known(verdict: Verdict, known: Collection[str]) -> bool:
     return WHOLE_PROOF.name in known or all(o.property in known for o in unproved)
 
 
-def _results(verdict: Verdict, item: Item) -> Iterator[PropertyResult]:
+def _results_for_item(verdict: Verdict, item: Item) -> Iterator[PropertyResult]:
     for result in (p for p in verdict.properties if p.is_error or p.name == item.name):
         if _item_of(verdict, result).topic is item.topic:
             yield result
 
 
-def _of_result(verdict: Verdict, item: Item, result: PropertyResult, known: Collection[str]) -> Entry:
-    if result.status is Status.UNKNOWN and verdict.assurance in _PARTS:
+def _entry_for_result(verdict: Verdict, item: Item, result: PropertyResult, known: Collection[str]) -> Entry:
+    if result.status is Status.UNKNOWN and verdict.assurance in _PARTIAL_ASSURANCES:
         return Entry(item, Standing.UNCHECKED, result=result)
     if result.status is Status.UNKNOWN:
         is_known = result.name in known and not verdict.cut  # a limit depends on the machine
@@ -392,10 +392,10 @@ def _of_result(verdict: Verdict, item: Item, result: PropertyResult, known: Coll
         return Entry(item, excused if result.name in known else Standing.FAILED, result=result)
     if result.status in (Status.VIOLATED, Status.REACHED):
         return Entry(item, Standing.PASSED, Assurance.EXHAUSTIVE, result)
-    return _in_all_states(verdict, Entry(item, Standing.PASSED, scope_of_holding(verdict), result))
+    return _unchecked_if_view_assumed(verdict, Entry(item, Standing.PASSED, scope_of_holding(verdict), result))
 
 
-def _of_expectation(verdict: Verdict, item: Item, expectation: Expectation) -> Entry:
+def _entry_for_expectation(verdict: Verdict, item: Item, expectation: Expectation) -> Entry:
     """An engine that knows no shortest runs meets only a part of a line with a number of steps."""
     if not expectation.met:
         return Entry(item, Standing.UNDECIDED if expectation.met is None else Standing.FAILED, expectation=expectation)
@@ -403,7 +403,7 @@ def _of_expectation(verdict: Verdict, item: Item, expectation: Expectation) -> E
         return Entry(item, Standing.UNCHECKED, expectation=expectation)
     entry = Entry(item, Standing.PASSED, Assurance.EXHAUSTIVE, expectation=expectation)
     is_universal = any(p.name == expectation.about and p.status is Status.UNREACHED for p in verdict.properties)
-    return _in_all_states(verdict, entry) if is_universal else entry
+    return _unchecked_if_view_assumed(verdict, entry) if is_universal else entry
 
 
 def scope_of_holding(verdict: Verdict) -> Assurance:
@@ -415,12 +415,12 @@ def scope_of_holding(verdict: Verdict) -> Assurance:
     return Assurance.INDUCTIVE if verdict.obligations else Assurance.EXHAUSTIVE
 
 
-def _in_all_states(verdict: Verdict, passed: Entry) -> Entry:
+def _unchecked_if_view_assumed(verdict: Verdict, passed: Entry) -> Entry:
     """A claim about all states is open as long as it assumes a view."""
     if verdict.assumes_view:
         return Entry(passed.item, Standing.UNCHECKED, result=passed.result, expectation=passed.expectation)
     return passed
 
 
-def _open(item: Item, *, is_warning: bool) -> Entry:
+def _open_entry(item: Item, *, is_warning: bool) -> Entry:
     return Entry(item, Standing.UNCHECKED if is_warning else Standing.UNDECIDED)

@@ -8,8 +8,8 @@ from quorate.support.frozen import frozen
 from quorate.verdict.trace import LONG_RUN, Trace
 from quorate.verdict.values import RecordValue, ShownValue
 
-_LONGEST_ROUND = 24
-_FEWEST_FOLDED = 8  # steps
+_MAX_PERIOD = 24
+_MIN_FOLDED_STEPS = 8  # steps
 
 
 @frozen
@@ -33,7 +33,7 @@ def find_folds(trace: Trace) -> list[Fold]:
     if len(trace.steps) < LONG_RUN:
         return []
     numbers: dict[Hashable, int] = {}
-    forms = [-1, *(numbers.setdefault(_form(trace, n), len(numbers)) for n in range(1, len(trace.states)))]
+    forms = [-1, *(numbers.setdefault(_step_shape(trace, n), len(numbers)) for n in range(1, len(trace.states)))]
     return [*_folds_in(forms, 1, trace.loop.start), *_folds_in(forms, trace.loop.start, len(forms))]
 
 
@@ -45,12 +45,12 @@ def changed_variables(trace: Trace, n: int) -> tuple[int, ...]:
 
 def _folds_in(forms: Sequence[int], start: int, end: int) -> Iterator[Fold]:
     while start < end:
-        for period in range(1, min(_LONGEST_ROUND, (end - start) // 4) + 1):
+        for period in range(1, min(_MAX_PERIOD, (end - start) // 4) + 1):
             stop = start + period
             while stop < end and forms[stop] == forms[stop - period]:
                 stop += 1
             rounds = (stop - start) // period - 2
-            if rounds >= 2 and rounds * period >= _FEWEST_FOLDED:
+            if rounds >= 2 and rounds * period >= _MIN_FOLDED_STEPS:
                 yield Fold(range(start + period, start + (rounds + 1) * period), period)
                 start += (rounds + 2) * period
                 break
@@ -58,7 +58,7 @@ def _folds_in(forms: Sequence[int], start: int, end: int) -> Iterator[Fold]:
             start += 1
 
 
-def _form(trace: Trace, n: int) -> Hashable:
+def _step_shape(trace: Trace, n: int) -> Hashable:
     step = trace.steps[n - 1]
     values = (step.received, *step.sent, *(value for _, value in step.arguments))
     return step.action, step.node, tuple(map(_without_numbers, values)), changed_variables(trace, n)
