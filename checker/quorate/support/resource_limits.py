@@ -82,7 +82,7 @@ class ResourceGuard:
             self.budget = Budget(self.budget.seconds, self.budget.memory)
 
     def _check_limits(self, number: int, frame: FrameType | None) -> None:
-        """Stop the work if it exceeds a limit, and again after each `GRACE_SECONDS` seconds in which it has not ended."""
+        """Stop the work if it exceeds a limit, and again after each `GRACE_SECONDS` in which it has not ended."""
         if any(each.f_code in _SETTING_TIMERS for each, _ in traceback.walk_stack(frame)):
             return
         if self.tick is not None:

@@ -348,7 +348,9 @@ class LivenessProperties:
 
     def _with_taken_steps(self, clause: _Line, patterns: StepPatterns) -> _Line:
         return (
-            replace(clause, taken=patterns.taken(*self._taken[clause.span])) if clause.span in self._taken else clause
+            replace(clause, taken=patterns.elaborate_taken(*self._taken[clause.span]))
+            if clause.span in self._taken
+            else clause
         )
 
     def _step_groups(self, actions: Mapping[str, ir.ActionDecl]) -> dict[str, list[str]]:

@@ -47,7 +47,7 @@ def prepare_for_instance(
 
 
 def prepare_for_safety(spec: ir.Spec, decl: ir.InstanceDecl, errors: HistoryErrors = HistoryErrors.UNSTORED) -> ir.Spec:
-    """The spec whose states a search counts: `prepare_for_instance`, also without the state that only liveness needs."""
+    """The spec whose states a search counts: `prepare_for_instance`, without the state that only liveness needs."""
     return prepare_for_instance(without_liveness(spec), decl, errors)
 
 

@@ -176,7 +176,7 @@ def static_domain(term: Term) -> Domain | None:
 
 def interval_values(bounds: Interval, settings: Mapping[Constant, Value]) -> range:
     """Return the elements of an interval in the instance, or with these other settings."""
-    (_, first), (_, last) = (_interval_bound(end, settings) for end in bounds.term.unnamed.args)
+    (_, first), (_, last) = (_interval_bound(end, settings) for end in bounds.term.without_names.args)
     assert first is not None and last is not None
     return range(first, last + 1)
 

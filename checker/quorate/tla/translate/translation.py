@@ -309,7 +309,7 @@ class _Pass:
             self._result.assumptions.append((named_assumption("translation_lacks_no_step"), None))
         self._result.fixed = parameters.fixed_formulas()
         self._result.fixed += [named_assumption("Init_gives_each_variable_a_value")] * (not self._has_all_starts)
-        ends = (logic.comparison("<=", *interval.term.unnamed.args) for interval in parameters.inhabited)
+        ends = (logic.comparison("<=", *interval.term.without_names.args) for interval in parameters.inhabited)
         self._result.fixed += (test for test in ends if any(part.literal is None for part in test.args))
 
     def finish(self) -> Translation:

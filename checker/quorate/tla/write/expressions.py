@@ -157,7 +157,7 @@ class ExpressionWriter:
             named = (
                 domain.term.form is Form.NAMED and not domain.term.data.local and domain.term.args[0].form is Form.RANGE
             )
-            return flat_text(self.binder_set(domain.term if named else domain.term.unnamed))
+            return flat_text(self.binder_set(domain.term if named else domain.term.without_names))
 
     # --- conversions --------------------------------------------------------------------------------
 

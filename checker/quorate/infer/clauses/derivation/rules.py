@@ -148,7 +148,7 @@ class AntecedentRules:
                     yield fact
 
     def _member_as_case(self, member: Term) -> Term:
-        """Return the member of a set as a value of the case that the antecedent has, if it belongs to a union of types."""
+        """Return the member of a set as a value of the antecedent's case, if it belongs to a union of types."""
         union, terms = ty.union_decl(self._terms.spec, member.type), self._terms
         if union is not None and union.untagged and self._antecedent.tags:
             case = self._antecedent.tags[0].parts[1].expr

@@ -75,7 +75,7 @@ class Bounds:
         ]
 
     def _measure_numbers(self, names: Iterable[str]) -> NumberMeasures:
-        """Measure these numbers for a search: with premises, and without constraints, whose numbers would hide a loop."""
+        """Measure these numbers for a search with premises, but no constraints, whose numbers would hide a loop."""
         premises = (
             replace(p, assumed=(*p.assumed, *(c.premise for c in p.clauses if c.premise))) for p in self.spec.liveness
         )

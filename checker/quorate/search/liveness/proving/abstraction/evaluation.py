@@ -131,7 +131,7 @@ class CaseEvaluator(Evaluator):
                 return self._with_metering(super()._compile(expr))
             case ir.BagWithout(whole) | ir.Dequeue(whole):
                 store = compile_expr(whole)
-                return lambda s, e: store(s, e).updated()
+                return lambda s, e: store(s, e).with_added()
             case ir.Empty():
                 return lambda s, e: SentMessages(cases, emptied=True)
             case _:
@@ -143,7 +143,7 @@ class CaseEvaluator(Evaluator):
 
         def with_more(s: StateValues, e: Env) -> Value:
             old, new = store(s, e), [*messages(s, e)]
-            return refuse() if any(map(outside, new)) else old.updated(*((kind.name, message) for message in new))
+            return refuse() if any(map(outside, new)) else old.with_added(*((kind.name, message) for message in new))
 
         return with_more
 

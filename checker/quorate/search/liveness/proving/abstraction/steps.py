@@ -188,7 +188,7 @@ class Stepper:
         return Steps(number, results, frozenset(set.intersection(*due)), busy)
 
     def _effects(self, number: int, variables: Item, state: State, names: Env) -> list[Effect]:
-        """Run an action with these parameters in the current case, and return the effect of each way that it can end."""
+        """Run an action with these parameters in the current case, and return the effect of each way it can end."""
         action, effects = self._spec.actions[number], []
         taken = {action.message} if action.takes_message else set[Hashable]()
         for end in run_body(self._bodies[number], list(state), {**names}):
