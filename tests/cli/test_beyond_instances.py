@@ -10,7 +10,7 @@ import quorate
 from quorate.check.beyond import search, work
 from quorate.cli import run
 from quorate.report.formats.json import read_document
-from quorate.search.liveness.disproving.endless.find import UnboundedRunSearch
+from quorate.search.liveness.disproving.unbounded.find import UnboundedRunSearch
 from quorate.search.liveness.proving import giving_up
 
 from tests.caches import without_results

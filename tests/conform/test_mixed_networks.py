@@ -8,7 +8,7 @@ from random import Random
 import pytest
 import quorate
 from quorate.language.load import reload
-from quorate.language.passes.peeks import transit_variables_read
+from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.verdict import Conforms, Status
 
 from tests.conform.checking import check

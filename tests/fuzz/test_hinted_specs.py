@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from quorate.prove.planning import guidance
+from quorate.prove.planning import proof_hints
 
 from tests.catalogue import seeds
 from tests.fuzz.case import Case
@@ -31,7 +31,7 @@ def test_hints_prove_nothing_false(seed: int) -> None:
 @pytest.mark.every_commit
 def test_an_induction_that_assumes_its_goal_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        guidance.HintApplier, "_induction_hypothesis", lambda self, goal, *_: self.e.truth(goal.formula, goal.env)
+        proof_hints.HintApplier, "_induction_hypothesis", lambda self, goal, *_: self.e.truth(goal.formula, goal.env)
     )
     with solving_here():
         assert any(findings(2))

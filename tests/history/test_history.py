@@ -15,10 +15,10 @@ from click.testing import CliRunner
 from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
 from quorate.history.check import check_history
-from quorate.history.fit import parse_operations
 from quorate.history.models import MODELS, levels_of
 from quorate.history.operations import Operation
 from quorate.history.orders.search import _OrderSearch
+from quorate.history.parse_operations import parse_operations
 from quorate.history.read import edn
 from quorate.history.read.events import Log
 from quorate.history.values import to_hashable, to_literal

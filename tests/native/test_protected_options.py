@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.protection import GuardedDefinedness
+from quorate.language.analyses.guarded_definedness import GuardedDefinedness
 
 from tests.native.agreeing import both
 from tests.search.exploring import first, spec_of

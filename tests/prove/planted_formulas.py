@@ -10,7 +10,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import _SymbolicExecutor
 from quorate.prove.counting import facts, thresholds
 from quorate.prove.logic import choices, definedness, evaluate, normal_forms, values
-from quorate.prove.planning import guidance, obligations, quorums, transitions
+from quorate.prove.planning import obligations, proof_hints, quorums, transitions
 from quorate.prove.solver import smtlib
 
 from tests.edits import replaced
@@ -287,11 +287,11 @@ FORMULAS = {
     ),
     "min_is_max": fault(NEWEST, choices._is_extreme_formula, 'limit.kind == "max"', 'limit.kind == "min"'),
     "induction_assumes_the_goal": fault(
-        HINTED, guidance.HintApplier._induction_hypothesis, "found = t.FALSE", "found = t.TRUE"
+        HINTED, proof_hints.HintApplier._induction_hypothesis, "found = t.FALSE", "found = t.TRUE"
     ),
     "instance_lacks_its_premise": fault(
         HINTED,
-        guidance.HintApplier._instantiate_clause,
+        proof_hints.HintApplier._instantiate_clause,
         "t.implies(only(env), e.truth(clause, env))",
         "t.and_(only(env), e.truth(clause, env))",
     ),

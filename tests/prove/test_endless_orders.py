@@ -7,8 +7,8 @@ from unittest import mock
 
 import pytest
 import z3
-from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.prove.liveness.orders import finite_only_properties
 from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.discharge import ProofOptions

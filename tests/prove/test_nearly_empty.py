@@ -12,7 +12,7 @@ from quorate.cli import run
 from quorate.language.load import load
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.reporting import size_limits
-from quorate.prove.reporting.remarks import find_proof_warnings
+from quorate.prove.reporting.proof_warnings import find_proof_warnings
 from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
@@ -146,7 +146,7 @@ def test_an_incomplete_proof_also_names_an_image_that_never_changes(portfolio: b
 
 
 def test_remarks_end_at_their_limit_of_work_and_say_so(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("quorate.prove.reporting.remarks._SECONDS", 0.0)
+    monkeypatch.setattr("quorate.prove.reporting.proof_warnings._SECONDS", 0.0)
     Path("seats.spec").write_text(SEATS % "")
     verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False))
     assert verdict.assurance is Assurance.PROVED
@@ -155,7 +155,7 @@ def test_remarks_end_at_their_limit_of_work_and_say_so(monkeypatch: pytest.Monke
 
 @pytest.mark.every_commit
 def test_the_answer_names_a_refinement_whose_image_was_not_tested(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("quorate.prove.reporting.remarks._SECONDS", 0.0)
+    monkeypatch.setattr("quorate.prove.reporting.proof_warnings._SECONDS", 0.0)
     found = headline("refinement Grows of growing\n    known = {}")
     assert found == f"{PROVED}; Grows: it was not decided whether any step changes its image"
 

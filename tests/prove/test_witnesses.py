@@ -1,7 +1,7 @@
 """A proof needs a witness: an initial state, and for liveness a run. Correct proofs find theirs."""
 
 import pytest
-from quorate.prove.liveness.ends import OrderEndAnalysis
+from quorate.prove.liveness.order_ends import OrderEndAnalysis
 from quorate.prove.prove import prove
 from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.solver.cache import Hint, HintCache

@@ -1,7 +1,7 @@
 """The reduced search steps aside if the initial states depend on the messages in transit."""
 
 import pytest
-from quorate.reduction.widening import over_approximate
+from quorate.reduction.over_approximation import over_approximate
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options, problem
 

@@ -14,8 +14,8 @@ from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
+from quorate.reduction.over_approximation import over_approximate
 from quorate.reduction.split import split
-from quorate.reduction.widening import over_approximate
 from quorate.search.answer import End
 from quorate.search.check import check
 from quorate.search.engine import Unavailable

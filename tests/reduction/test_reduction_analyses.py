@@ -6,10 +6,10 @@ from textwrap import dedent, indent
 
 import pytest
 from quorate.reduction.locality import locality
+from quorate.reduction.over_approximation import with_repeated_lies, with_smaller_ghosts
 from quorate.reduction.polarity import Cause, exact_kinds, uses_of_sent
 from quorate.reduction.split import obstacle_notes, split
 from quorate.reduction.switches import without_switches
-from quorate.reduction.widening import with_repeated_lies, with_smaller_ghosts
 from quorate.search.problem import Options, Problem, problem
 
 from tests.edits import replaced

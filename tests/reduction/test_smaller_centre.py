@@ -8,7 +8,7 @@ from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.locality import locality
-from quorate.reduction.widening import over_approximate
+from quorate.reduction.over_approximation import over_approximate
 from quorate.search.interpreted.sample import EnginesDiffer
 from quorate.search.problem import Problem
 from quorate.verdict import Status, Verdict

@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 from quorate.interpret import reads
 from quorate.language.load import load_source
+from quorate.report.explanation import explain_run
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.html.page import page
-from quorate.report.story import explain_run
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View

@@ -7,7 +7,7 @@ from quorate.check.engines import EVALUATOR, engine
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.results import PLAIN
 from quorate.report.text.verdicts import answer, report
-from quorate.search.liveness.disproving.endless import find, near
+from quorate.search.liveness.disproving.unbounded import find, near
 from quorate.verdict import Outcome, Repetition, Status
 
 from tests.edits import replaced

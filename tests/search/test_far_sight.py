@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from quorate.search.liveness.disproving.endless import ends
+from quorate.search.liveness.disproving.unbounded import ends
 from quorate.verdict import Status
 
 from tests.edits import replaced

@@ -6,7 +6,7 @@ import pytest
 from quorate.check.engines import EVALUATOR, engine
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
-from quorate.search.liveness.disproving.endless import find
+from quorate.search.liveness.disproving.unbounded import find
 from quorate.search.problem import Options
 from quorate.verdict import Outcome, Status
 

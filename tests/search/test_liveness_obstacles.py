@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from quorate.search.liveness import diagnosis
-from quorate.search.liveness.proving import wider
+from quorate.search.liveness.proving import over_approximation
 from quorate.support.budget import Stopped
 from quorate.support.work import TooCostly
 from quorate.verdict import Outcome, Status, Verdict
@@ -226,7 +226,7 @@ WEARING = """
 def test_a_large_constant_is_named(
     edits: tuple[tuple[str, str], ...], number: str, fix: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(wider, "_MIN_STATES", 4_000)
+    monkeypatch.setattr(over_approximation, "_MIN_STATES", 4_000)
     verdict = verdict_of(replaced(WEARING, *edits))
     assert result(verdict, "L").only_within_bounds
     assert note_on(verdict, "L is not shown") == (

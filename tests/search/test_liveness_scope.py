@@ -18,7 +18,7 @@ from quorate.report.results import PLAIN, Report, verdict_result
 from quorate.report.text.verdicts import answer, report
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
-from quorate.search.liveness.proving.wider import OverApproximation
+from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.verdict import Outcome, Status
 
 from tests.edits import replaced

@@ -160,7 +160,7 @@ def test_a_limit_in_the_search_for_hidden_deadlocks_is_reported_as_such(monkeypa
     def late(*_):
         raise Stopped("time")
 
-    monkeypatch.setattr("quorate.search.interpreted.greater_choices._has_step_in_larger", late)
+    monkeypatch.setattr("quorate.search.interpreted.hidden_deadlocks._has_step_in_larger", late)
     text = "spec T\ntype Count = 0..\nstate n: Count = 0\naction up\n    n := n + 1\n    require n > 0\n"
     verdict = check_instance(*loaded(f"{text}instance i\n    Count <= 2\n"), Options(), engine="interpreter")
     assert (verdict.outcome, verdict.cut) == (Outcome.BUDGET, "time")

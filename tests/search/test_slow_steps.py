@@ -7,7 +7,7 @@ from quorate.check.steering.saved_runs import run_from_trace
 from quorate.export.tla import export
 from quorate.formatting.formatter import format_unchecked
 from quorate.search.liveness.check import check_liveness
-from quorate.search.liveness.proving import wider
+from quorate.search.liveness.proving import over_approximation
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.source import Source
 from quorate.support.budget import UNLIMITED
@@ -75,7 +75,9 @@ def answer(text: str) -> tuple[Status, bool, int]:
 @pytest.mark.slow
 def test_the_line_means_a_flag_and_a_guard(text: str, network: str, busy: str, status: Status, monkeypatch) -> None:
     # It allows the line, but not `flying`.
-    monkeypatch.setattr(wider.abstraction, "try_abstractions", lambda *_: wider.abstraction.Failure.COARSE)
+    monkeypatch.setattr(
+        over_approximation.abstraction, "try_abstractions", lambda *_: over_approximation.abstraction.Failure.COARSE
+    )
     text = replaced(text, ("network fifo", f"network {network} "))
     assert answer(text)[0] is status
     assert answer(text)[1:] == answer(by_hand(text, busy))[1:]

@@ -9,8 +9,8 @@ import pytest
 from quorate.language.load import load
 from quorate.search.check import check
 from quorate.search.liveness.disproving.confirmation import RunClassifier
-from quorate.search.liveness.disproving.endless import attempt, find
-from quorate.search.liveness.disproving.endless.find import UnboundedRunSearch
+from quorate.search.liveness.disproving.unbounded import attempt, find
+from quorate.search.liveness.disproving.unbounded.find import UnboundedRunSearch
 from quorate.search.liveness.graphs import liveness_graph_specs
 from quorate.search.problem import Options
 from quorate.support.budget import Stopped
@@ -466,7 +466,7 @@ instance i
 )
 def test_a_replay_that_neglects_one_choice_refutes_no_run(text, expected, monkeypatch):
     monkeypatch.setattr(UnboundedRunSearch, "find", lambda *_: None)
-    monkeypatch.setattr("quorate.search.liveness.disproving.endless.find.search_near_break_offs", lambda *_: None)
+    monkeypatch.setattr("quorate.search.liveness.disproving.unbounded.find.search_near_break_offs", lambda *_: None)
     assert answer(text) is expected
 
 
@@ -727,7 +727,7 @@ def test_a_wider_run_is_replayed_with_its_losses(monkeypatch):
     busy = "    durable busy: Bool = false\n    action tidy\n        fair\n        busy := not busy\n"
     edits = (NETWORKS[0], NETWORKS[1]), ("    on Order\n", f"{busy}    on Order\n        require not busy\n")
     text = replaced(RETRIES, *edits, ("tries < 3", "tries < 20"))
-    monkeypatch.setattr("quorate.search.liveness.disproving.endless.find.search_near_break_offs", lambda *_: None)
+    monkeypatch.setattr("quorate.search.liveness.disproving.unbounded.find.search_near_break_offs", lambda *_: None)
     with patch.object(UnboundedRunSearch, "find", return_value=None):
         assert answer(text) is VIOLATED
     fixes = (" and tries < 20", ""), ("tries + 1", "min(tries + 1, 20)"), ("        require not busy\n", "")

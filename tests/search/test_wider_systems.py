@@ -9,7 +9,7 @@ from quorate.language.passes.widening import counters
 from quorate.search.check import check
 from quorate.search.liveness import graphs
 from quorate.search.liveness.proving.abstraction.check import Failure
-from quorate.search.liveness.proving.wider import OverApproximation
+from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.problem import Options
 from quorate.verdict import Status
 

@@ -19,7 +19,7 @@ from quorate.search.capabilities import Accepts, Preserves
 from quorate.search.engine import Engine, Unavailable, empty_answer
 from quorate.search.interpreted.reference import INTERPRETER, interpreter_up_to, reference_runs
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.liveness.questions import FairRuns
+from quorate.search.liveness.queries import FairRuns
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, SpecError

@@ -21,11 +21,11 @@ from quorate.support.budget import Budget, Stopped
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
 from quorate.tla.importer import Import
 from quorate.tla.loading import allow_deep_calls
-from quorate.tla.proofs.fit import require_matching_config
+from quorate.tla.proofs.config_match import require_matching_config
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
 from quorate.tla.request import Request
-from quorate.tla.runs import VerdictMapper
+from quorate.tla.verdict_mapping import VerdictMapper
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Assurance, Status, Verdict
 

@@ -11,7 +11,7 @@ from dataclasses import field, replace
 
 from quorate.conform.match.coverage import FIRST_RESTART, LINES_WHILE_DOWN
 from quorate.conform.match.successors import SearchAbandoned
-from quorate.conform.pieces.doubts import CUT_OFF
+from quorate.conform.pieces.caveats import CUT_OFF
 from quorate.conform.pieces.piece_check import Findings, PieceJob, TooManyElements, check_piece
 from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
@@ -27,8 +27,8 @@ from quorate.conform.stepping.undecided_guards import undecided_guards
 from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
 from quorate.language.analyses.first_elements import sorts_ordered_by_choose
-from quorate.language.passes.peeks import transit_variables_read
 from quorate.language.passes.pipelines import prepare_for_traces
+from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
 from quorate.support.frozen import frozen

@@ -24,8 +24,8 @@ from quorate.export.terms import (
 from quorate.export.unsupported import export_error
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.analyses.unbounded_orders import node_types
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, Update, control_paths_of
 from quorate.language.elaborate.instances import LIMITS
 from quorate.language.ir import build

@@ -13,9 +13,9 @@ from quorate.export.names import assign_names, identifier, module_name
 from quorate.export.unsupported import export_error
 from quorate.interpret.instance import Instance, instantiate
 from quorate.language import ir
-from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import OrderBounds
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.passes import slow_steps
 from quorate.language.passes.constraints import state_constraints, step_constraints
 from quorate.language.passes.fair_loss import fair_runs_have_extra_steps, needs_losses

@@ -15,7 +15,7 @@ from quorate.interpret.instance import default_instance
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes
-from quorate.language.analyses.unbounded import bound_offsets
+from quorate.language.analyses.unbounded_types import bound_offsets
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress

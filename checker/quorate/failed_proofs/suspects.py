@@ -12,7 +12,7 @@ from quorate.hunt.growing import second_element_advice
 from quorate.interpret.replay import span_place, span_text
 from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes
-from quorate.language.analyses.unbounded import instance_type_bounds
+from quorate.language.analyses.unbounded_types import instance_type_bounds
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.progress import OnProgress

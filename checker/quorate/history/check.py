@@ -8,7 +8,6 @@ from functools import partial
 from shlex import quote
 from typing import TypeVar
 
-from quorate.history.fit import parse_operations
 from quorate.history.models import MODELS, TRANSACTIONAL, levels_of
 from quorate.history.objects.bank import Bank
 from quorate.history.objects.base import ObjectModel
@@ -16,6 +15,7 @@ from quorate.history.objects.register import REGISTER
 from quorate.history.operations import Operation
 from quorate.history.orders.describe import describe_fault
 from quorate.history.orders.faults import find_fault
+from quorate.history.parse_operations import parse_operations
 from quorate.history.read.events import Log, Stage
 from quorate.history.read.notations import Notation, parse_value
 from quorate.history.undecided import UndecidableHistory

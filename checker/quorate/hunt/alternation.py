@@ -9,7 +9,7 @@ from quorate.hunt.liveness import ROUNDS_PER_TURN, LivenessHunt
 from quorate.hunt.rounds import Hunt, run_rounds
 from quorate.language import ir
 from quorate.search.answer import Answer, End
-from quorate.search.interpreted.left_out import with_excluded_starts
+from quorate.search.interpreted.excluded_starts import with_excluded_starts
 from quorate.search.liveness.results import LivenessResults
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress

@@ -17,7 +17,7 @@ from quorate.native.fair_goals import FairGoals
 from quorate.native.library import MAX_TRUNCATED_RUNS, Stop
 from quorate.native.models import state_of
 from quorate.native.walks.walker import WalkSearch, WalkTask
-from quorate.search.liveness.questions import FoundRun, TruncatedRun
+from quorate.search.liveness.queries import FoundRun, TruncatedRun
 
 
 class FairWalker(NoveltyWalker):

@@ -20,8 +20,8 @@ from quorate.search.answer import DEADLOCK, Answer, End
 from quorate.search.check import Extent, search_extent, to_verdict
 from quorate.search.engine import Unavailable
 from quorate.search.interpreted.declared import replay_declared
+from quorate.search.interpreted.excluded_starts import with_excluded_starts
 from quorate.search.interpreted.history_errors import unchecked_history_notes
-from quorate.search.interpreted.left_out import with_excluded_starts
 from quorate.search.liveness.results import LivenessResults, suspected_run_reason
 from quorate.search.problem import Options, Problem, problem
 from quorate.search.progress import OnProgress

@@ -40,12 +40,12 @@ from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
 from quorate.search.engine import Unavailable
 from quorate.search.interpreted.simulate import WalkProgress
+from quorate.search.liveness.disproving.classification import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.confirmation import RunClassifier
-from quorate.search.liveness.disproving.judgement import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.longer.fairness import order_end_reason
 from quorate.search.liveness.disproving.longer.resizing import resized_interpreter
 from quorate.search.liveness.graphs import liveness_graph_specs, unsupported_results
-from quorate.search.liveness.questions import FoundRun, TruncatedRun
+from quorate.search.liveness.queries import FoundRun, TruncatedRun
 from quorate.search.liveness.results import LivenessResults, undecided_result
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress, Progress

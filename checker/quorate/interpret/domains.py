@@ -13,7 +13,7 @@ from typing import Any, TypeAlias, assert_never
 
 from quorate.language import types as ty
 from quorate.language.analyses.type_sizes import MAX_TYPE_SIZE
-from quorate.language.analyses.unbounded import bound_offsets, type_bounds_read, unbounded_types_in
+from quorate.language.analyses.unbounded_types import bound_offsets, type_bounds_read, unbounded_types_in
 from quorate.language.ir import Spec, UnionDecl
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.source import Diagnostic, Span, SpecError

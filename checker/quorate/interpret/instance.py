@@ -18,7 +18,7 @@ from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import bound_offsets, type_bounds_read
+from quorate.language.analyses.unbounded_types import bound_offsets, type_bounds_read
 from quorate.language.traverse import walk_parts, walk_with_callees
 from quorate.source import Diagnostic, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen_by_identity

@@ -24,8 +24,8 @@ from quorate.interpret.initial.solutions import Solutions
 from quorate.interpret.initial.states import InitialPredicate
 from quorate.interpret.instance import Instance
 from quorate.language import ir
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.passes.constraints import state_constraints, step_constraints, with_only_cut_steps
 from quorate.source import SpecError
 from quorate.support.frozen import frozen

@@ -17,10 +17,10 @@ from quorate.language.name_uses import NameUses
 from quorate.language.passes.sparse_maps.selection import has_sparse_maps, rewrite_expression, with_sparse_maps
 from quorate.language.refinement.abstract_specs import load_abstract_specs, unchecked_liveness_warnings
 from quorate.language.syntax.added_invariants import named_invariants, with_invariants
+from quorate.language.syntax.ambiguous_words import ambiguous_word_warnings
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse, parse_expression, read_source
 from quorate.language.syntax.tree import File
-from quorate.language.syntax.two_readings import ambiguous_word_warnings
 from quorate.language.types import Type
 from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.frozen import frozen

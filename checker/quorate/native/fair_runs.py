@@ -13,7 +13,7 @@ from functools import cache, partial
 
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language import ir
-from quorate.language.analyses.endless import node_orders, stepped_orders
+from quorate.language.analyses.unbounded_orders import node_orders, stepped_orders
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import FAIR_RUNS, CompileJob, Optimiser, build
@@ -35,7 +35,7 @@ from quorate.native.models import GeneratedModel, NativeModel
 from quorate.native.spread import mask_of
 from quorate.search.answer import TooManyStates
 from quorate.search.engine import GOALS, Unavailable, require_supported
-from quorate.search.liveness.questions import FoundRun, RunQuery, TruncatedRun, counting_states_on_stop
+from quorate.search.liveness.queries import FoundRun, RunQuery, TruncatedRun, counting_states_on_stop
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import Progress
 from quorate.support.budget import Limit, Stopped, Stopwatch, stop_for

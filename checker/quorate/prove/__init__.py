@@ -1,8 +1,8 @@
 """Proofs for every size, by induction with an SMT solver. The entry point is `prove.prove`.
 
 * One network for proofs. A proof replaces bags and queues by the set of all sent messages, and leaves out a step that
-  reads them, unless this set only allows it more often (`language/passes/peeks.py`). In synchronous rounds, a proof
-  uses the set of messages in transit, from which a received message may or may not be removed.
+  reads them, unless this set only allows it more often (`language/passes/transit_reads.py`). In synchronous rounds, a
+  proof uses the set of messages in transit, from which a received message may or may not be removed.
 * Names in the logic are typed values (`logic/symbols.py`), and one printer gives each its own text. So a user's name
   cannot capture a bound variable, or mean a function of the solver.
 * A formula has one meaning, as a goal and as a premise. Partial operations are total functions, and `max`, `min` and

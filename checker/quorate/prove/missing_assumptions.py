@@ -9,7 +9,7 @@ from typing import TypeGuard
 from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import type_bounds_read
+from quorate.language.analyses.unbounded_types import type_bounds_read
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation, ProofPlan

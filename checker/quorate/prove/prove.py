@@ -15,8 +15,8 @@ from typing import cast
 
 from quorate.interpret.replay import span_place
 from quorate.language import ir
-from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.senders import delivery_notes
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.load import reload_with_warnings, with_total_maps
 from quorate.language.private_proofs import check_private_proofs
 from quorate.prove.counting.finite_sets import add_finiteness_facts
@@ -36,7 +36,7 @@ from quorate.prove.planning.reach import add_reach_laws
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import may_select, select_obligations, verdict_for_selection
 from quorate.prove.planning.transitions import Untranslatable
-from quorate.prove.reporting.remarks import ProofWarnings, find_proof_warnings
+from quorate.prove.reporting.proof_warnings import ProofWarnings, find_proof_warnings
 from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.reporting.verdicts import build_verdict
 from quorate.prove.solver.cache import HintCache

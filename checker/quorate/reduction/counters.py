@@ -12,7 +12,7 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language.ir import build
 from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
-from quorate.reduction.widening import with_actions
+from quorate.reduction.over_approximation import with_actions
 from quorate.search.problem import Problem
 
 

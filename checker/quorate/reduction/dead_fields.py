@@ -38,7 +38,7 @@ from quorate.language.traverse import (
 )
 from quorate.reduction.locality import locality
 from quorate.reduction.native.actions import acting_node
-from quorate.reduction.widening import with_actions
+from quorate.reduction.over_approximation import with_actions
 from quorate.search.engine import GOALS
 from quorate.search.problem import Problem
 from quorate.support.frozen import frozen

@@ -12,8 +12,8 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.ir import build
 from quorate.language.traverse import free_uids, substitute, walk_with_callees, with_fresh_uids
 from quorate.source import Span

@@ -20,10 +20,15 @@ from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import ReducedResult, Reductions
+from quorate.reduction.over_approximation import (
+    describe_differences,
+    over_approximate,
+    with_repeated_lies,
+    with_smaller_ghosts,
+)
 from quorate.reduction.runs import replay_on_declared, slice_run
 from quorate.reduction.split import obstacle_notes, split
 from quorate.reduction.switches import without_switches
-from quorate.reduction.widening import describe_differences, over_approximate, with_repeated_lies, with_smaller_ghosts
 from quorate.search.answer import ERROR, Answer, End, SearchFinding
 from quorate.search.engine import ReducedAnswer, Unavailable
 from quorate.search.problem import Options, Problem

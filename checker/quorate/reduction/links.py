@@ -20,7 +20,7 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
 from quorate.language.traverse import walk_with_callees
-from quorate.reduction.widening import with_actions
+from quorate.reduction.over_approximation import with_actions
 from quorate.search.engine import GOALS
 from quorate.search.problem import Problem
 from quorate.support.frozen import frozen

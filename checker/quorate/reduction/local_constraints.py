@@ -21,7 +21,7 @@ from quorate.language.passes.constraints import constraint_statements
 from quorate.language.traverse import assigned_variables, substitute
 from quorate.native.compiler.local_properties import condition_for_node
 from quorate.reduction import locality
-from quorate.reduction.widening import with_actions
+from quorate.reduction.over_approximation import with_actions
 from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
 

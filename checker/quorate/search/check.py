@@ -21,7 +21,7 @@ from quorate.language.analyses.expressions import Analysis, has_assertions
 from quorate.language.analyses.first_elements import sorts_ordered_by_choose
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.analyses.senders import delivery_notes
-from quorate.language.analyses.unbounded import instance_type_bounds
+from quorate.language.analyses.unbounded_types import instance_type_bounds
 from quorate.language.passes.branches import with_branch_flags
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.links import is_fair_set
@@ -32,13 +32,13 @@ from quorate.search.capabilities import Preserves
 from quorate.search.early_results import EarlyResults
 from quorate.search.engine import Engine, ReducedAnswer
 from quorate.search.interpreted.declared import replay_declared, sample_declared
-from quorate.search.interpreted.greater_choices import hidden_deadlock_reason
+from quorate.search.interpreted.excluded_starts import answer_if_decisive, check_excluded_starts, with_findings
+from quorate.search.interpreted.hidden_deadlocks import hidden_deadlock_reason
 from quorate.search.interpreted.history_errors import search_interpreter
-from quorate.search.interpreted.left_out import answer_if_decisive, check_excluded_starts, with_findings
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.proving.scope import observed_bounds
-from quorate.search.liveness.questions import FairRuns
+from quorate.search.liveness.queries import FairRuns
 from quorate.search.liveness.results import LivenessResults, result_of_error, undecided_result
 from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress, stage_progress

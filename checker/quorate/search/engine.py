@@ -9,7 +9,7 @@ from quorate.language.constructs.allowlist import Allowlist, constructs_of
 from quorate.search.answer import Answer, End
 from quorate.search.capabilities import Accepts, Preserves
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.liveness.questions import FairRuns
+from quorate.search.liveness.queries import FairRuns
 from quorate.search.problem import Goal, Options, Problem
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.frozen import frozen

@@ -30,10 +30,10 @@ from quorate.tla.errors import (
 from quorate.tla.loading import LAST_NUMBER, CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.expressions import Definition
-from quorate.tla.runs import VerdictMapper
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import TranslationOptions, translate, translate_until_stable
 from quorate.tla.values import Function, Value
+from quorate.tla.verdict_mapping import VerdictMapper
 from quorate.tla.write.expressions import Style
 from quorate.tla.write.ranges import Ranges
 from quorate.tla.write.spec import write_spec

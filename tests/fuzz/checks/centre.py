@@ -9,7 +9,7 @@ from quorate.check.engines import engine
 from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
-from quorate.reduction.widening import describe_differences, over_approximate
+from quorate.reduction.over_approximation import describe_differences, over_approximate
 from quorate.search.check import check
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Problem

@@ -8,7 +8,7 @@ from quorate.interpret.interpreter import State
 from quorate.language.analyses.expressions import Analysis
 from quorate.reduction.dead_fields import with_dead_fields_reset
 from quorate.reduction.local_constraints import with_local_constraints
-from quorate.reduction.widening import over_approximate
+from quorate.reduction.over_approximation import over_approximate
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Problem
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from quorate.bounds import EndOf
 from quorate.check.engines import engine
 from quorate.interpret.interpreter import CutStep
-from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.passes.claims import without_liveness
 from quorate.reduction.enabling import enabling_conditions
 from quorate.search.check import check

@@ -14,8 +14,8 @@ from quorate.language import ir
 from quorate.language.traverse import rewrite_bottom_up
 from quorate.reduction.native.actions import acting_node, handled_message
 from quorate.reduction.native.task import Lifetime
+from quorate.reduction.over_approximation import over_approximate
 from quorate.reduction.split import split
-from quorate.reduction.widening import over_approximate
 from quorate.search.engine import Unavailable
 from quorate.search.interpreted.reference import goal_monitor
 from quorate.search.problem import Problem

@@ -9,11 +9,11 @@ from random import Random
 from unittest.mock import patch
 
 from quorate.language import ir
-from quorate.language.analyses.endless import node_types
+from quorate.language.analyses.unbounded_orders import node_types
 from quorate.language.passes.pipelines import prepare_for_liveness
 from quorate.search.check import check
 from quorate.search.interpreted.reference import interpreter_up_to
-from quorate.search.liveness.disproving.endless import find
+from quorate.search.liveness.disproving.unbounded import find
 from quorate.search.liveness.proving.abstraction.check import try_abstractions
 from quorate.support.budget import UNLIMITED
 from quorate.verdict import PropertyResult, Status, Verdict

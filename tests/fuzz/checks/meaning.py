@@ -14,8 +14,8 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
 from quorate.language import ir
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.constraints import state_constraints, step_constraints
 from quorate.language.passes.lies import without_new_lie_guard

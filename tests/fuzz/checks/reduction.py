@@ -19,9 +19,9 @@ from quorate.language.passes.pipelines import prepare_for_safety
 from quorate.reduction.native import description
 from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import ReducedResult, Reductions
+from quorate.reduction.over_approximation import describe_differences, over_approximate
 from quorate.reduction.runs import slice_run
 from quorate.reduction.split import split
-from quorate.reduction.widening import describe_differences, over_approximate
 from quorate.search.answer import ERROR, End
 from quorate.search.check import check
 from quorate.search.engine import Unavailable

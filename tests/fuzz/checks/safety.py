@@ -18,8 +18,8 @@ from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.load import load_source
 from quorate.language.passes.claims import without_liveness
-from quorate.language.passes.peeks import transit_variables_read
 from quorate.language.passes.pipelines import prepare_for_instance
+from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.language.traverse import walk_parts
 from quorate.native.engine import explore as compiled
 from quorate.prove.instance.bounded_check import ENGINE as BOUNDED

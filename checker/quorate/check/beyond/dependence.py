@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import counted_types, enumerated_types, node_types
+from quorate.language.analyses.unbounded_orders import counted_types, enumerated_types, node_types
 from quorate.language.traverse import walk_with_callees
 
 _COMPARISONS = ("==", "!=", "<", "<=", ">", ">=")

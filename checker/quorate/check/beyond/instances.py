@@ -11,9 +11,9 @@ from quorate.hunt.growing import AllowedSizes
 from quorate.interpret.overrides import with_overrides
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import node_orders, unbounded_orders
 from quorate.language.analyses.sizes import all_sizes
-from quorate.language.analyses.unbounded import instance_type_bounds
+from quorate.language.analyses.unbounded_orders import node_orders, unbounded_orders
+from quorate.language.analyses.unbounded_types import instance_type_bounds
 from quorate.language.canonical import canonical_form
 from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT, counts_action
 from quorate.search.agenda import open_results

@@ -14,7 +14,7 @@ from quorate.hunt.hunt import instance_problem
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep
-from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.search.agenda import checked_claims
 from quorate.search.answer import DEADLOCK, ERROR, End, SearchFinding
 from quorate.search.check import Extent, to_verdict

@@ -17,8 +17,8 @@ from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.check import to_verdict
+from quorate.search.interpreted.excluded_starts import check_excluded_starts
 from quorate.search.interpreted.history_errors import unchecked_history_notes
-from quorate.search.interpreted.left_out import check_excluded_starts
 from quorate.search.liveness.results import LivenessResults, undecided_result
 from quorate.search.problem import Goal, Options, Problem, problem
 from quorate.search.progress import OnProgress

@@ -16,7 +16,7 @@ from quorate.conform.stepping.action_bodies import deciding_statements, later_as
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.passes.peeks import transit_variables_read
+from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.language.traverse import children, expressions, subterms
 from quorate.support.frozen import frozen
 

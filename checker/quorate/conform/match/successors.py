@@ -30,8 +30,8 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed_message
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import unbounded_types, unbounded_types_in
-from quorate.language.passes.peeks import replace_transit_reads_by_sent, transit_variables_read
+from quorate.language.analyses.unbounded_types import unbounded_types, unbounded_types_in
+from quorate.language.passes.transit_reads import replace_transit_reads_by_sent, transit_variables_read
 from quorate.support.budget import Budget
 
 MAX_TRIED = 1000

@@ -21,7 +21,7 @@ from quorate.interpret.domains import Value
 from quorate.interpret.instance import Computed, Instance, Valuation, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import unbounded_types
+from quorate.language.analyses.unbounded_types import unbounded_types
 from quorate.language.traverse import walk_with_callees
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen

@@ -28,8 +28,7 @@ from quorate.conform.match.trace_instance import (
     instance_for_trace,
     received_kinds,
 )
-from quorate.conform.pieces.checkpoint import Checkpoint, PieceStart, make_checkpoint, piece_start
-from quorate.conform.pieces.doubts import (
+from quorate.conform.pieces.caveats import (
     CUT_OFF,
     HIDDEN,
     UNCHECKED,
@@ -39,6 +38,7 @@ from quorate.conform.pieces.doubts import (
     division_caveat,
     size_caveat,
 )
+from quorate.conform.pieces.checkpoint import Checkpoint, PieceStart, make_checkpoint, piece_start
 from quorate.conform.pieces.portable_values import ValueExporter, ValueImporter
 from quorate.conform.read.events import Event, TraceFiles
 from quorate.conform.resolve.events import EventResolver
@@ -52,7 +52,7 @@ from quorate.conform.stepping.trace_values import ElementNames, ValueReader, sor
 from quorate.conform.stepping.undecided_guards import UndecidedGuards
 from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
-from quorate.language.analyses.unbounded import unbounded_types, unbounded_types_in
+from quorate.language.analyses.unbounded_types import unbounded_types, unbounded_types_in
 from quorate.language.traverse import walk_with_callees
 from quorate.search.problem import first_state
 from quorate.source import Diagnostic, SpecError, did_you_mean

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from quorate.conform.stepping.folding import FoldedOrder, UnknownValue, require_known
-from quorate.conform.stepping.watching_evaluation import MonitoringEvaluator
+from quorate.conform.stepping.monitoring_evaluation import MonitoringEvaluator
 from quorate.interpret.closures import Eval
 from quorate.interpret.domains import Domains, Value
 from quorate.language import ir

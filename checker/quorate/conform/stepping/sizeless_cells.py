@@ -14,7 +14,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import type_bounds_read
+from quorate.language.analyses.unbounded_types import type_bounds_read
 from quorate.language.traverse import binders, walk_with_callees
 
 SIZES: Final = -1

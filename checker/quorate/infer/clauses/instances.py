@@ -19,12 +19,12 @@ from quorate.infer.clauses.assumed_quorums import find_assumed_quorums
 from quorate.infer.clauses.blocks import MAX_ELEMENTS, LoadedCircuit
 from quorate.infer.clauses.families import sparse_families
 from quorate.infer.clauses.tables import NoTableFormError
-from quorate.infer.clauses.worlds import random_valuations
+from quorate.infer.clauses.valuations import random_valuations
 from quorate.interpret.instance import Instance, Valuation, default_instance, instantiate
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import is_node_or_counted_order
-from quorate.language.analyses.unbounded import bound_offsets
+from quorate.language.analyses.unbounded_orders import is_node_or_counted_order
+from quorate.language.analyses.unbounded_types import bound_offsets
 from quorate.language.passes.claims import without_liveness, without_safety
 from quorate.language.traverse import walk_parts
 from quorate.source import SpecError

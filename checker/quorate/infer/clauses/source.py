@@ -35,7 +35,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import Interpreter, State, state_readers
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import can_be_lemma
+from quorate.language.analyses.unbounded_types import can_be_lemma
 from quorate.language.traverse import subterms, walk_with_callees
 from quorate.search.engine import Unavailable
 from quorate.source import SpecError

@@ -10,8 +10,8 @@ from itertools import combinations, islice, starmap
 from quorate.infer.clauses.instances import stores_integers
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.sizes import size_constants
+from quorate.language.analyses.unbounded_orders import node_types
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Sort, instance_sorts
 from quorate.prove.logic.terms import Term

@@ -12,9 +12,9 @@ from typing import NamedTuple, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.liveness import liveness_formulas
-from quorate.language.analyses.unbounded import type_bounds_read
+from quorate.language.analyses.unbounded_orders import node_types
+from quorate.language.analyses.unbounded_types import type_bounds_read
 from quorate.language.traverse import children, expressions, statements
 
 

@@ -14,10 +14,10 @@ from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.changes import system_variable_reads
-from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import guard_against_order_ends, passed_orders
-from quorate.language.analyses.unbounded import can_disable
+from quorate.language.analyses.unbounded_orders import node_types
+from quorate.language.analyses.unbounded_types import can_disable
 from quorate.language.ir import build
 from quorate.language.traverse import free_uids, walk_with_callees, with_fresh_uids
 

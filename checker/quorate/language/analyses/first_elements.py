@@ -11,7 +11,7 @@ from typing import assert_never
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.defaults import default_value
-from quorate.language.analyses.endless import without_unused_parts
+from quorate.language.analyses.unbounded_orders import without_unused_parts
 from quorate.language.ir import build
 from quorate.language.traverse import walk_parts, walk_with_callees
 from quorate.source import Span

@@ -12,8 +12,8 @@ from dataclasses import fields, replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.canonical import canonical_form
 from quorate.language.traverse import Body, map_body, walk_parts, without_unused_lets
 from quorate.source import Span

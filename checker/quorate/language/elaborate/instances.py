@@ -8,7 +8,7 @@ from typing import NoReturn, TypeAlias, assert_never, get_args
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.unbounded import unbounded_types_in
+from quorate.language.analyses.unbounded_types import unbounded_types_in
 from quorate.language.elaborate.context import BrokenName, ElaborationFailed, EnumValue, Scope, TypeName
 from quorate.language.elaborate.formulas import members, unions
 from quorate.language.elaborate.formulas.arguments import Arguments

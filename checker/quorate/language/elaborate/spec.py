@@ -12,7 +12,7 @@ from typing import Literal, assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.unbounded import unbounded_type_errors
+from quorate.language.analyses.unbounded_types import unbounded_type_errors
 from quorate.language.elaborate import assertions
 from quorate.language.elaborate.context import (
     BrokenName,
@@ -52,7 +52,7 @@ from quorate.language.elaborate.system.taken_formulas import Draft, TakenFormula
 from quorate.language.elaborate.type_trees import check_storable, elaborate_type
 from quorate.language.ir import build
 from quorate.language.name_uses import NameUses
-from quorate.language.passes.peeks import replace_transit_reads_by_sent
+from quorate.language.passes.transit_reads import replace_transit_reads_by_sent
 from quorate.language.passes.unbounded import assume_sufficient_bounds
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s

@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.expressions import conjuncts
-from quorate.language.analyses.unbounded import unbounded_types_in
+from quorate.language.analyses.unbounded_types import unbounded_types_in
 from quorate.language.ir import build
 from quorate.language.traverse import Body, map_body
 

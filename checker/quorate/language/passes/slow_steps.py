@@ -16,9 +16,9 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.enabled import EnabledConditions
-from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.expanded_size import ExpandedSizes
 from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.analyses.unbounded_orders import node_types
 from quorate.language.ir import build
 from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.traverse import substitute, walk_with_callees, with_fresh_uids

@@ -17,13 +17,13 @@ from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.failures import RangeAnalysis
 from quorate.language.analyses.order_bounds import guard_against_order_ends
 from quorate.language.analyses.preconditions import Preconditions, assume_premise
 from quorate.language.analyses.ranges import has_value_formula
-from quorate.language.analyses.unbounded import (
+from quorate.language.analyses.unbounded_orders import node_orders
+from quorate.language.analyses.unbounded_types import (
     can_disable,
     instance_type_bounds,
     type_bounds_read,

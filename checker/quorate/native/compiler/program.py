@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.bounds import Bound, EndOf
-from quorate.language.analyses.endless import node_orders
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import footprints
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, AffectedGoals

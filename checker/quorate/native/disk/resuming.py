@@ -11,8 +11,8 @@ from functools import partial
 from itertools import islice
 
 from quorate.language import canonical, ir
-from quorate.language.analyses.endless import node_orders, stepped_orders
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.unbounded_orders import node_orders, stepped_orders
 from quorate.native.compiler.lower.encoding import VALUATION_FIELD
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
 from quorate.native.compiler.program import Program

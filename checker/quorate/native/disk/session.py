@@ -13,10 +13,10 @@ from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, 
 from quorate.native.disk.errors import ListsTooShort, SearchSuspended, resume_error
 from quorate.native.disk.from_memory import MemoryLevels
 from quorate.native.disk.levels import LevelSearch
+from quorate.native.disk.monitoring import POLL_SECONDS, DiskMonitor
 from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
-from quorate.native.disk.watching import POLL_SECONDS, DiskMonitor
 from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, run_in_thread
 from quorate.native.models import GeneratedModel
 from quorate.search.answer import Answer, End

@@ -10,9 +10,9 @@ from quorate.bounds import Bound, EndOf
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 from quorate.language import ir
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import fairness_representatives
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.native.compiler.interchangeable_sorts import PermutedSort
 from quorate.native.compiler.shapes import UnsupportedError
 from quorate.native.evaluator.code import Code, Term

@@ -11,9 +11,9 @@ from quorate.language import types as ty
 from quorate.language.traverse import walk_parts
 from quorate.prove.counting.facts import CountingFact, FactSearch, arithmetic_premises
 from quorate.prove.counting.first_order import SizeRemover, has_count
+from quorate.prove.counting.formatting import fact_text
 from quorate.prove.counting.regions import element_variable, membership_formula, sort_size_term, to_region_arithmetic
 from quorate.prove.counting.thresholds import COUNTING
-from quorate.prove.counting.wording import fact_text
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
 from quorate.prove.logic.evaluate import counted_type

@@ -22,7 +22,7 @@ from quorate.interpret.witness import explain_false
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ghost_start import ghost_start
-from quorate.language.analyses.unbounded import unbounded_types
+from quorate.language.analyses.unbounded_types import unbounded_types
 from quorate.language.ir import build
 from quorate.prove.failures.deciding_reads import DecidingReads
 from quorate.prove.failures.from_lists import circular_premises

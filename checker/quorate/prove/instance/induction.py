@@ -21,8 +21,8 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import reload_with_warnings
 from quorate.language.passes.history import HistoryErrors
-from quorate.language.passes.peeks import transit_variables_read
 from quorate.language.passes.pipelines import prepare_for_instance
+from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.language.traverse import subterms, walk_with_callees
 from quorate.prove.instance.queries import RunQuery, Statement, StatementKind
 from quorate.prove.instance.unrolling import Unrolling

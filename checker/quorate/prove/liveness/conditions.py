@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from quorate.language import ir
-from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.prove.liveness.claim import LivenessClaim
 from quorate.prove.liveness.orders import missing_maximum_reasons, order_count_reasons, order_size_reasons
 from quorate.prove.liveness.unsupported import unsupported_reason

@@ -20,7 +20,7 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import control_paths_of
 from quorate.prove.liveness.claim import LivenessClaim
-from quorate.prove.liveness.ends import ending_orders
+from quorate.prove.liveness.order_ends import ending_orders
 from quorate.prove.planning.known_start import is_start_known
 from quorate.prove.planning.obligations import Obligation
 from quorate.source import Span

@@ -16,8 +16,8 @@ from quorate.language import types as ty
 from quorate.language.control_paths import Path, control_paths_of
 from quorate.language.ir import build
 from quorate.prove.liveness.claim import LivenessClaim
-from quorate.prove.liveness.ends import ending_orders
 from quorate.prove.liveness.helpful import FairAction, HelpfulSteps
+from quorate.prove.liveness.order_ends import ending_orders
 from quorate.prove.liveness.ranking import RankingSetFormulas, unrestricted_binder
 from quorate.prove.liveness.simplify import simplify_quantifiers
 from quorate.prove.logic import terms as t

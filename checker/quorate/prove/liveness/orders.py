@@ -20,9 +20,9 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.expressions import conjuncts
 from quorate.language.analyses.finiteness import Finiteness
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.load import load_abstract_spec
 from quorate.language.refinement.names import name_in_refinement
 from quorate.language.traverse import subterms, walk_parts, walk_with_callees

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.language.analyses.endless import unbounded_orders
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.prove.liveness.claim import liveness_claims
 from quorate.prove.liveness.conditions import find_proof_obstacle
 from quorate.prove.liveness.obligations import RankingObligations

@@ -7,13 +7,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from quorate.interpret.replay import span_place as place_of
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.finiteness import Finiteness
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.traverse import walk_parts
 from quorate.prove.kernel import AcceptedProof, MissingWitness
 from quorate.prove.liveness.claim import LivenessClaim, liveness_claims
 from quorate.prove.liveness.conditions import find_proof_obstacle
-from quorate.prove.liveness.ends import OrderEndAnalysis
+from quorate.prove.liveness.order_ends import OrderEndAnalysis
 from quorate.prove.liveness.orders import finite_only_properties
 from quorate.prove.liveness.unsupported import unsupported_reason
 from quorate.prove.planning.obligations import ProofPlan

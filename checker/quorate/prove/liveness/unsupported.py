@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language.analyses.liveness import monitored_steps
-from quorate.language.analyses.unbounded import unbounded_types
+from quorate.language.analyses.unbounded_types import unbounded_types
 
 
 def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:

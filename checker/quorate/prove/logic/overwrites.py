@@ -13,8 +13,8 @@ from typing import Protocol, TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import unbounded_orders
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.ir import build
 from quorate.language.traverse import free_uids
 from quorate.prove.logic import terms as t

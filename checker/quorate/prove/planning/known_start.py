@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from quorate.language import ir
 from quorate.language.ir import build
-from quorate.language.passes.peeks import transit_variables_read
+from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.language.traverse import walk_with_callees
 
 

@@ -31,9 +31,9 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, RangeEnds, SymbolicValue, has_range
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.constraints import Constraints
-from quorate.prove.planning.guidance import ClauseGoal, HintApplier
 from quorate.prove.planning.known_start import is_step_known
 from quorate.prove.planning.network import laws_of_queues, messages_were_sent_formula
+from quorate.prove.planning.proof_hints import ClauseGoal, HintApplier
 from quorate.prove.planning.quorums import compared_quorums, quorum_extensionality_axiom, quorum_intersection_axioms
 from quorate.prove.planning.refusals import (
     Refusal,

@@ -12,7 +12,7 @@ from quorate.prove.kernel import AcceptedProof, MissingWitness
 from quorate.prove.liveness.results import liveness_notes, liveness_results
 from quorate.prove.planning.obligations import ProofPlan, invariants_and_lemmas
 from quorate.prove.reporting.proof_graph import proof_graph
-from quorate.prove.reporting.remarks import ProofWarnings
+from quorate.prove.reporting.proof_warnings import ProofWarnings
 from quorate.prove.solver.results import DischargeResult, to_obligation_result
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.notes import Note, NoteKind, note_text

@@ -20,7 +20,7 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import EnabledStep, FailedStep, State, cutoff_as_error, state_readers
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.prove.liveness.ends import ending_orders
+from quorate.prove.liveness.order_ends import ending_orders
 from quorate.prove.planning.known_start import drop_unknown_start_conditions, is_step_known
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import TooCostly

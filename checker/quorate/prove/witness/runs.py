@@ -25,7 +25,7 @@ from quorate.language.analyses.ranges import nonempty_type_conditions
 from quorate.language.ir import build
 from quorate.language.passes.pipelines import prepare_for_fair_graphs
 from quorate.prove.kernel import MissingWitness
-from quorate.prove.liveness.ends import OrderEndAnalysis, clause_conditions, premise_of
+from quorate.prove.liveness.order_ends import OrderEndAnalysis, clause_conditions, premise_of
 from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.values import SymbolicValue
 from quorate.prove.planning.assumptions import Assumption
@@ -41,7 +41,7 @@ from quorate.prove.witness.proposals import (
 )
 from quorate.prove.witness.start import InitialStateSearch
 from quorate.search.answer import TooManyStates
-from quorate.search.liveness.questions import UndefinedFormula
+from quorate.search.liveness.queries import UndefinedFormula
 from quorate.support.work import PER_SECOND, Meter
 
 _WORK_PER_INSTANCE = PER_SECOND // 2  # for each instance

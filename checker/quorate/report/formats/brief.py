@@ -10,11 +10,11 @@ import json
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from quorate.report.arrivals import arrival_marks
+from quorate.report.explanation import key_steps
 from quorate.report.formats.json import BRIEF_FORMAT, JsonObject, diagnostics_to_json, encode
 from quorate.report.results import Report, Result
 from quorate.report.shared_runs import SharedRun, shared_runs, trace_length
 from quorate.report.stored_names import is_about_start
-from quorate.report.story import key_steps
 from quorate.report.text import conform, exploration, proof, repair
 from quorate.report.text.look import describe_trials
 from quorate.report.text.state_changes import brief_text as value_text

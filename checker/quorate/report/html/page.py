@@ -16,13 +16,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.report.arrivals import arrival_marks
+from quorate.report.explanation import RunExplanation, explain_run
 from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, build_diagram, empty_diagram
 from quorate.report.html.openings import TONES, PageHeader, page_headers
 from quorate.report.processes import infer_processes, is_of_module
 from quorate.report.results import KNOWN_GAP, Report, Result, verdict_result
 from quorate.report.shared_runs import SharedRun, shared_runs, trace_length
 from quorate.report.stored_names import handled_message_type
-from quorate.report.story import RunExplanation, explain_run
 from quorate.report.text import conform, exploration, proof
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.guarantees import proof_scope_table

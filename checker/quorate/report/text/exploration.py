@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from quorate.bounds import Bound, Constraint, Limit, parse_bound
+from quorate.report.explanation import key_steps
 from quorate.report.shared_runs import SharedRun, shared_runs
-from quorate.report.story import key_steps
 from quorate.report.text.coverage import coverage_blocks
+from quorate.report.text.explanation import render_ending
 from quorate.report.text.state_changes import brief_text
-from quorate.report.text.story import render_ending
 from quorate.report.text.style import (
     NBSP,
     Cell,

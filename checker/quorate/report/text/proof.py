@@ -7,8 +7,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from quorate.report.explanation import key_steps
 from quorate.report.stored_names import is_about_statement, negated_name, range_variable
-from quorate.report.story import key_steps
+from quorate.report.text.explanation import render_ending
 from quorate.report.text.exploration import (
     PART_OF_A_PROOF,
     PROOF_SCOPES,
@@ -19,7 +20,6 @@ from quorate.report.text.exploration import (
 )
 from quorate.report.text.guarantees import guarantees_table, proof_scope_table
 from quorate.report.text.state_changes import brief_text
-from quorate.report.text.story import render_ending
 from quorate.report.text.style import Cell, Style, format_seconds, paint_answer, printable, table
 from quorate.report.text.trace import DEFAULT_VIEW, View, message_text, render_trace
 from quorate.report.text.translations import name_stale_translations

@@ -15,7 +15,7 @@ from quorate.search.capabilities import Accepts, Preserves
 from quorate.search.engine import Engine
 from quorate.search.interpreted.search import Limits, Monitor, search
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.liveness.questions import FairRuns
+from quorate.search.liveness.queries import FairRuns
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.problem import Goal, Options, Problem
 from quorate.search.progress import OnProgress

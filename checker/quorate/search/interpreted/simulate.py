@@ -22,8 +22,8 @@ from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.check import Extent, to_verdict
+from quorate.search.interpreted.excluded_starts import with_excluded_starts
 from quorate.search.interpreted.history_errors import unchecked_history_notes
-from quorate.search.interpreted.left_out import with_excluded_starts
 from quorate.search.problem import Options, Problem, problem
 from quorate.search.progress import OnProgress, Progress
 from quorate.search.reporting.unchecked import with_unchecked_liveness

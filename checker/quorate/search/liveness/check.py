@@ -19,8 +19,8 @@ from quorate.language.passes.recurrences import without_violation_tick
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.assumptions import assumption_notes, fair_actions, join_words
 from quorate.search.liveness.diagnosis import Diagnosis
+from quorate.search.liveness.disproving.classification import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.confirmation import RunClassifier
-from quorate.search.liveness.disproving.judgement import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.larger_instances import LargerInstances
 from quorate.search.liveness.graphs import Graph, smallest_graphs, unsupported_results
 from quorate.search.liveness.obstacles import (
@@ -32,8 +32,8 @@ from quorate.search.liveness.obstacles import (
 )
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
-from quorate.search.liveness.proving.wider import OverApproximation
-from quorate.search.liveness.questions import FairRuns, FoundRun, GraphUnfinished, RunQuery, RunsOf, UndefinedFormula
+from quorate.search.liveness.proving.over_approximation import OverApproximation
+from quorate.search.liveness.queries import FairRuns, FoundRun, GraphUnfinished, RunQuery, RunsOf, UndefinedFormula
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.results import LivenessResults, liveness_result, result_of_error, undecided_result
 from quorate.search.liveness.vacuity import contradiction_reason, dead_end_note, vacuity_reason

@@ -12,8 +12,8 @@ from quorate.interpret.metered import MeteredInterpreter
 from quorate.interpret.replay import span_text
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.liveness import original_action_numbers
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
 from quorate.language.passes.recurrences import is_recurrence_action, without_violation_tick
 from quorate.language.passes.slow_steps import is_slow
@@ -33,8 +33,8 @@ from quorate.search.liveness.obstacles import (
 )
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction.check import Failure
-from quorate.search.liveness.proving.wider import OverApproximation
-from quorate.search.liveness.questions import FairRuns, FoundRun
+from quorate.search.liveness.proving.over_approximation import OverApproximation
+from quorate.search.liveness.queries import FairRuns, FoundRun
 from quorate.search.liveness.replay import loop_from_state, unserved_groups
 from quorate.search.liveness.vacuity import quantifies_over_nothing, vacuity_reason
 from quorate.support.budget import Stopped

@@ -12,8 +12,8 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
 from quorate.language import ir
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.liveness import fairness_representatives
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.passes.limits import with_limits
 from quorate.support.frozen import frozen
 

@@ -14,7 +14,7 @@ from quorate.language.passes.pipelines import prepare_for_fair_graphs, prepare_f
 from quorate.language.passes.resending import resending_preserves_verdict
 from quorate.search.liveness.bound_names import computes_integers, with_exact_ranges
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.liveness.questions import FairRuns, RunsOf
+from quorate.search.liveness.queries import FairRuns, RunsOf
 from quorate.search.liveness.resent import ResentRuns
 from quorate.search.liveness.results import undecided_result
 from quorate.support.frozen import frozen

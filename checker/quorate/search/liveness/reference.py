@@ -14,9 +14,9 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.search.liveness.fair_runs import RunPattern, find_fair_run, path_to_dead_end, shortest_path
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.liveness.leads import truncated_runs
-from quorate.search.liveness.questions import FoundRun, RunQuery, TruncatedRun, UndefinedFormula
+from quorate.search.liveness.queries import FoundRun, RunQuery, TruncatedRun, UndefinedFormula
 from quorate.search.liveness.state_space import build_state_space
+from quorate.search.liveness.truncated_runs import truncated_runs
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget
 

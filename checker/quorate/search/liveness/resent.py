@@ -22,7 +22,7 @@ from quorate.language.passes.links import transit_variable_name
 from quorate.language.traverse import assigned_variables
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.labelling import label_fair_run
-from quorate.search.liveness.questions import FoundRun, RunQuery, RunsOf, TruncatedRun, UndefinedFormula
+from quorate.search.liveness.queries import FoundRun, RunQuery, RunsOf, TruncatedRun, UndefinedFormula
 
 _Copy: TypeAlias = tuple[str, int | None, Value]
 """A message in transit: its variable, its receiver unless the message names that, and the message."""

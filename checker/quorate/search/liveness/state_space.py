@@ -11,7 +11,7 @@ from quorate.search.answer import TooManyStates
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep
 from quorate.search.liveness.fair_runs import RunPattern, shortest_path
 from quorate.search.liveness.fair_steps import FairSteps, Group
-from quorate.search.liveness.questions import UndefinedFormula, counting_states_on_stop
+from quorate.search.liveness.queries import UndefinedFormula, counting_states_on_stop
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.frozen import frozen

@@ -9,7 +9,7 @@ from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.search.liveness.advice import step_name
-from quorate.search.liveness.questions import FairRuns, RunQuery
+from quorate.search.liveness.queries import FairRuns, RunQuery
 from quorate.verdict.notes import Note, NoteKind, note_text
 
 _MAX_STEPS = 12  # that a note names

@@ -17,10 +17,10 @@ from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, 
 from quorate.native.disk.engine import disk_errors, run_on_shards
 from quorate.native.disk.errors import DiskError, ListsTooShort, SearchSuspended, resume_error
 from quorate.native.disk.levels import LevelSearch
+from quorate.native.disk.monitoring import DiskMonitor
 from quorate.native.disk.results import DiskResults
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
-from quorate.native.disk.watching import DiskMonitor
 from quorate.native.engine import settings_from_options
 from quorate.native.kernels import include_line
 from quorate.native.library import Stop, run_in_thread

@@ -8,15 +8,15 @@ from itertools import pairwise
 
 from quorate.interpret.replay import span_place
 from quorate.source import Span
-from quorate.tla.clashes import incomparable_within
 from quorate.tla.direct.liveness import Lasso
 from quorate.tla.direct.runtime import NoValue, Row
 from quorate.tla.direct.system import Claim, ClaimLevel, System
 from quorate.tla.direct.traces import TraceBuilder, TraceFormatter
 from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
+from quorate.tla.incomparable import incomparable_within
 from quorate.tla.reference import Evaluator
+from quorate.tla.reference.lazy_sets import incomparable_error
 from quorate.tla.reference.temporal import Form
-from quorate.tla.reference.unlisted import incomparable_error
 from quorate.tla.resolve.model import Model
 from quorate.tla.slicing import add_key_steps
 from quorate.tla.values import LEVEL, State

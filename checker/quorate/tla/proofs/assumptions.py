@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping
 from itertools import chain, islice, permutations, product
 from typing import TypeAlias
 
-from quorate.tla.runs import VerdictMapper
 from quorate.tla.translate.terms import Constant
 from quorate.tla.values import Function, ModelValue, Value
+from quorate.tla.verdict_mapping import VerdictMapper
 
 _MAX_RENAMINGS = 5040  # all of those of seven model values
 

@@ -13,7 +13,7 @@ from typing import Literal, NamedTuple
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
-from quorate.language.analyses.unbounded import type_bounds_read, unbounded_types_in
+from quorate.language.analyses.unbounded_types import type_bounds_read, unbounded_types_in
 from quorate.language.formula_printer import strip_lift
 from quorate.language.ir import build
 from quorate.language.traverse import children, free_uids, rewrite_bottom_up, substitute

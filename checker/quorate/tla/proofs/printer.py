@@ -16,7 +16,7 @@ from quorate.export.terms import AND, OPEN, OR, Row, Tla, call, head_and_body, i
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
-from quorate.language.analyses.unbounded import type_bounds_read
+from quorate.language.analyses.unbounded_types import type_bounds_read
 from quorate.language.ir import build
 from quorate.language.load import with_total_maps
 from quorate.tla.proofs.expansion import expand

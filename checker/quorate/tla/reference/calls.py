@@ -9,10 +9,10 @@ from typing import Any, TypeAlias
 from quorate.tla.effects.operators import EFFECTS, RANDOM
 from quorate.tla.effects.printing import describe_unprinted, format_line
 from quorate.tla.errors import EarlyRead, Forbidden, Refusal, TooLarge, Unsupported
+from quorate.tla.reference.lazy_sets import LazyFunction, LazySet, wrong_kind_error
 from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, compile_unsupported, with_arity, with_place
 from quorate.tla.reference.scopes import InstanceVariable, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import LazyFunction, LazySet, wrong_kind_error
 from quorate.tla.values import PRINTING, State
 
 Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]

@@ -11,9 +11,9 @@ from quorate.tla.effects.host import Host
 from quorate.tla.effects.json_values import write_json
 from quorate.tla.effects.operators import CONVERSIONS, Effect
 from quorate.tla.errors import Refusal, Undefined
+from quorate.tla.reference.lazy_sets import LazySet, check_size, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import NOW, VOLATILE, Machine, Rule, compile_unsupported, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import LazySet, check_size, enumerate_set, wrong_kind_error
 from quorate.tla.values import LEVEL, Function, Value, is_same, make_function
 
 

@@ -10,6 +10,7 @@ from typing import Any
 from quorate.source import Span
 from quorate.tla.errors import FalseAssertion, PerhapsUndefined, Undefined, Unsupported
 from quorate.tla.reference.calls import compile_operator
+from quorate.tla.reference.lazy_sets import MAX_ELEMENTS, AnySet, LazyFunction, LazySet, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import (
     Cell,
     Machine,
@@ -22,7 +23,6 @@ from quorate.tla.reference.machine import (
 )
 from quorate.tla.reference.sets import binder_frames, cartesian_product, compile_sorted_elements, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import MAX_ELEMENTS, AnySet, LazyFunction, LazySet, enumerate_set, wrong_kind_error
 from quorate.tla.values import FOLDS, Function, make_function
 
 _COMPOUND = frozenset, tuple, Function

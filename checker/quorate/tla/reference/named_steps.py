@@ -13,10 +13,7 @@ from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.errors import FalseAssertion, IncompleteAction, Refusal, Unsupported
-from quorate.tla.reference.calls import compile_entry, too_deep_error
-from quorate.tla.reference.expressions import compile_arm_choice
-from quorate.tla.reference.machine import Machine, with_place
-from quorate.tla.reference.outline import (
+from quorate.tla.reference.action_index import (
     WILDCARDS,
     ActionIndex,
     Mark,
@@ -26,6 +23,9 @@ from quorate.tla.reference.outline import (
     is_call,
     picks_of,
 )
+from quorate.tla.reference.calls import compile_entry, too_deep_error
+from quorate.tla.reference.expressions import compile_arm_choice
+from quorate.tla.reference.machine import Machine, with_place
 from quorate.tla.reference.reasons import Reason, reason_for
 from quorate.tla.reference.sets import binder_frames
 from quorate.tla.reference.steps import compile_step

@@ -6,11 +6,11 @@ import operator
 from collections.abc import Callable
 from typing import Any
 
-from quorate.tla.clashes import incomparable_kinds
 from quorate.tla.errors import Refusal, TooLarge, Undefined
+from quorate.tla.incomparable import incomparable_kinds
+from quorate.tla.reference.lazy_sets import check_size, incomparable_error, wrong_kind_error
 from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import check_size, incomparable_error, wrong_kind_error
 from quorate.tla.values import Function, entries, make_function
 
 _MAX_BITS = 63

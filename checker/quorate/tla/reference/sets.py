@@ -8,12 +8,10 @@ from itertools import chain, combinations, product
 from math import prod
 from typing import Any
 
-from quorate.tla.clashes import KINDS, IncomparableKinds, have_same_kinds, incomparable_with_element
 from quorate.tla.errors import Refusal, Unsupported
+from quorate.tla.incomparable import KINDS, IncomparableKinds, have_same_kinds, incomparable_with_element
 from quorate.tla.reference.calls import unfold
-from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place, with_uncertain_errors
-from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.reference.unlisted import (
+from quorate.tla.reference.lazy_sets import (
     MAX_ELEMENTS,
     AnySet,
     LazyFunction,
@@ -23,6 +21,8 @@ from quorate.tla.reference.unlisted import (
     incomparable_error,
     wrong_kind_error,
 )
+from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place, with_uncertain_errors
+from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import Function, entries, make_function
 
 _SMALL_SET_SIZE = 64

@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import Any
 
 from quorate.source import Span
-from quorate.tla.clashes import incomparable_kinds, incomparable_with_element
+from quorate.tla.incomparable import incomparable_kinds, incomparable_with_element
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.expressions import Definition, Op
 from quorate.tla.values import Function, Order, Value, entries, has_one_text, is_same, make_function, mixes_kinds

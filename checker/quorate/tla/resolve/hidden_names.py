@@ -10,7 +10,7 @@ from tree_sitter import Node
 
 from quorate.tla.errors import BadModule
 from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
-from quorate.tla.resolve.omitted import omitted_operators
+from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import child, children, name_of
 
 _Names: TypeAlias = dict[str, str]

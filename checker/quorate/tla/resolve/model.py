@@ -24,8 +24,8 @@ from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, walk_reachable
 from quorate.tla.resolve.hidden_names import ShadowingCheck
+from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.nested import find_enclosing_scope, unsupported_use_error
-from quorate.tla.resolve.omitted import omitted_operators
 from quorate.tla.resolve.reader import BUILT_IN, Reader, function_binder, literal, unsupported_expr
 from quorate.tla.resolve.scopes import (
     Alias,

@@ -23,7 +23,7 @@ from quorate.tla.errors import (
 )
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
-from quorate.tla.resolve.omitted import omitted_operators
+from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import Instance, Meaning, Scope, child, children, name_of, symbol_name
 from quorate.tla.values import ONLY_IN_LIBRARY, Order, Value
 

@@ -16,7 +16,7 @@ from tree_sitter import Node
 from quorate.source import Diagnostic, Severity, did_you_mean
 from quorate.support.plurals import count
 from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
-from quorate.tla.resolve.omitted import omitted_operators
+from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import child, children, name_of, symbol_name
 
 

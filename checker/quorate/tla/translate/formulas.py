@@ -12,10 +12,15 @@ from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
 from quorate.tla.translate import functions, logic, sets
 from quorate.tla.translate.actions import ActionTranslator
 from quorate.tla.translate.calls import CallTranslator
-from quorate.tla.translate.clashes import are_incomparable, exists_in, fail_if_incomparable, has_incomparable_element
 from quorate.tla.translate.context import Context, errors_at, prime_term
 from quorate.tla.translate.definedness import strict_operands, with_operands
 from quorate.tla.translate.identifiers import note_operand
+from quorate.tla.translate.incomparable import (
+    are_incomparable,
+    exists_in,
+    fail_if_incomparable,
+    has_incomparable_element,
+)
 from quorate.tla.translate.membership import translate_membership
 from quorate.tla.translate.parameters import Parameters
 from quorate.tla.translate.reductions import reduce_fold

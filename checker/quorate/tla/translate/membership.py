@@ -7,9 +7,9 @@ from collections.abc import Callable
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Level, Op
 from quorate.tla.translate import functions, logic, sets
-from quorate.tla.translate.clashes import kind_of, may_be_incomparable
 from quorate.tla.translate.context import Context
 from quorate.tla.translate.definedness import with_operands
+from quorate.tla.translate.incomparable import kind_of, may_be_incomparable
 from quorate.tla.translate.logic import conjunction, disjunction, equality
 from quorate.tla.translate.terms import FALSE, TRUE, Form, Term, boolean, number
 from quorate.tla.translate.types import Boolean, Enum, Indexed, Integer, Map, Record, SetOf, Tuple, is_sequence

@@ -8,7 +8,7 @@ from dataclasses import replace
 from itertools import islice, product
 
 from quorate.infer.clauses.conjectures import Conjecture
-from quorate.infer.clauses.derivation.anchors import Antecedent, Antecedents
+from quorate.infer.clauses.derivation.antecedents import Antecedent, Antecedents
 from quorate.infer.clauses.derivation.chaining import WriteSite
 from quorate.infer.clauses.derivation.facts import Fact, add_definedness_guards, fact_body
 from quorate.infer.clauses.derivation.rules import AntecedentRules

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from quorate.infer.clauses.derivation.anchors import Antecedent, Antecedents, place_value_pairs
+from quorate.infer.clauses.derivation.antecedents import Antecedent, Antecedents, place_value_pairs
 from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.steps import Step, Write
 from quorate.infer.clauses.derivation.terms import Term

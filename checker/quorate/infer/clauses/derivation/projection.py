@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import combinations, islice, product
 
-from quorate.infer.clauses.derivation.anchors import place_value_pairs
+from quorate.infer.clauses.derivation.antecedents import place_value_pairs
 from quorate.infer.clauses.derivation.chaining import WriteSite
 from quorate.infer.clauses.derivation.facts import Fact, pointwise_facts
 from quorate.infer.clauses.derivation.terms import Term

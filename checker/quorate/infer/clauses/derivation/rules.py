@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations, product
 
-from quorate.infer.clauses.derivation.anchors import Antecedents, is_tag
+from quorate.infer.clauses.derivation.antecedents import Antecedents, is_tag
 from quorate.infer.clauses.derivation.chaining import WriteSite
 from quorate.infer.clauses.derivation.facts import Fact, add_definedness_guards, fact_body, pointwise_facts
 from quorate.infer.clauses.derivation.projection import Projection

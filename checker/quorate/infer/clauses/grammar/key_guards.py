@@ -10,7 +10,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.preconditions import Preconditions
 from quorate.language.analyses.ranges import in_range_conditions
-from quorate.language.analyses.unbounded import unbounded_types_in
+from quorate.language.analyses.unbounded_types import unbounded_types_in
 from quorate.language.traverse import free_uids
 
 

@@ -10,7 +10,7 @@ from typing import NoReturn, TypeAlias
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
-from quorate.language.analyses.unbounded import unbounded_types_in
+from quorate.language.analyses.unbounded_types import unbounded_types_in
 from quorate.language.elaborate.context import NeedsType, Scope, SuggestedValue
 from quorate.language.elaborate.formulas import maps, members, operators, tested_options
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, binder_use

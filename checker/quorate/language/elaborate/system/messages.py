@@ -21,7 +21,7 @@ from quorate.language.elaborate.system.network import BroadcastReceivers, Networ
 from quorate.language.elaborate.system.outboxes import Outbox
 from quorate.language.elaborate.system.rounds import Rounds
 from quorate.language.ir import build
-from quorate.language.passes.peeks import reads_noticing_repeated_lies
+from quorate.language.passes.transit_reads import reads_noticing_repeated_lies
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.idioms import unused_names
 from quorate.language.traverse import walk_with_callees, with_fresh_uids

@@ -10,7 +10,7 @@ from quorate.interpret.instance import Instance
 from quorate.language import types as ty
 from quorate.language.analyses.expanded_size import ExpandedSizes, UseCounts
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.protection import GuardedDefinedness
+from quorate.language.analyses.guarded_definedness import GuardedDefinedness
 from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.language.traverse import walk_parts
 from quorate.native.compiler import code_tree as c

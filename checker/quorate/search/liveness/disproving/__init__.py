@@ -6,7 +6,8 @@ proposers that preempt each other with higher ballots, `Ballot = 3`, and the pro
 * `longer/` classifies the runs of the instance. One may stop at the last ballot, where no proposer can pick a higher
   one.
   With a longer order, that fair step is enabled, so the run is refuted.
-* `endless/` looks for runs that leave the instance. It finds that the proposers can take turns, and shows that they can
+* `unbounded/` looks for runs that leave the instance. It finds that the proposers can take turns, and shows that they
+  can
   do so forever, so this run is confirmed.
 
 `larger_instances` repeats the ordinary search with more timeouts and greater numbers.

@@ -9,16 +9,22 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.language.analyses.endless import unbounded_orders
+from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.search.liveness.advice import fairness_advice
-from quorate.search.liveness.disproving.endless.find import UnboundedRunSearch
-from quorate.search.liveness.disproving.judgement import Classification, ConfirmedRun, Evidence, OpenRun, RefutedRun
+from quorate.search.liveness.disproving.classification import (
+    Classification,
+    ConfirmedRun,
+    Evidence,
+    OpenRun,
+    RefutedRun,
+)
 from quorate.search.liveness.disproving.longer.bounds import Bounds, bounds_of
 from quorate.search.liveness.disproving.longer.fairness import LongerOrders, order_end_reason
+from quorate.search.liveness.disproving.unbounded.find import UnboundedRunSearch
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.labelling import label_fair_run
 from quorate.search.liveness.proving import scope
-from quorate.search.liveness.questions import FoundRun
+from quorate.search.liveness.queries import FoundRun
 from quorate.search.liveness.replay import checked_loop, violation_of
 from quorate.search.liveness.results import violation_result
 from quorate.search.problem import Options

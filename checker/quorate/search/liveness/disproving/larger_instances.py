@@ -12,9 +12,7 @@ from dataclasses import replace
 
 from quorate.bounds import Limit
 from quorate.language import ir
-from quorate.search.liveness.disproving.confirmation import RunClassifier
-from quorate.search.liveness.disproving.endless.find import UnboundedRunSearch
-from quorate.search.liveness.disproving.judgement import (
+from quorate.search.liveness.disproving.classification import (
     BEYOND_INSTANCE,
     Classification,
     ConfirmedRun,
@@ -22,10 +20,12 @@ from quorate.search.liveness.disproving.judgement import (
     OpenRun,
     RefutedRun,
 )
+from quorate.search.liveness.disproving.confirmation import RunClassifier
 from quorate.search.liveness.disproving.longer.bounds import Bounds
+from quorate.search.liveness.disproving.unbounded.find import UnboundedRunSearch
 from quorate.search.liveness.graphs import smallest_graphs
-from quorate.search.liveness.proving.wider import OverApproximation
-from quorate.search.liveness.questions import FairRuns, RunQuery
+from quorate.search.liveness.proving.over_approximation import OverApproximation
+from quorate.search.liveness.queries import FairRuns, RunQuery
 from quorate.search.problem import Options
 from quorate.support.frozen import frozen
 from quorate.verdict.notes import note_text

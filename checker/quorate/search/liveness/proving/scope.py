@@ -16,15 +16,20 @@ from collections.abc import Collection, Iterator
 from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import enumerated_types, node_types, stepped_orders, without_unused_parts
 from quorate.language.analyses.liveness import monitored_steps
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.analyses.unbounded import type_bounds_read, unbounded_types, unbounded_types_in
+from quorate.language.analyses.unbounded_orders import (
+    enumerated_types,
+    node_types,
+    stepped_orders,
+    without_unused_parts,
+)
+from quorate.language.analyses.unbounded_types import type_bounds_read, unbounded_types, unbounded_types_in
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes.lies import has_equal_lies_bound
 from quorate.language.traverse import walk_with_callees
-from quorate.search.liveness.questions import FairRuns
+from quorate.search.liveness.queries import FairRuns
 
 ALLOWED = Allowlist(
     "the test for bounds that do not matter",

@@ -13,8 +13,8 @@ from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses import expanded_size
-from quorate.language.analyses.endless import counted_types, enumerated_types, without_unused_parts
-from quorate.language.analyses.unbounded import (
+from quorate.language.analyses.unbounded_orders import counted_types, enumerated_types, without_unused_parts
+from quorate.language.analyses.unbounded_types import (
     counter_type_name,
     instance_type_bounds,
     type_bounds_read,

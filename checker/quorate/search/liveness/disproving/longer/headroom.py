@@ -15,7 +15,7 @@ from dataclasses import replace
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import without_unused_parts
+from quorate.language.analyses.unbounded_orders import without_unused_parts
 from quorate.language.traverse import binders, children, computed_binders, walk_with_callees
 from quorate.search.liveness.disproving.longer.reach import FormulaReach, path_expressions
 from quorate.search.liveness.disproving.longer.start import InitialFacts

@@ -18,7 +18,7 @@ from quorate.interpret.domains import Domains
 from quorate.interpret.instance import Valuation
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_type_name
+from quorate.language.analyses.unbounded_types import counter_type_name
 from quorate.language.traverse import binders, children, computed_binders, expressions, statements
 
 

@@ -9,7 +9,7 @@ from typing import assert_never
 from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_type_name, unbounded_types
+from quorate.language.analyses.unbounded_types import counter_type_name, unbounded_types
 from quorate.language.traverse import binders, children, subterms
 from quorate.search.liveness.disproving.longer.numbers import is_broadcast
 

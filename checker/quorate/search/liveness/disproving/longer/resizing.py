@@ -14,7 +14,7 @@ from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_type_name, unbounded_types
+from quorate.language.analyses.unbounded_types import counter_type_name, unbounded_types
 
 
 def resized_interpreter(instance: Instance, spec: ir.Spec, sizes: Mapping[str, int]) -> Interpreter:

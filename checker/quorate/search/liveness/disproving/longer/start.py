@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import enumerated_types
+from quorate.language.analyses.unbounded_orders import enumerated_types
 from quorate.language.traverse import children, free_uids
 from quorate.support.frozen import frozen
 

@@ -24,7 +24,7 @@ from math import inf
 from typing import TypeAlias
 
 from quorate.search.liveness.proving.abstraction.graph import Edge, Graph, Node
-from quorate.search.liveness.proving.abstraction.pools import MessageRange
+from quorate.search.liveness.proving.abstraction.may_sets import MessageRange
 from quorate.search.liveness.proving.abstraction.shapes import Item, Shape
 from quorate.search.liveness.proving.abstraction.zones import ZERO, Point, Zone
 from quorate.support.graphs import strong_components

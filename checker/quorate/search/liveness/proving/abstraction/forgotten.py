@@ -12,8 +12,8 @@ from typing import Any, cast
 from quorate.interpret.domains import Domains, Value
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.endless import node_types
-from quorate.language.analyses.unbounded import type_bounds_read
+from quorate.language.analyses.unbounded_orders import node_types
+from quorate.language.analyses.unbounded_types import type_bounds_read
 from quorate.search.liveness.proving.abstraction.zones import Cases, Number, Opaque, point_of, refuse
 
 _MAX_CHOICES = 32  # for an item

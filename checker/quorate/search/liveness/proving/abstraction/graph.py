@@ -18,8 +18,8 @@ from typing import NamedTuple
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.search.liveness.proving.abstraction.layouts import Layout, Layouts, Move
+from quorate.search.liveness.proving.abstraction.may_sets import MaySets, MessageRange
 from quorate.search.liveness.proving.abstraction.network import Network
-from quorate.search.liveness.proving.abstraction.pools import MaySets, MessageRange
 from quorate.search.liveness.proving.abstraction.shapes import Growth, Item, Shape
 from quorate.search.liveness.proving.abstraction.steps import Effect, Stepper, Steps
 from quorate.search.liveness.proving.abstraction.system import ClauseSystem

@@ -17,8 +17,8 @@ from typing import TypeAlias
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.endless import node_types
 from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.analyses.unbounded_orders import node_types
 from quorate.language.traverse import walk_with_callees
 from quorate.search.liveness.proving.abstraction.shapes import Item, Shape
 from quorate.search.liveness.proving.abstraction.zones import AbstractionChanged, Unsupported

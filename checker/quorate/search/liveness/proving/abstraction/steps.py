@@ -19,13 +19,13 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State, cutoff_as_error, state_readers
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.endless import node_orders
 from quorate.language.analyses.liveness import fairness_representatives
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.search.liveness.proving.abstraction.evaluation import CaseEvaluator, SentMessages
 from quorate.search.liveness.proving.abstraction.forgotten import UnboundedDomains, is_counter
 from quorate.search.liveness.proving.abstraction.layouts import VARIABLES, Layout, Layouts, Region
+from quorate.search.liveness.proving.abstraction.may_sets import MessageRange
 from quorate.search.liveness.proving.abstraction.network import Link, Network
-from quorate.search.liveness.proving.abstraction.pools import MessageRange
 from quorate.search.liveness.proving.abstraction.shapes import Growth, Item, tuple_stripper
 from quorate.search.liveness.proving.abstraction.zones import ZERO, Point, Unsupported, Zone, point_of
 

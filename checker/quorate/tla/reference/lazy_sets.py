@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeAlias
 
-from quorate.tla.clashes import IncomparableKinds
 from quorate.tla.errors import TooLarge, Undefined
+from quorate.tla.incomparable import IncomparableKinds
 from quorate.tla.values import Function, ModelValue, Value
 
 MAX_ELEMENTS = 1_000_000

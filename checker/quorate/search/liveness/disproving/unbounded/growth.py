@@ -30,16 +30,16 @@ from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_type_name
-from quorate.search.liveness.disproving.endless.polynomials import (
+from quorate.language.analyses.unbounded_types import counter_type_name
+from quorate.search.liveness.disproving.longer.resizing import ValueResizer
+from quorate.search.liveness.disproving.unbounded.polynomials import (
     DependsOnUnknowns,
     Integer,
     Polynomial,
     Unknowns,
     leaves,
 )
-from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
-from quorate.search.liveness.disproving.longer.resizing import ValueResizer
+from quorate.search.liveness.disproving.unbounded.unrolling import RepeatedRun
 from quorate.search.liveness.fair_steps import FairSteps, Group
 from quorate.search.liveness.replay import checked_loop, loop_from_state, unserved_groups, violation_of
 

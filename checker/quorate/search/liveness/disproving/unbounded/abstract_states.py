@@ -9,7 +9,7 @@ from bisect import bisect_left
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from typing import NamedTuple, TypeAlias
 
-from quorate.search.liveness.disproving.endless.facts import Element, Placement, StatePart
+from quorate.search.liveness.disproving.unbounded.facts import Element, Placement, StatePart
 
 Ranks: TypeAlias = tuple[tuple[int, int], ...]
 

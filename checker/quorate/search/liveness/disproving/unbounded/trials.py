@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from quorate.search.liveness.disproving.endless.attempt import PropertySearch
-from quorate.search.liveness.disproving.endless.confirm import classify_loop
-from quorate.search.liveness.disproving.endless.graph import AbstractGraph, Node, ShiftEdge
-from quorate.search.liveness.disproving.endless.loops import loop_candidates
-from quorate.search.liveness.disproving.judgement import ConfirmedRun, OpenRun
+from quorate.search.liveness.disproving.classification import ConfirmedRun, OpenRun
+from quorate.search.liveness.disproving.unbounded.attempt import PropertySearch
+from quorate.search.liveness.disproving.unbounded.confirm import classify_loop
+from quorate.search.liveness.disproving.unbounded.graph import AbstractGraph, Node, ShiftEdge
+from quorate.search.liveness.disproving.unbounded.loops import loop_candidates
 
 _MAX_TRIES = 12  # candidates of one graph
 

@@ -18,8 +18,8 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.constraints import step_constraints
 from quorate.language.passes.lies import without_new_lie_guard
-from quorate.language.passes.peeks import transit_variables_read
 from quorate.language.passes.pipelines import prepare_for_instance
+from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.language.traverse import walk_with_callees
 from quorate.reduction.ghost_fields import without_unread_fields
 from quorate.search.engine import GOALS, Unavailable, require_supported

@@ -22,12 +22,12 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.language import ir
-from quorate.search.liveness.disproving.endless.ends import OpenTerms
-from quorate.search.liveness.disproving.endless.facts import Element, StatePart
-from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
 from quorate.search.liveness.disproving.longer.headroom import headroom
 from quorate.search.liveness.disproving.longer.numbers import NumberMeasures
 from quorate.search.liveness.disproving.longer.reach import FormulaReach
+from quorate.search.liveness.disproving.unbounded.ends import OpenTerms
+from quorate.search.liveness.disproving.unbounded.facts import Element, StatePart
+from quorate.search.liveness.disproving.unbounded.unrolling import RepeatedRun
 from quorate.support.frozen import frozen
 
 

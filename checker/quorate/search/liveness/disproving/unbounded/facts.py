@@ -11,7 +11,7 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import EnabledStep, State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded import counter_type_name
+from quorate.language.analyses.unbounded_types import counter_type_name
 
 Element: TypeAlias = tuple[int, int]
 """The number of an order, and a position in it. An unbounded type counts as an order here."""

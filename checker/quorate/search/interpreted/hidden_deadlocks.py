@@ -16,7 +16,7 @@ from typing import cast, get_args
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import Instance, instantiate
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.language.analyses.unbounded import instance_type_bounds
+from quorate.language.analyses.unbounded_types import instance_type_bounds
 from quorate.language.passes.unbounded import without_guessed_cuts
 from quorate.search.answer import DEADLOCK, Answer, End
 from quorate.search.capabilities import Preserves

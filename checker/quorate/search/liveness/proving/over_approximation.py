@@ -19,9 +19,9 @@ from typing import NamedTuple
 from quorate.bounds import Bound, EndOf
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import node_orders, unbounded_orders
 from quorate.language.analyses.order_bounds import passed_orders
-from quorate.language.analyses.unbounded import counter_type_name, instance_type_bounds
+from quorate.language.analyses.unbounded_orders import node_orders, unbounded_orders
+from quorate.language.analyses.unbounded_types import counter_type_name, instance_type_bounds
 from quorate.language.ir import build
 from quorate.language.passes.constraints import disable_action
 from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT, counts_action
@@ -36,7 +36,7 @@ from quorate.search.liveness.labelling import label_fair_run
 from quorate.search.liveness.proving import scope
 from quorate.search.liveness.proving.abstraction import check as abstraction
 from quorate.search.liveness.proving.giving_up import Refutation, until_refuted
-from quorate.search.liveness.questions import ApproximateRun, FairRuns, RunQuery, RunsOf, UndefinedFormula
+from quorate.search.liveness.queries import ApproximateRun, FairRuns, RunQuery, RunsOf, UndefinedFormula
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped

@@ -14,18 +14,18 @@ from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import EnabledStep, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.analyses.unbounded import instance_type_bounds, unbounded_types_in
+from quorate.language.analyses.unbounded_types import instance_type_bounds, unbounded_types_in
 from quorate.language.passes.limits import counts_action
-from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, BreakOffPoint, PropertySearch
-from quorate.search.liveness.disproving.endless.confirm import classify_loop
-from quorate.search.liveness.disproving.endless.graph import AbstractGraph
-from quorate.search.liveness.disproving.endless.loops import LoopCandidate
-from quorate.search.liveness.disproving.endless.showing import result_with_run
-from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
-from quorate.search.liveness.disproving.judgement import Classification, Evidence, OpenRun, RefutedRun
+from quorate.search.liveness.disproving.classification import Classification, Evidence, OpenRun, RefutedRun
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.resizing import initial_states, label_of
-from quorate.search.liveness.questions import ApproximateRun
+from quorate.search.liveness.disproving.unbounded.attempt import OBSTACLES, BreakOffPoint, PropertySearch
+from quorate.search.liveness.disproving.unbounded.confirm import classify_loop
+from quorate.search.liveness.disproving.unbounded.excerpts import result_with_run
+from quorate.search.liveness.disproving.unbounded.graph import AbstractGraph
+from quorate.search.liveness.disproving.unbounded.loops import LoopCandidate
+from quorate.search.liveness.disproving.unbounded.view import ClauseChoice, ClauseView
+from quorate.search.liveness.queries import ApproximateRun
 from quorate.search.liveness.results import violation_result
 
 _MAX_COUNTERPARTS = 32

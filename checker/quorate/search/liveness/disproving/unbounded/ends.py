@@ -24,10 +24,10 @@ from quorate.language.analyses.open_terms import (
     subterms_with_polarity,
 )
 from quorate.language.traverse import binders, children, computed_binders, subterms
-from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
-from quorate.search.liveness.disproving.endless.view import ClauseView
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.disproving.longer.resizing import label_of, replay_prefix
+from quorate.search.liveness.disproving.unbounded.unrolling import RepeatedRun
+from quorate.search.liveness.disproving.unbounded.view import ClauseView
 
 _ROUNDS = 3  # for which the short order has headroom
 _MAX_STATES = 2_000  # that fair steps reach at the end of the short order

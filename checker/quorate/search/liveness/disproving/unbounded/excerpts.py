@@ -7,12 +7,12 @@ from dataclasses import replace
 
 from quorate.interpret.runs import Run
 from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
-from quorate.search.liveness.disproving.endless.attempt import OBSTACLES
-from quorate.search.liveness.disproving.endless.unrolling import RepeatedRun
-from quorate.search.liveness.disproving.endless.view import ClauseView
-from quorate.search.liveness.disproving.judgement import BEYOND_INSTANCE
+from quorate.search.liveness.disproving.classification import BEYOND_INSTANCE
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.disproving.longer.resizing import replay_whole_run
+from quorate.search.liveness.disproving.unbounded.attempt import OBSTACLES
+from quorate.search.liveness.disproving.unbounded.unrolling import RepeatedRun
+from quorate.search.liveness.disproving.unbounded.view import ClauseView
 from quorate.search.liveness.results import declared_steps, violation_result
 from quorate.verdict import PropertyResult, Repetition
 from quorate.verdict.notes import Note, NoteKind, note_text

@@ -13,18 +13,28 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.search.liveness.advice import fairness_advice
 from quorate.search.liveness.assumptions import join_words
-from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, PropertySearch
-from quorate.search.liveness.disproving.endless.ends import (
+from quorate.search.liveness.disproving.classification import (
+    Classification,
+    ConfirmedRun,
+    Evidence,
+    OpenRun,
+    RefutedRun,
+)
+from quorate.search.liveness.disproving.longer.fairness import order_end_reason
+from quorate.search.liveness.disproving.longer.headroom import headroom
+from quorate.search.liveness.disproving.unbounded.attempt import OBSTACLES, PropertySearch
+from quorate.search.liveness.disproving.unbounded.ends import (
     EndsWith,
     ignores_earlier_ends,
     ignores_the_end,
     may_observe_end,
 )
-from quorate.search.liveness.disproving.endless.forever import Period, find_period, number_measures
-from quorate.search.liveness.disproving.endless.graph import SPARE
-from quorate.search.liveness.disproving.endless.growth import NeverFair, recurrent_start
-from quorate.search.liveness.disproving.endless.loops import LoopCandidate
-from quorate.search.liveness.disproving.endless.repeating import (
+from quorate.search.liveness.disproving.unbounded.excerpts import RunExcerpt, result_with_run
+from quorate.search.liveness.disproving.unbounded.forever import Period, find_period, number_measures
+from quorate.search.liveness.disproving.unbounded.graph import SPARE
+from quorate.search.liveness.disproving.unbounded.growth import NeverFair, recurrent_start
+from quorate.search.liveness.disproving.unbounded.loops import LoopCandidate
+from quorate.search.liveness.disproving.unbounded.repeating import (
     BLOCKED,
     EXTRA_SHARE,
     MIN_ROUNDS,
@@ -32,12 +42,8 @@ from quorate.search.liveness.disproving.endless.repeating import (
     NO_WORK,
     LoopRuns,
 )
-from quorate.search.liveness.disproving.endless.showing import RunExcerpt, result_with_run
-from quorate.search.liveness.disproving.endless.unrolling import CannotFollow, RepeatedRun
-from quorate.search.liveness.disproving.endless.view import ClauseView
-from quorate.search.liveness.disproving.judgement import Classification, ConfirmedRun, Evidence, OpenRun, RefutedRun
-from quorate.search.liveness.disproving.longer.fairness import order_end_reason
-from quorate.search.liveness.disproving.longer.headroom import headroom
+from quorate.search.liveness.disproving.unbounded.unrolling import CannotFollow, RepeatedRun
+from quorate.search.liveness.disproving.unbounded.view import ClauseView
 from quorate.search.liveness.fair_steps import Group
 from quorate.search.liveness.replay import Loop, checked_loop
 from quorate.source import SpecError

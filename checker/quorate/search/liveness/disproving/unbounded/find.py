@@ -10,28 +10,28 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import counted_types
+from quorate.language.analyses.unbounded_orders import counted_types
 from quorate.search.liveness.assumptions import join_words
-from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, PropertySearch
-from quorate.search.liveness.disproving.endless.graph import SPARE, AbstractGraph
-from quorate.search.liveness.disproving.endless.leads import RunContinuer
-from quorate.search.liveness.disproving.endless.near import (
+from quorate.search.liveness.disproving.classification import Classification, ConfirmedRun, OpenRun
+from quorate.search.liveness.disproving.longer.bounds import Bounds
+from quorate.search.liveness.disproving.unbounded.approximate_runs import (
+    classify_approximate_run,
+    targets_of_run,
+    unconfirmed_run,
+)
+from quorate.search.liveness.disproving.unbounded.attempt import OBSTACLES, PropertySearch
+from quorate.search.liveness.disproving.unbounded.continuation import RunContinuer
+from quorate.search.liveness.disproving.unbounded.graph import SPARE, AbstractGraph
+from quorate.search.liveness.disproving.unbounded.near import (
     MAX_WORK,
     search_in_more_detail,
     search_near_break_offs,
     search_near_start,
 )
-from quorate.search.liveness.disproving.endless.system import UnboundedSystem
-from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
-from quorate.search.liveness.disproving.endless.wider_runs import (
-    classify_approximate_run,
-    targets_of_run,
-    unconfirmed_run,
-)
-from quorate.search.liveness.disproving.judgement import Classification, ConfirmedRun, OpenRun
-from quorate.search.liveness.disproving.longer.bounds import Bounds
+from quorate.search.liveness.disproving.unbounded.system import UnboundedSystem
+from quorate.search.liveness.disproving.unbounded.view import ClauseChoice, ClauseView
 from quorate.search.liveness.proving.scope import observed_bounds
-from quorate.search.liveness.questions import ApproximateRun, TruncatedRun
+from quorate.search.liveness.queries import ApproximateRun, TruncatedRun
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 
 from quorate.interpret.interpreter import EnabledStep
-from quorate.search.liveness.disproving.endless.graph import AbstractGraph, Node, ShiftEdge
+from quorate.search.liveness.disproving.unbounded.graph import AbstractGraph, Node, ShiftEdge
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep, fair_components
 from quorate.search.liveness.fair_runs import fair_loop
 from quorate.support.frozen import frozen

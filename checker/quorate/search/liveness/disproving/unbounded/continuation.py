@@ -6,16 +6,16 @@ from collections.abc import Callable
 from itertools import chain
 
 from quorate.interpret.runs import Run
-from quorate.search.liveness.disproving.endless.attempt import PropertySearch
-from quorate.search.liveness.disproving.endless.graph import SPARE, AbstractGraph
-from quorate.search.liveness.disproving.endless.loops import loop_candidates
-from quorate.search.liveness.disproving.endless.system import UnboundedSystem
-from quorate.search.liveness.disproving.endless.trials import LoopTrials
-from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView
-from quorate.search.liveness.disproving.endless.walks import walk_onwards
-from quorate.search.liveness.disproving.judgement import ConfirmedRun, OpenRun
+from quorate.search.liveness.disproving.classification import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.resizing import replay_whole_run
+from quorate.search.liveness.disproving.unbounded.attempt import PropertySearch
+from quorate.search.liveness.disproving.unbounded.graph import SPARE, AbstractGraph
+from quorate.search.liveness.disproving.unbounded.loops import loop_candidates
+from quorate.search.liveness.disproving.unbounded.system import UnboundedSystem
+from quorate.search.liveness.disproving.unbounded.trials import LoopTrials
+from quorate.search.liveness.disproving.unbounded.view import ClauseChoice, ClauseView
+from quorate.search.liveness.disproving.unbounded.walks import walk_onwards
 
 _REFUTED_LOOP_WORK = 100  # work that a loop counts as if no real run follows it
 _STEM_PARTS = 5  # of a truncated run; the run that is shown has as few of them as possible

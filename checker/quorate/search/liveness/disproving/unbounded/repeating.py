@@ -6,12 +6,12 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property, partial
 
-from quorate.search.liveness.disproving.endless.attempt import OBSTACLES, PropertySearch
-from quorate.search.liveness.disproving.endless.loops import LoopCandidate
-from quorate.search.liveness.disproving.endless.system import UnboundedSystem
-from quorate.search.liveness.disproving.endless.unrolling import BlockedByBound, OrderTooShort, RepeatedRun
-from quorate.search.liveness.disproving.endless.view import ClauseView
 from quorate.search.liveness.disproving.longer.bounds import Bounds
+from quorate.search.liveness.disproving.unbounded.attempt import OBSTACLES, PropertySearch
+from quorate.search.liveness.disproving.unbounded.loops import LoopCandidate
+from quorate.search.liveness.disproving.unbounded.system import UnboundedSystem
+from quorate.search.liveness.disproving.unbounded.unrolling import BlockedByBound, OrderTooShort, RepeatedRun
+from quorate.search.liveness.disproving.unbounded.view import ClauseView
 
 MIN_ROUNDS = 4
 """The rounds with which a run shows where it goes."""

@@ -11,14 +11,14 @@ from itertools import chain, islice
 from operator import add
 
 from quorate.language import ir
-from quorate.search.liveness.disproving.endless.attempt import PropertySearch
-from quorate.search.liveness.disproving.endless.graph import AbstractGraph
-from quorate.search.liveness.disproving.endless.system import UnboundedSystem
-from quorate.search.liveness.disproving.endless.trials import LoopTrials
-from quorate.search.liveness.disproving.endless.view import ClauseChoice, ClauseView, clause_choices
-from quorate.search.liveness.disproving.endless.walks import random_walks
-from quorate.search.liveness.disproving.judgement import ConfirmedRun, OpenRun
+from quorate.search.liveness.disproving.classification import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.longer.resizing import replay_whole_run
+from quorate.search.liveness.disproving.unbounded.attempt import PropertySearch
+from quorate.search.liveness.disproving.unbounded.graph import AbstractGraph
+from quorate.search.liveness.disproving.unbounded.system import UnboundedSystem
+from quorate.search.liveness.disproving.unbounded.trials import LoopTrials
+from quorate.search.liveness.disproving.unbounded.view import ClauseChoice, ClauseView, clause_choices
+from quorate.search.liveness.disproving.unbounded.walks import random_walks
 from quorate.support.work import PER_SECOND, Meter
 
 MAX_WORK = 8_000

@@ -16,9 +16,9 @@ from typing import NamedTuple
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, State
 from quorate.interpret.runs import Run
-from quorate.search.liveness.disproving.endless.outline import AbstractState
-from quorate.search.liveness.disproving.endless.view import ClauseView, MergeKey
 from quorate.search.liveness.disproving.longer.resizing import initial_states
+from quorate.search.liveness.disproving.unbounded.abstract_states import AbstractState
+from quorate.search.liveness.disproving.unbounded.view import ClauseView, MergeKey
 from quorate.search.liveness.fair_steps import FairStep, Group
 
 SPARE = 2

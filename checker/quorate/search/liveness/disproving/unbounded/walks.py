@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import cycle
 from random import Random
 
-from quorate.search.liveness.disproving.endless.graph import AbstractGraph, Node, ShiftEdge
+from quorate.search.liveness.disproving.unbounded.graph import AbstractGraph, Node, ShiftEdge
 from quorate.search.liveness.fair_steps import Group
 from quorate.support.frozen import frozen
 

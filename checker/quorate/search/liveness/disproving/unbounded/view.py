@@ -10,9 +10,9 @@ from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
 from quorate.language import ir
-from quorate.search.liveness.disproving.endless.outline import AbstractState, Ranks
-from quorate.search.liveness.disproving.endless.system import UnboundedSystem
 from quorate.search.liveness.disproving.longer.resizing import initial_states
+from quorate.search.liveness.disproving.unbounded.abstract_states import AbstractState, Ranks
+from quorate.search.liveness.disproving.unbounded.system import UnboundedSystem
 from quorate.search.liveness.fair_steps import Group
 from quorate.search.liveness.replay import Violation, violation_of
 from quorate.support.frozen import frozen

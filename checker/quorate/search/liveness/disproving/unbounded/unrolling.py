@@ -13,11 +13,11 @@ from quorate.interpret.interpreter import CutStep, EnabledStep, State
 from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.search.liveness.disproving.endless.attempt import BreakOffPoint, PropertySearch
-from quorate.search.liveness.disproving.endless.graph import SPARE, Node, ShiftEdge
-from quorate.search.liveness.disproving.endless.view import ClauseView, MergeKey, clause_choices
 from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
 from quorate.search.liveness.disproving.longer.resizing import initial_states, is_assumed, label_of
+from quorate.search.liveness.disproving.unbounded.attempt import BreakOffPoint, PropertySearch
+from quorate.search.liveness.disproving.unbounded.graph import SPARE, Node, ShiftEdge
+from quorate.search.liveness.disproving.unbounded.view import ClauseView, MergeKey, clause_choices
 from quorate.search.liveness.fair_steps import FairStep, Group
 from quorate.search.liveness.replay import checked_loop, loop_from_state, unserved_groups, violation_of
 

@@ -1,4 +1,4 @@
-"""The conditions under which TLC stops at a comparison, as terms. `tla.clashes` has the rule for values."""
+"""The conditions under which TLC stops at a comparison, as terms. `tla.incomparable` has the rule for values."""
 
 from __future__ import annotations
 

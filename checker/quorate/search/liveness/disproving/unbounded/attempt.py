@@ -8,8 +8,14 @@ from typing import NamedTuple, assert_never
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.runs import Run
-from quorate.search.liveness.disproving.endless.view import ClauseChoice
-from quorate.search.liveness.disproving.judgement import Classification, ConfirmedRun, Evidence, OpenRun, RefutedRun
+from quorate.search.liveness.disproving.classification import (
+    Classification,
+    ConfirmedRun,
+    Evidence,
+    OpenRun,
+    RefutedRun,
+)
+from quorate.search.liveness.disproving.unbounded.view import ClauseChoice
 from quorate.search.progress import OnProgress, StageMeter
 from quorate.source import SpecError
 from quorate.support.budget import Budget

@@ -20,7 +20,6 @@ from functools import cached_property
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import node_orders, unbounded_orders
 from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.analyses.open_terms import (
@@ -31,6 +30,7 @@ from quorate.language.analyses.open_terms import (
     step_formulas_with_polarity,
     subterms_with_polarity,
 )
+from quorate.language.analyses.unbounded_orders import node_orders, unbounded_orders
 from quorate.language.ir import build
 from quorate.language.traverse import binders, children, free_uids
 from quorate.source import Span

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.report.story import EndValue, explain_ending
+from quorate.report.explanation import EndValue, explain_ending
 from quorate.report.text.style import Cell, Style, flow_items, table
 from quorate.report.text.trace import View
 from quorate.verdict import Clause, Trace

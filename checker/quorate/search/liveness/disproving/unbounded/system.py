@@ -12,11 +12,11 @@ from quorate.interpret.interpreter import State
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.endless import stepped_orders
-from quorate.search.liveness.disproving.endless.facts import Element, FactReader, StatePart
-from quorate.search.liveness.disproving.endless.outline import AbstractState, VariableFacts, abstract_state
+from quorate.language.analyses.unbounded_orders import stepped_orders
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.start import InitialFacts
+from quorate.search.liveness.disproving.unbounded.abstract_states import AbstractState, VariableFacts, abstract_state
+from quorate.search.liveness.disproving.unbounded.facts import Element, FactReader, StatePart
 from quorate.search.liveness.fair_steps import Enabled, FairStep, FairSteps, Group
 from quorate.support.work import PER_SECOND, Meter
 
