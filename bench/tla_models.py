@@ -26,8 +26,8 @@ _ALL_CODES = range(-64, 256)
 _TIMED_OUT = 124
 
 WARM_UP = """from quorate.native import build, kernels
-from quorate.tla.direct.image import SOURCE
-from quorate.tla.direct.runtime import Kernel
+from quorate.tla.direct.encoding.image import SOURCE
+from quorate.tla.direct.evaluator.interface import Kernel
 for file, macros in (each.value for each in Kernel):
     with kernels.own_copy(kernels.including(SOURCE), macros, "-O2", file, build.UNLIMITED):
         pass"""

@@ -31,8 +31,8 @@ from quorate.native.disk.storage import Storage
 from quorate.search.answer import Answer
 from quorate.search.problem import Options, Problem
 from quorate.support.budget import UNLIMITED, Budget
-from quorate.tla.direct import disk
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.disk.search import search
 from quorate.tla.request import Request
 
 from tests import loopback
@@ -174,7 +174,7 @@ def ray_stays_local(home: Path, patch: pytest.MonkeyPatch) -> None:
 def ray_searches_a_module(home: Path, patch: pytest.MonkeyPatch) -> None:
     """Each shard meets the strings and the records in another order, and so interns them with other numbers."""
     loopback.start_loopback()
-    patch.setattr(disk, "BRIEF_STATES", 1)
+    patch.setattr(search, "BRIEF_STATES", 1)
     storage = Storage(home / "states", cluster="local", shards=2)
     verdict = DirectCheck(Request(written(home, LOGS))).check(Options(threads=2), storage=storage)
     assert result_of(verdict) == str(15**3) and "on 2 shards" in verdict.notes[-1], verdict

@@ -24,8 +24,8 @@ if TYPE_CHECKING:
     from quorate.search.problem import Options
     from quorate.search.progress import OnProgress
     from quorate.source import Diagnostic
-    from quorate.tla.direct.kept import StoredStates
-    from quorate.tla.direct.stepping import Stepper
+    from quorate.tla.direct.search.stored_states import StoredStates
+    from quorate.tla.direct.walks.stepping import Stepper
     from quorate.tla.loading import LoadedModule
     from quorate.tla.request import Request
     from quorate.verdict import PropertyResult, Verdict

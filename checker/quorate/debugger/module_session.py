@@ -22,10 +22,10 @@ from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.tla.configuration import Word
-from quorate.tla.direct.replay import DEADLOCK_RESULT, undecided_result
-from quorate.tla.direct.runtime import Row, Successor
-from quorate.tla.direct.stepping import Stepper
-from quorate.tla.direct.system import Claim, ClaimLevel
+from quorate.tla.direct.evaluator.interface import Row, Successor
+from quorate.tla.direct.model.system import Claim, ClaimLevel
+from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
+from quorate.tla.direct.walks.stepping import Stepper
 from quorate.tla.errors import Undefined
 from quorate.tla.loading import allow_deep_calls
 from quorate.tla.reference.temporal import Form

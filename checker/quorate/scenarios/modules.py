@@ -14,7 +14,7 @@ from quorate.search.interpreted.simulate import MAX_STARTS, Walks
 from quorate.search.problem import Options
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
-from quorate.tla.direct.runtime import Row, Successor
+from quorate.tla.direct.evaluator.interface import Row, Successor
 from quorate.tla.loading import allow_deep_calls
 from quorate.tla.values import ModelValue, Order, Value
 from quorate.verdict import Cut

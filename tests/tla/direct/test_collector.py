@@ -6,9 +6,10 @@ import pytest
 from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
-from quorate.tla.direct import acceleration, orbits, runtime
-from quorate.tla.direct.acceleration import CompileMode
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.evaluator import acceleration, interface
+from quorate.tla.direct.evaluator.acceleration import CompileMode
+from quorate.tla.direct.search import orbits
 from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH
@@ -71,7 +72,7 @@ def test_a_collection_after_each_state_changes_no_result(kind, timing, seeds, tm
         path = written(tmp_path, text_of(seed))
         expected = direct_verdict_of(path, options)
         with monkeypatch.context() as patch:
-            patch.setattr(runtime, "MIN_GROWTH_TO_COLLECT", 0)
+            patch.setattr(interface, "MIN_GROWTH_TO_COLLECT", 0)
             patch.setattr(acceleration, "COMPILE_MODE", timing)
             assert summary(direct_verdict_of(path, options)) == summary(expected), seed
         states.append(expected.census.states)
@@ -88,13 +89,13 @@ Step == [][Len(s') < 3 \/ s[1] # 2]_s
 
 
 def test_a_finding_keeps_a_state_that_is_not_stored(tmp_path, monkeypatch):
-    monkeypatch.setattr(runtime, "MIN_GROWTH_TO_COLLECT", 0)
+    monkeypatch.setattr(interface, "MIN_GROWTH_TO_COLLECT", 0)
     verdict = direct_verdict_of(written(tmp_path, _CUT), _ALL)
     assert [len(each.trace.steps) for each in verdict.violations] == [2, 2]
 
 
 def test_checkpoints_have_the_states_that_collections_have_kept(tmp_path, monkeypatch):
-    monkeypatch.setattr(runtime, "MIN_GROWTH_TO_COLLECT", 0)
+    monkeypatch.setattr(interface, "MIN_GROWTH_TO_COLLECT", 0)
     path = written(tmp_path, _CUT.replace("INVARIANT Inv PROPERTY Step", "").replace("< 3", "< 4"))
     for depth in (2, None):
         storage = Storage(tmp_path / "states", resume=True, interval=0.0)

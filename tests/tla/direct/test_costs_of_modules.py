@@ -6,9 +6,9 @@ import sys
 import pytest
 from quorate.search.problem import Options
 from quorate.support.budget import Budget, Stopped
-from quorate.tla.direct import liveness
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.evaluator.interface import Runtime
+from quorate.tla.direct.search import liveness
 from quorate.tla.errors import TooLarge
 from quorate.tla.request import Request
 from quorate.verdict import Status

@@ -12,12 +12,14 @@ from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
 from quorate.support import processes
 from quorate.support.budget import Budget
-from quorate.tla.direct import acceleration, flat, hunting
-from quorate.tla.direct.acceleration import HEADER, CompileMode, is_worth_compiling
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.compiler import entries
-from quorate.tla.direct.graph import Graph
-from quorate.tla.direct.image import Evaluator
+from quorate.tla.direct.disk import flat
+from quorate.tla.direct.encoding.image import Evaluator
+from quorate.tla.direct.evaluator import acceleration
+from quorate.tla.direct.evaluator.acceleration import HEADER, CompileMode, is_worth_compiling
+from quorate.tla.direct.model.graph import Graph
+from quorate.tla.direct.walks import hunting
 from quorate.tla.errors import Difference
 from quorate.tla.request import Request
 

@@ -7,9 +7,9 @@ from quorate.hunt.rounds import Hunt
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
 from quorate.support.budget import Stopped
-from quorate.tla.direct import hunting
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.direct.runtime import Runtime
+from quorate.tla.direct.evaluator.interface import Runtime
+from quorate.tla.direct.walks import hunting
 from quorate.tla.errors import TooLarge, Undefined
 from quorate.tla.request import Request
 from quorate.verdict import Status

@@ -16,8 +16,10 @@ from quorate.search.answer import End
 from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.support.budget import Budget
-from quorate.tla.direct import checkpoints, disk, flat, safety
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.disk import checkpoints, flat
+from quorate.tla.direct.disk.search import search
+from quorate.tla.direct.search import safety
 from quorate.tla.request import Request
 from quorate.verdict import Assurance
 
@@ -52,7 +54,7 @@ Once == n # 5 \/ (CHOOSE each \in Node : n > 0) \in Node
 def from_memory(monkeypatch, tmp_path):
     """Checks a module with a directory. All tests use one size of states, since each is compiled."""
     monkeypatch.setattr(checkpoints.Checkpoints, "_estimate_capacity", lambda _: ROOM)
-    monkeypatch.setattr(disk, "MIN_CAPACITY", ROOM)
+    monkeypatch.setattr(search, "MIN_CAPACITY", ROOM)
 
     def check(text, options=None, directory="states", **storage):
         path = written(tmp_path, text)
@@ -65,7 +67,7 @@ def from_memory(monkeypatch, tmp_path):
 @pytest.fixture
 def on_disk(from_memory, monkeypatch):
     """The same without any room in memory."""
-    monkeypatch.setattr(disk, "run_search", lambda *_, **__: nullcontext((None, End.MEMORY)))
+    monkeypatch.setattr(search, "run_search", lambda *_, **__: nullcontext((None, End.MEMORY)))
     return from_memory
 
 
@@ -135,7 +137,7 @@ def test_a_full_disk_loses_no_checkpoint(on_disk):
 
 
 def test_a_state_without_room_starts_the_search_again(on_disk, monkeypatch):
-    monkeypatch.setattr(disk, "MIN_CAPACITY", ROOM // 2)
+    monkeypatch.setattr(search, "MIN_CAPACITY", ROOM // 2)
     assert result_of(on_disk("VARIABLE s\nInit == s = <<>>\nNext == Len(s) < 90 /\\ s' = Append(s, 1)")) == "91"
 
 
@@ -268,7 +270,7 @@ Inv == n # 8
 
 
 def test_a_long_search_is_saved_at_its_depth(from_memory, monkeypatch):
-    monkeypatch.setattr(disk, "SECONDS_WORTH_SAVING", 0)
+    monkeypatch.setattr(search, "SECONDS_WORTH_SAVING", 0)
     from_memory(LOGS, Options(threads=1, depth=4))
     verdict = from_memory(LOGS, resume=True)
     assert result_of(verdict) == str(15**3) and verdict.notes[0].startswith("resumed")

@@ -6,9 +6,10 @@ from itertools import pairwise, permutations
 
 import pytest
 from quorate.search.problem import Options
-from quorate.tla.direct import acceleration, orbits
-from quorate.tla.direct.acceleration import CompileMode
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.evaluator import acceleration
+from quorate.tla.direct.evaluator.acceleration import CompileMode
+from quorate.tla.direct.search import orbits
 from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH

@@ -2,8 +2,8 @@
 
 import pytest
 from quorate.search.problem import Options
-from quorate.tla.direct import acceleration
-from quorate.tla.direct.acceleration import CompileMode
+from quorate.tla.direct.evaluator import acceleration
+from quorate.tla.direct.evaluator.acceleration import CompileMode
 from quorate.tla.errors import TooLarge
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.request import Request

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 from quorate.native.build import BREADTH_FIRST, SOURCES, find_compiler
-from quorate.tla.direct.image import SOURCE
-from quorate.tla.direct.runtime import Kernel
+from quorate.tla.direct.encoding.image import SOURCE
+from quorate.tla.direct.evaluator.interface import Kernel
 
 from tests.native.test_sanitizers import compiler, library, sanitized
 from tests.tla.importing import written

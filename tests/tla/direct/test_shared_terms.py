@@ -3,8 +3,8 @@
 import pytest
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
-from quorate.tla.direct import acceleration
-from quorate.tla.direct.acceleration import CompileMode
+from quorate.tla.direct.evaluator import acceleration
+from quorate.tla.direct.evaluator.acceleration import CompileMode
 
 from tests.tla.importing import direct_verdict_of, result_of, written
 

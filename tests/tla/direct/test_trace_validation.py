@@ -13,8 +13,9 @@ from quorate.cli import run
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
-from quorate.tla.direct import acceleration, orbits
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.evaluator import acceleration
+from quorate.tla.direct.search import orbits
 from quorate.tla.errors import Forbidden, Refusal, Undefined, Unsupported
 from quorate.tla.loading import LoadedModule
 from quorate.tla.request import Request

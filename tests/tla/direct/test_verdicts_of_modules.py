@@ -4,9 +4,10 @@ import pytest
 from quorate.search.problem import Options
 from quorate.support.budget import Budget
 from quorate.support.machine import memory_used
-from quorate.tla.direct import lowering, searches
+from quorate.tla.direct import searches
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.direct.graph import Code
+from quorate.tla.direct.model import lowering
+from quorate.tla.direct.model.graph import Code
 from quorate.tla.errors import Difference, Undefined, Unsupported
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status

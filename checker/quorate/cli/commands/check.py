@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from quorate.language.ir import EngineChoice, InstanceDecl, Spec
     from quorate.native.disk.storage import Storage
     from quorate.search.visited import VisitedStates
-    from quorate.tla.direct.kept import StoredStates
+    from quorate.tla.direct.search.stored_states import StoredStates
     from quorate.verdict import StateGraph, Verdict
 
 

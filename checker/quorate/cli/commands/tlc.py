@@ -29,7 +29,7 @@ from quorate.verdict import Assurance, Outcome, Verdict
 if TYPE_CHECKING:
     from quorate.check.modules import ModuleInstance
     from quorate.search.progress import OnProgress
-    from quorate.tla.direct.kept import StoredStates
+    from quorate.tla.direct.search.stored_states import StoredStates
 
 
 class _RawCommand(click.Command):

@@ -29,7 +29,7 @@ from quorate.support.plurals import count
 from quorate.verdict import Outcome, Variable, Verdict, value_to_json
 
 if TYPE_CHECKING:
-    from quorate.tla.direct.kept import StoredStates
+    from quorate.tla.direct.search.stored_states import StoredStates
 
 _LINES_PER_WRITE = 1_000  # that are written at once
 _CACHED_TEXTS = 1 << 12  # texts of the values of one variable

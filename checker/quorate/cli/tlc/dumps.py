@@ -15,7 +15,7 @@ from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget
 from quorate.support.resource_limits import ResourceGuard
-from quorate.tla.direct.kept import StoredStates
+from quorate.tla.direct.search.stored_states import StoredStates
 from quorate.verdict import StateGraph, Verdict
 
 _MAX_GRAPH_STATES = 200_000

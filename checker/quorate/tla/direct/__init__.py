@@ -1,11 +1,13 @@
 """Checks a module of TLA+ without a translation to a spec: no types, no ranges, and no wait for a compiler.
 
-`lowering` expands the resolved expressions into one `graph` of operations, and `statements` finds the assignments in
-actions. `system` has the parts of a configuration as nodes of that graph. `program` writes them for the evaluator in
-`runtime/`, a model for the kernels of `native/`, and `runtime` loads it. `safety`, `disk`, `liveness` and `hunting` run
-these kernels for the `searches`, and `stepping` takes single steps. During a long search, `acceleration` replaces parts
-of the evaluator by the C that `compiler/` writes.
+The entry point is `check`, which starts the `searches`. The packages are in the order of the stages:
 
-This code is not trusted. The reference evaluator repeats each counterexample in `replay`, and tests each "holds" in
-`sampling`. The entry point is `check`.
+1. `model/` expands the resolved expressions into one graph of operations, with the parts of the configuration.
+2. `encoding/` writes that graph as a program for the C code in `runtime/`, a model for the kernels of `native/`.
+3. `evaluator/` loads the program. During a long search, it replaces parts of it by the C that `compiler/` writes.
+4. `search/`, `disk/` and `walks/` run the kernels, or take single steps.
+5. `results/` makes the verdict.
+
+The C code is not trusted. The reference evaluator repeats each counterexample, and tests each "holds" on a sample.
+It also searches an `ordered` model, whose steps have effects.
 """

@@ -7,8 +7,8 @@ from contextlib import suppress
 from quorate.search.engine import Unavailable
 from quorate.source import Span
 from quorate.support.budget import Budget, Stopped
-from quorate.tla.direct.lowering import Lowering
-from quorate.tla.direct.runtime import FlaggedPlaces, Kernel, NoValue, open_runtime
+from quorate.tla.direct.evaluator.interface import FlaggedPlaces, Kernel, NoValue, open_runtime
+from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.errors import TooLarge, Unsupported, false_assumption_error
 from quorate.tla.loading import LoadedModule
 

@@ -18,15 +18,15 @@ from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
 from quorate.support.resource_limits import strict_guard
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
-from quorate.tla.direct.effects import EffectLowering, refuse_uses
+from quorate.tla.direct.evaluator.interface import FlaggedPlaces, Kernel, NodeFlag, NoValue, open_runtime
+from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
+from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.ordered import OrderedSearch
-from quorate.tla.direct.postconditions import POSTCONDITION_KIND, Postconditions
-from quorate.tla.direct.replay import DEADLOCK_RESULT, undecided_result
-from quorate.tla.direct.runtime import FlaggedPlaces, Kernel, NodeFlag, NoValue, open_runtime
+from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
+from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
+from quorate.tla.direct.results.verdicts import as_random_sample, mark_if_violated
 from quorate.tla.direct.searches import Searches
-from quorate.tla.direct.stepping import Stepper
-from quorate.tla.direct.system import ClaimLevel, System
-from quorate.tla.direct.verdicts import as_random_sample, mark_if_violated
+from quorate.tla.direct.walks.stepping import Stepper
 from quorate.tla.errors import Unsupported
 from quorate.tla.loading import CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from quorate.language.ir import EngineChoice
     from quorate.native.disk.storage import Storage
     from quorate.search.interpreted.simulate import Walks
-    from quorate.tla.direct.kept import StoredStates
+    from quorate.tla.direct.search.stored_states import StoredStates
 
 _ENGINE = "native"
 _USE_CHECK = "search all states, as `quorate check` does"

@@ -16,12 +16,18 @@ from quorate.search.check import search_extent
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import STOPS, Stopwatch
-from quorate.tla.direct.postconditions import DeepestRun, Postconditions
-from quorate.tla.direct.replay import DEADLOCK_RESULT, ClaimEvaluator, error_result, no_initial_state_error
-from quorate.tla.direct.runtime import Row
-from quorate.tla.direct.system import ClaimLevel, System
-from quorate.tla.direct.traces import TraceFormatter
-from quorate.tla.direct.verdicts import extent_after_errors, mark_if_violated, with_exit, with_safety_results, with_view
+from quorate.tla.direct.evaluator.interface import Row
+from quorate.tla.direct.model.system import ClaimLevel, System
+from quorate.tla.direct.results.postconditions import DeepestRun, Postconditions
+from quorate.tla.direct.results.replay import DEADLOCK_RESULT, ClaimEvaluator, error_result, no_initial_state_error
+from quorate.tla.direct.results.traces import TraceFormatter
+from quorate.tla.direct.results.verdicts import (
+    extent_after_errors,
+    mark_if_violated,
+    with_exit,
+    with_safety_results,
+    with_view,
+)
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.printing import format_line
 from quorate.tla.errors import Undefined

@@ -7,8 +7,8 @@ from abc import abstractmethod
 from quorate.tla.direct.compiler.code import Env, Immediate, Unit, Word
 from quorate.tla.direct.compiler.terms import COMPARISONS, FORMULAS, Term
 from quorate.tla.direct.compiler.values import ValueWriter, operation_call, small_numbers_test, value_key
-from quorate.tla.direct.graph import Code, Kind
-from quorate.tla.direct.image import FALSE, FIRST_NUMBER, Atoms
+from quorate.tla.direct.encoding.image import FALSE, FIRST_NUMBER, Atoms
+from quorate.tla.direct.model.graph import Code, Kind
 
 _MAX_COMPARED = 24
 _USUAL_FORMS: dict[int, str] = {

@@ -13,8 +13,8 @@ from typing import NamedTuple
 from quorate.tla.direct.compiler.code import NO_VALUE, Env, Parameters, Register, Unit, Word
 from quorate.tla.direct.compiler.formulas import FormulaWriter
 from quorate.tla.direct.compiler.terms import Term
-from quorate.tla.direct.graph import Code
-from quorate.tla.direct.image import Atoms, Sizes
+from quorate.tla.direct.encoding.image import Atoms, Sizes
+from quorate.tla.direct.model.graph import Code
 
 _MAX_CHOICES = 4  # as in types.h
 

@@ -1,0 +1,1 @@
+"""The search for safety on disk, with its checkpoints."""

@@ -1,0 +1,111 @@
+"""The evaluator on a shard of a search on disk. Its states are flat, so no word of a heap leaves the process.
+
+No table refers to the heap either. So the heap is emptied whenever it is nearly full.
+"""
+
+from __future__ import annotations
+
+import threading
+from array import array
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from typing import TypeVar
+
+from quorate.native.build import BREADTH_FIRST
+from quorate.native.disk.errors import SearchSuspended, cluster_error
+from quorate.native.kernels import include_line, private_library
+from quorate.native.library import Library
+from quorate.search.answer import End
+from quorate.support.budget import UNLIMITED, Stopped
+from quorate.support.frozen import frozen
+from quorate.tla.direct.encoding.image import SOURCE, Atoms, Evaluator, Image, KnownOrder
+from quorate.tla.direct.evaluator.acceleration import Accelerator
+
+_T = TypeVar("_T")
+
+
+@frozen
+class FlatModel:
+    """An `EvaluatedModel` that a shard can load.
+
+    `capacity` has the bytes for a state, and as many for a view. `source` includes the evaluator. `node_keys` has a
+    number for each node, to which the bits of its flags are added.
+    """
+
+    source: str
+    atoms: Atoms
+    known_order: KnownOrder
+    image: Image
+    findings: int
+    permutations: array[int]
+    node_keys: Sequence[int]
+    has_view: bool
+    capacity: int
+
+    @contextmanager
+    def open_evaluator(self, memory: int) -> Iterator[FlatEvaluator]:
+        if include_line(SOURCE) != self.source:
+            raise cluster_error("a machine has another version of Quorate", "install the same version on all machines")
+        defines = f"FLAT={self.capacity}", *[f"VIEW_AT={self.capacity // 8}"] * self.has_view
+        with private_library(self.source, defines, "-O2", BREADTH_FIRST, UNLIMITED) as library:
+            try:
+                evaluator = Evaluator(library, self.atoms, self.known_order)
+                loaded = FlatEvaluator(self, evaluator, memory)
+                with Accelerator(evaluator).compile_in_background():
+                    yield loaded
+            finally:
+                library.module_close()
+
+
+class FlatEvaluator:
+    """An `OpenEvaluator` whose heap has so much `memory`."""
+
+    def __init__(self, model: FlatModel, evaluator: Evaluator, memory: int) -> None:
+        self._model, self._evaluator, self._memory = model, evaluator, memory
+        self._changed, self._users, self._is_stopped = threading.Condition(), 0, False
+        self._reload()
+        self.library = Library(evaluator.c, "sized_kernel")
+
+    def run(self, task: Callable[[], _T]) -> _T:
+        with self._use_heap(), ThreadPoolExecutor(1) as thread:  # a thread of Ray has a small stack
+            return thread.submit(task).result()
+
+    def remarks(self) -> tuple[int, ...]:
+        return tuple(self._model.node_keys[number] + flags for number, flags in self._evaluator.node_flags())
+
+    def set_stopped(self, is_stopped: bool) -> None:
+        with self._changed:
+            self._is_stopped = is_stopped
+            self._evaluator.set_stopped(is_stopped)
+
+    @contextmanager
+    def _use_heap(self) -> Iterator[None]:
+        """Use the heap in a `with` block. If less than a quarter is free, wait for other users and empty it first."""
+        with self._changed:
+            self._changed.wait_for(lambda: not (self._users and self._needs_reload()))
+            if self._needs_reload():
+                self._reload()
+            self._users += 1
+        try:
+            yield
+        finally:
+            with self._changed:
+                self._users -= 1
+                self._changed.notify_all()
+
+    def _needs_reload(self) -> bool:
+        return not self._is_loaded or bool(4 * self._evaluator.c.module_bytes() > 3 * self._memory)
+
+    def _reload(self) -> None:
+        model, evaluator, self._is_loaded = self._model, self._evaluator, False
+        try:
+            evaluator.open(self._memory)
+            evaluator.load(model.image)
+            evaluator.c.module_set_roots(model.findings)
+            if model.permutations:
+                evaluator.set_permutations(model.permutations)
+        except Stopped:
+            raise SearchSuspended(End.MEMORY) from None
+        evaluator.set_stopped(self._is_stopped)
+        self._is_loaded = True

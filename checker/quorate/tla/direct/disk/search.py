@@ -1,0 +1,235 @@
+"""The search of a module on disk, with the levels, the checkpoints and the shards of `native/disk`.
+
+The search begins in memory, and writes its `checkpoints` from there. It continues on disk once memory is full, or after
+`--resume`. On a cluster, it does so after a brief time.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import zlib
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import TypeVar
+
+from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, digest, engine_digest, total_rows
+from quorate.native.disk.engine import disk_errors, run_on_shards
+from quorate.native.disk.errors import DiskError, ListsTooShort, SearchSuspended, resume_error
+from quorate.native.disk.levels import LevelSearch
+from quorate.native.disk.monitoring import DiskMonitor
+from quorate.native.disk.results import DiskResults
+from quorate.native.disk.shards import Shards
+from quorate.native.disk.storage import Storage
+from quorate.native.engine import settings_from_options
+from quorate.native.kernels import include_line
+from quorate.native.library import Stop, run_in_thread
+from quorate.search.answer import End
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress
+from quorate.source import is_option
+from quorate.support.budget import Cause, Stopwatch
+from quorate.support.version import __version__
+from quorate.support.waiting import REPORT_SECONDS, on_wait
+from quorate.tla.direct.disk.checkpoints import MAX_CAPACITY, MIN_CAPACITY, CheckpointFiles, Checkpoints
+from quorate.tla.direct.disk.flat import FlatModel
+from quorate.tla.direct.encoding.image import SOURCE
+from quorate.tla.direct.evaluator.interface import NodeFlag, Row, Runtime
+from quorate.tla.direct.model.system import System
+from quorate.tla.direct.search.safety import FinishedSearch, run_search
+from quorate.tla.errors import NeedsTextOrder
+from quorate.tla.pluscal.origins import span_in_code
+
+BRIEF_STATES = 100_000  # in memory, before a cluster takes over
+SECONDS_WORTH_SAVING = 30  # the first checkpoint takes several seconds
+_FLAG_BITS = 8
+_CHANGED = "a module, the configuration or an option that changes the search is not the same"
+_TLC_ORDER = "order of TLC"
+
+_T = TypeVar("_T")
+
+
+class DiskSearch:
+    """A search for safety that can continue on disk.
+
+    The runtime has the model loaded, and `load` loads it again. `stops` has an entry for each finding, and `goals`
+    names them.
+    """
+
+    def __init__(
+        self,
+        system: System,
+        runtime: Runtime,
+        load: Callable[[], None],
+        stops: Sequence[Stop],
+        goals: Sequence[str],
+        storage: Storage,
+    ) -> None:
+        self._system, self._runtime, self._stops, self._goals, self._storage = system, runtime, stops, goals, storage
+        self._load = load
+        texts = (f"{n.code.name} {n.span and span_in_code(n.span).text}" for n in runtime.nodes)
+        self._node_keys = [zlib.crc32(each.encode()) << _FLAG_BITS for each in texts]
+        self._has_text_order = system.model.order.other_ranks is None
+        self._clock = Stopwatch()
+
+    def run(
+        self, options: Options, progress: OnProgress, conclude: Callable[[FinishedSearch], _T]
+    ) -> tuple[_T, Sequence[str]]:
+        """Run or resume the search. Return what `conclude` makes of it, and notes.
+
+        Raises SpecError, Suspended and BegunWithTextOrder.
+        """
+
+        def attempt(shards: Shards, resumed: Manifest | None) -> tuple[_T, Sequence[str]]:
+            if resumed is None:
+                return self._start_in_memory(shards, options, progress, conclude)
+            notes = [f"resumed from a checkpoint with {total_rows(resumed.files):,} states"]
+            outcome, search_notes = self._search_on_disk(
+                shards, self._restore_checkpoint(shards, resumed, options.depth), options, progress, conclude
+            )
+            return outcome, (*notes, *search_notes)
+
+        with disk_errors():
+            (outcome, search_notes), notes = run_on_shards(self._storage, options, attempt)
+        return outcome, (*notes, *search_notes)
+
+    def _start_in_memory(
+        self, shards: Shards, options: Options, progress: OnProgress, conclude: Callable[[FinishedSearch], _T]
+    ) -> tuple[_T, Sequence[str]]:
+        """Search in memory with checkpoints, and continue on disk if memory is full."""
+        runtime, storage = self._runtime, self._storage
+        files = CheckpointFiles(shards, partial(self._start_empty, shards), self._keyed_flags)
+        checkpoints = Checkpoints(files, runtime, self._stops, storage.interval, options.budget.memory_left)
+        limited = options if storage.cluster is None else replace(options, states=BRIEF_STATES)
+        with run_search(runtime, self._stops, limited, progress, on_start=checkpoints.observe) as (search, end):
+            end = self._save_at_end(checkpoints, end, is_brief=limited is not options)
+            if end is not End.MEMORY:
+                saved = [f"a checkpoint is in `{storage.directory}`; only `--resume` needs it"]
+                return conclude(FinishedSearch.from_memory(runtime, search, end)), saved * bool(checkpoints.saved)
+        runtime.reset()
+        self._load()
+        if (state := checkpoints.saved) is None:
+            return self._search_on_disk(shards, self._start_empty(shards, MIN_CAPACITY), options, progress, conclude)
+        shards.load(self._flat_model(state.room), state.parts)  # it can now use the memory
+        return self._search_on_disk(shards, state, options, progress, conclude)
+
+    def _save_at_end(self, checkpoints: Checkpoints, end: End, *, is_brief: bool) -> End:
+        """Write the checkpoint that a search in memory needs at its end, and return how it has ended.
+
+        With `End.MEMORY`, it continues on disk.
+        """
+        end, stops, wait = End.MEMORY if is_brief and end is End.STATES else end, list[Cause](), on_wait.get()
+        try:
+            checkpoints.raise_if_failed()
+            is_cut = end in (End.MEMORY, End.TIME, End.INTERRUPTED)
+            may_go_on = end is End.DEPTH or (end is End.COMPLETE and self._system.liveness_claims)
+            if is_cut or (may_go_on and self._clock.seconds >= SECONDS_WORTH_SAVING):
+                run_in_thread(checkpoints.save, partial(wait, "writing a checkpoint"), REPORT_SECONDS, stops.append)
+            if not is_cut:
+                checkpoints.mark_finished()
+        except SearchSuspended as reason:
+            if end not in (End.COMPLETE, End.FOUND, End.DEPTH):
+                return reason.end
+        return next((End(each) for each in stops if each != "memory"), end)
+
+    def _search_on_disk(
+        self,
+        shards: Shards,
+        state: Manifest,
+        options: Options,
+        progress: OnProgress,
+        conclude: Callable[[FinishedSearch], _T],
+    ) -> tuple[_T, Sequence[str]]:
+        order_note = "the search keeps the order of values that it began with, which can differ from TLC's"
+        while True:
+            search = LevelSearch(shards, state, settings_from_options(options, self._stops), self._storage.interval)
+            monitor = DiskMonitor(search, options.budget, progress, self._clock, is_resumed=bool(state.files))
+            try:
+                end = monitor.run_monitored(search.run)
+            except ListsTooShort:
+                state = self._start_empty(shards, 2 * state.room)
+            else:
+                notes = [*[order_note] * self._has_text_order, monitor.location_note(self._storage)]
+                return conclude(self._finished_search(shards, search.state, end)), notes
+
+    # --- checkpoints --------------------------------------------------------------------------------
+
+    def _start_empty(self, shards: Shards, capacity: int) -> Manifest:
+        """Replace the stored search by an empty one with so many bytes for a state. Raises DiskError."""
+        if capacity > MAX_CAPACITY:
+            raise DiskError("Q0714", f"`--disk`: a state has more than {MAX_CAPACITY:,} bytes", "remove `--disk`")
+        empty = Manifest(self._identity(), capacity, len(shards.members))
+        shards.load(self._flat_model(empty.room), empty.parts)
+        shards.start(empty)
+        return empty
+
+    def _restore_checkpoint(self, shards: Shards, stored: Manifest, depth: int | None) -> Manifest:
+        """Check that a checkpoint belongs to this search, restore it, and return its manifest."""
+        was, now, directory = stored.identity, self._identity(), self._storage.directory
+        if (was.program, was.instance) != (now.program, now.instance):
+            raise resume_error(directory, _CHANGED)
+        if _TLC_ORDER in now.options and _TLC_ORDER not in was.options:
+            raise NeedsTextOrder
+        flags = (stored.totals + stored.level.totals).remarks
+        if was.layout != now.layout or {flag >> _FLAG_BITS << _FLAG_BITS for flag in flags} - {*self._node_keys}:
+            if (was.engine, was.version) == (now.engine, now.version):
+                raise resume_error(directory, _CHANGED)
+            reason = f"Quorate {was.version} packed its states in another way"
+            raise resume_error(directory, reason, "use the Quorate that started it")
+        if depth is not None and depth < stored.depth:
+            raise resume_error(directory, f"it is already deeper than `--depth {depth}`")
+        shards.load(self._flat_model(stored.room), stored.parts)
+        state = shards.restore(stored)
+        state = replace(state, level=NOT_BEGUN if state.depth == depth else state.level, finished=False)
+        shards.commit(state)
+        return state
+
+    def _identity(self) -> SearchIdentity:
+        """Return what a checkpoint must match. It does not depend on comments, or on how the steps are computed."""
+        system, runtime = self._system, self._runtime
+        module_texts = (module.text.code for module in system.model.modules.by_name.values() if not module.in_library)
+        lines = (line.rstrip() for text in (*module_texts, system.model.config.code) for line in text.split("\n"))
+        added = [claim.span.source.text for claim in system.claims if claim.span and is_option(claim.span.source.name)]
+        labels = [(label.name, label.parameters) for label in system.actions.labels]
+        layout = runtime.evaluator.atoms, system.fresh_names, labels, len(self._stops), runtime.permutations
+        return SearchIdentity(
+            engine=engine_digest(),
+            options=() if self._has_text_order else (_TLC_ORDER,),
+            program=digest("\n".join(filter(None, lines)).encode()),
+            instance=digest(ascii((self._goals, added, runtime.has_view)).encode()),
+            layout=digest(ascii(layout).encode()),
+            version=__version__,
+        )
+
+    # --- flat states --------------------------------------------------------------------------------
+
+    def _flat_model(self, capacity: int) -> FlatModel:
+        runtime, findings = self._runtime, len(self._stops)
+        atoms, known_order = runtime.evaluator.atoms, runtime.evaluator.known_order
+        parts = atoms, known_order, runtime.portable_image(), findings, runtime.permutations, self._node_keys
+        return FlatModel(include_line(SOURCE), *parts, runtime.has_view, capacity)
+
+    def _keyed_flags(self) -> tuple[int, ...]:
+        return tuple(
+            sorted({self._node_keys[number] + flags for number, flags in self._runtime.evaluator.node_flags()})
+        )
+
+    def _finished_search(self, shards: Shards, state: Manifest, end: End) -> FinishedSearch:
+        """Copy the stored flags to the runtime, and return the results of the search on disk."""
+        runtime, capacity, flags_by_key = self._runtime, state.room, dict[int, int]()
+        for key, flags in (divmod(each, 1 << _FLAG_BITS) for each in (state.totals + state.level.totals).remarks):
+            flags_by_key[key] = flags_by_key.get(key, 0) | flags
+        for number, key in enumerate(self._node_keys):
+            if stored := NodeFlag(flags_by_key.get(key >> _FLAG_BITS, 0)):
+                is_ambiguous = self._has_text_order and NodeFlag.TIE in stored  # the release did not store that bit
+                runtime.add_flags(number, stored | NodeFlag.AMBIGUOUS if is_ambiguous else stored)
+
+        def key_of(row: Row) -> bytes:
+            """The words that the files compare. A state that does not fit is in none of them."""
+            flat, packed = ctypes.create_string_buffer(2 * capacity), runtime.pack(row)
+            fits = runtime.run_query(lambda: runtime.write_flat(packed, flat) or -1) > 0
+            whole = flat.raw if fits else bytes(2 * capacity)
+            return bytes(capacity) + whole[capacity:] if runtime.has_view else whole[:capacity]
+
+        results = DiskResults(shards, state, runtime.library, capacity * (1 + runtime.has_view))
+        return FinishedSearch(results, end, runtime.unpack_flat, key_of, self._clock.seconds)

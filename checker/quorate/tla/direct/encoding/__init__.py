@@ -1,0 +1,1 @@
+"""Programs and values in the form that the evaluator in C reads."""

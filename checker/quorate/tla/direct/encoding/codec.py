@@ -1,0 +1,104 @@
+"""Converts between the values of Python and the words of the evaluator's heap; see heap.h."""
+
+from __future__ import annotations
+
+import ctypes
+import struct
+from array import array
+from collections.abc import Callable, Iterable, Sequence
+from enum import IntEnum
+
+from quorate.tla.direct.encoding.image import FALSE, FIRST_ATOM, FIRST_NUMBER, FIRST_STORED, ZERO
+from quorate.tla.errors import TooLarge
+from quorate.tla.values import Atom, Function, ModelValue, Order, Value, entries
+
+_MAX_NESTING = 1000  # reports need several calls of Python for each level
+_MAX_PARTS = 20_000_000  # the heap shares equal parts of a value, but Python visits each of them
+
+
+class _Form(IntEnum):
+    SET = 1
+    SEQUENCE = 2
+    FUNCTION = 3
+    TEXT = 4
+    LARGE_NUMBER = 5
+
+
+class Codec:
+    """Converts values to heap words and back.
+
+    `atoms` are in the order of their words. `checked` returns the word of a query, and raises if that has failed.
+    """
+
+    def __init__(
+        self, library: ctypes.CDLL, atoms: Sequence[Atom], order: Order, checked: Callable[[int], int]
+    ) -> None:
+        self._c, self._atoms, self._order, self._checked = library, atoms, order, checked
+        self._words: dict[Value, int] = {atom: word for word, atom in enumerate(atoms, FIRST_ATOM)}
+        self.clear_cache()
+
+    def clear_cache(self) -> None:
+        """Drop the cached values. Call this once words may have been freed."""
+        self._values: dict[int, Value] = {}
+        self._sizes: dict[int, int] = {}
+        self._depths: dict[int, int] = {}
+
+    def _store(self, form: _Form, words: Iterable[int]) -> int:
+        listed = array("I", words)
+        return self._checked(self._c.module_store(form, listed.tobytes(), len(listed)))
+
+    def word_of(self, value: Value) -> int:
+        match value:
+            case bool():
+                return FALSE + value
+            case int() if FIRST_NUMBER <= value + ZERO < FIRST_STORED:
+                return value + ZERO
+            case int():
+                return self._store(_Form.LARGE_NUMBER, struct.unpack("II", struct.pack("q", value)))
+            case ModelValue():
+                return self._words[value]
+            case str():
+                return self._words.get(value) or self._store(_Form.TEXT, map(ord, value))
+            case frozenset():
+                return self._store(_Form.SET, map(self.word_of, self._order.sorted(value)))
+            case tuple():
+                return self._store(_Form.SEQUENCE, map(self.word_of, value))
+        values = [self.word_of(entries(value)[key]) for key in self._order.sorted(value)]
+        return self._store(_Form.FUNCTION, [*values, self.word_of(frozenset(value))])
+
+    def items(self, word: int) -> list[int]:
+        """Return the words after the header of a stored value. A function has one more than its length."""
+        header = self._c.module_header(word)
+        items: list[int] = header[1 : 1 + (header[0] >> 3) + (header[0] & 7 == _Form.FUNCTION)]
+        return items
+
+    def value_of(self, word: int) -> Value:
+        """Return the value of a word. Raises TooLarge if it is too deep or has too many parts."""
+        if word < FALSE:
+            return self._atoms[word - FIRST_ATOM]
+        if word < FIRST_STORED:
+            return word - ZERO if word >= FIRST_NUMBER else word > FALSE
+        if word not in self._values:
+            form, items = _Form(self._c.module_header(word)[0] & 7), self.items(word)
+            self._values[word] = self._decode_stored(form, items)
+            self._sizes[word] = 1 + sum(self._sizes.get(each, 1) for each in items) if form < _Form.TEXT else 1
+            self._depths[word] = 1 + max((self._depths.get(each, 0) for each in items if form < _Form.TEXT), default=0)
+            if self._depths[word] > _MAX_NESTING:
+                message = f"a value is nested more than {_MAX_NESTING:,} levels deep"
+                raise TooLarge(message, None, "keep a chain in a sequence, or limit it with a `CONSTRAINT`")
+            if self._sizes[word] > _MAX_PARTS:
+                raise TooLarge(f"a value has more than {_MAX_PARTS:,} parts", None, "limit it with a `CONSTRAINT`")
+        return self._values[word]
+
+    def _decode_stored(self, form: _Form, items: list[int]) -> Value:
+        match form:
+            case _Form.SET:
+                return frozenset(map(self.value_of, items))
+            case _Form.SEQUENCE:
+                return tuple(map(self.value_of, items))
+            case _Form.FUNCTION:
+                return Function(zip(map(self.value_of, self.items(items[-1])), map(self.value_of, items), strict=False))
+            case _Form.TEXT:
+                return "".join(map(chr, items))
+            case _Form.LARGE_NUMBER:
+                return int(struct.unpack("q", struct.pack("II", *items))[0])

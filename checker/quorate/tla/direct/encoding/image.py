@@ -1,0 +1,132 @@
+"""A program of the evaluator as plain data, which another process can load, and the calls of C that load it."""
+
+from __future__ import annotations
+
+import ctypes
+import threading
+from array import array
+from collections.abc import Iterator, Mapping, Sequence
+from ctypes import c_bool, c_size_t, c_uint32, c_uint64, c_void_p
+from pathlib import Path
+from typing import NamedTuple
+
+from quorate.support.budget import Stopped
+from quorate.tla.direct.model.graph import Code
+
+SOURCE = Path(__file__).parents[1] / "runtime" / "evaluator.h"
+FIRST_ATOM, FALSE, FIRST_NUMBER, ZERO, FIRST_STORED = 1, (1 << 22) - 2, 1 << 22, 1 << 23, 1 << 24  # as in types.h
+_SEQUENCE = 2
+
+
+class Atoms(NamedTuple):
+    """The type of each model value after a 0, and the strings of a module, each after its length."""
+
+    types: bytes
+    strings: bytes
+
+
+class KnownOrder(NamedTuple):
+    """The members of `known_order` in order.h."""
+
+    ranks: bytes | None
+    has_lazy_unions: bool
+    has_k_subsets: bool
+
+
+class Sizes(NamedTuple):
+    """The numbers in `program` of machine.h."""
+
+    nodes: int
+    memos: int
+    registers: int
+    width: int
+    variables: int
+    changing: int
+
+
+class Image(NamedTuple):
+    """The members of a `Program`. Each of `stored` is a position in `code` with the form and the items of its value.
+
+    The compiler also needs the code and the `reads` of all `nodes`, and the place of each of the `registers`.
+    """
+
+    code: array[int]
+    sizes: Sizes
+    functions: Sequence[str]
+    nodes: Sequence[tuple[Code, int]]
+    registers: Mapping[tuple[Code, int], int]
+    stored: Sequence[tuple[int, int, Sequence[int]]] = ()
+
+
+class Evaluator:
+    """One copy of the library. It keeps the data that C goes on reading. Its methods raise Stopped."""
+
+    def __init__(self, library: ctypes.CDLL, atoms: Atoms, known_order: KnownOrder) -> None:
+        self.c, self.atoms, self.known_order = library, atoms, known_order
+        self.image: Image | None = None
+        self._generated: tuple[Image, ctypes.CDLL] | None = None
+        self._lock = threading.RLock()  # another thread calls `install`
+        library.module_open.restype = library.module_load.restype = library.module_is_too_large.restype = c_bool
+        library.module_header.restype, library.module_bytes.restype = ctypes.POINTER(c_uint32), c_uint64
+
+    def open(self, memory: int) -> None:
+        """Start with an empty heap of at most `memory` bytes."""
+        types, strings = self.atoms
+        with self._lock:
+            self.image = None
+        self.c.module_close()
+        ranks, *flags = self.known_order
+        self.c.module_set_ranks(ranks, *map(c_bool, flags))
+        if not self.c.module_open(
+            c_uint64(memory), len(types) - 1, types if any(types) else None, strings, len(strings) // 4
+        ):
+            raise Stopped("memory")
+
+    def load(self, image: Image) -> None:
+        code = array("i", image.code)
+        for position, form, items in image.stored:
+            code[position] = self._store(form, items)
+        functions = [ctypes.cast(getattr(self.c, name), c_void_p) for name in image.functions]
+        (address, words), table = code.buffer_info(), (c_void_p * len(functions))(*functions)
+        with self._lock:
+            self.image, self._code = None, code
+            if not self.c.module_load(c_void_p(address), c_size_t(words), array("I", image.sizes).tobytes(), table):
+                raise Stopped("memory")
+            self.image = image
+            if self._generated is not None:
+                self.install(*self._generated)
+
+    def install(self, image: Image, library: ctypes.CDLL) -> None:
+        """Uses the generated code for an image whenever that is loaded. Any thread may call it at any time."""
+        with self._lock:
+            self._generated = image, library
+            if self.has_generated_code:
+                self.c.module_install(ctypes.byref(c_uint32.in_dll(library, "entries")))
+
+    @property
+    def has_generated_code(self) -> bool:
+        return self._generated is not None and self._generated[0] == self.image
+
+    def set_permutations(self, rows: array[int], width: int = 0) -> None:
+        """Sets the permutations of the loaded model. Each row has 0, and the images of the first atoms.
+
+        Without a `width` of the rows, these are the model values.
+        """
+        width = width or len(self.atoms.types)
+        self._rows, numbers = rows, range(len(rows) // width)
+        self.c.module_set_group(c_void_p(rows.buffer_info()[0]), width, self._store(_SEQUENCE, numbers))
+
+    def set_stopped(self, is_stopped: bool) -> None:
+        """Set the flag that makes each long evaluation fail."""
+        self.c.module_stop(c_bool(is_stopped))
+
+    def node_flags(self) -> Iterator[tuple[int, int]]:
+        """Yield the number and the flags of each node that has any."""
+        number, count = -1, self.image.sizes.nodes if self.image else 0
+        while number + 1 < count and (number := self.c.module_next_remark(number + 1)) < count:
+            yield number, self.c.module_remarks(number)
+
+    def _store(self, form: int, items: Sequence[int]) -> int:
+        if not (word := self.c.module_store(form, array("I", items).tobytes(), len(items))):
+            raise Stopped("memory")
+        return int(word)

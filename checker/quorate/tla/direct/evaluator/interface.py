@@ -1,0 +1,441 @@
+"""Python interface of evaluator.h, with ctypes."""
+
+from __future__ import annotations
+
+import ctypes
+import threading
+from array import array
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from ctypes import c_uint64
+from enum import Enum, IntFlag
+from functools import cached_property
+from itertools import chain, pairwise
+from typing import NamedTuple, TypeAlias
+
+from quorate.native.build import BREADTH_FIRST, WALKER
+from quorate.native.kernels import compile_errors_as_unavailable, include_line, private_library
+from quorate.native.library import Library, Search, run_in_thread
+from quorate.source import Span
+from quorate.support.budget import Budget, Cause, Stopped, stop_for
+from quorate.support.waiting import REPORT_SECONDS, on_wait
+from quorate.tla.direct.encoding.codec import Codec
+from quorate.tla.direct.encoding.image import (
+    FALSE,
+    FIRST_STORED,
+    SOURCE,
+    ZERO,
+    Atoms,
+    Evaluator,
+    Image,
+    KnownOrder,
+)
+from quorate.tla.direct.encoding.program import Program
+from quorate.tla.direct.evaluator.acceleration import Accelerator
+from quorate.tla.direct.evaluator.permutations import Permutation
+from quorate.tla.direct.model.graph import Node
+from quorate.tla.direct.model.lowering import Lowering
+from quorate.tla.effects.printing import Printer, describe_unprinted, format_line, on_print
+from quorate.tla.errors import Difference, TooLarge
+from quorate.tla.values import Atom, ModelValue, Order, Value
+
+Row: TypeAlias = "tuple[Value, ...]"
+"""A state as the values of the variables, in their order."""
+
+
+class Kernel(Enum):
+    """The kernels with which the evaluator is compiled: a file, and its macros."""
+
+    PLAIN = BREADTH_FIRST, ()
+    VIEW = BREADTH_FIRST, ("VIEW_AT=2",)
+    FAIR = BREADTH_FIRST, ("FAIRNESS",)
+    WALKS = WALKER, ("WALKS",)
+
+
+MIN_GROWTH_TO_COLLECT = 64 << 20
+"""The bytes by which a heap grows before a search frees values, unless memory is short. With 0, it does so always."""
+
+_PRINTER = ctypes.CFUNCTYPE(ctypes.c_bool, *[ctypes.c_uint32] * 3)  # as in effects.h
+_NO_MEMORY, _NO_ROOM = 4, 6  # as in types.h
+
+
+class NodeFlag(IntFlag):
+    """What the evaluator has noticed at a node, as in types.h."""
+
+    TIE = 1
+    INCOMPARABLE = 2
+    ORDER = 4
+    TAKEN = 8
+    AMBIGUOUS = 16
+
+
+class FlaggedPlaces:
+    """The places with each kind of flag, in all programs so far."""
+
+    def __init__(self) -> None:
+        self.places: dict[NodeFlag, dict[Span | None, None]] = {each: {} for each in NodeFlag}
+
+    def add_from(self, runtime: Runtime) -> None:
+        for n, flags in runtime.node_flags():
+            for flag in flags:
+                self.places[flag][n.span] = None
+
+
+class NoValue(Exception):
+    """An evaluation has failed. The reference evaluator can say why."""
+
+
+class Successor(NamedTuple):
+    """A step: the number of its label, its arguments, and the values of the variables after it."""
+
+    label: int
+    arguments: tuple[Value, ...]
+    values: tuple[Value, ...]
+
+
+@contextmanager
+def open_runtime(
+    kernel: Kernel, lowering: Lowering, order: Order, budget: Budget, flagged: FlaggedPlaces
+) -> Iterator[Runtime]:
+    """Yield the evaluator with a kernel, for one module. Raises Unavailable and Stopped.
+
+    Each program adds its flags to `flagged` when it is replaced.
+    """
+    file, defines = kernel.value
+    with (
+        compile_errors_as_unavailable(),
+        private_library(include_line(SOURCE), defines, "-O2", file, budget) as library,
+    ):
+        try:
+            yield Runtime(library, kernel, lowering, order, budget, flagged)
+        finally:
+            library.module_close()
+
+
+class Runtime:
+    """The values of one module, and the program that was loaded last. Its methods raise NoValue and Stopped."""
+
+    def __init__(
+        self,
+        library: ctypes.CDLL,
+        kernel: Kernel,
+        lowering: Lowering,
+        order: Order,
+        budget: Budget,
+        remarks: FlaggedPlaces,
+    ) -> None:
+        self._c, self._lowering, self._budget = library, lowering, budget
+        self.has_view, self._flagged = kernel is Kernel.VIEW, remarks
+        self.atoms: list[Atom] = [*lowering.model_values, *order.words]
+        self._codec = Codec(library, self.atoms, order, self._require_word)
+        self._state_words = 64 if kernel is Kernel.WALKS else 4  # as in sizes.h
+        self._tables: object = None  # the library reads them
+        strings = array("I", [n for each in self.atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
+        atoms = Atoms(bytes([0, *map(_model_value_type, lowering.model_values)]), strings.tobytes())
+        self.evaluator = Evaluator(library, atoms, _known_order(order))
+        self.accelerator = Accelerator(self.evaluator)
+        self._printer = None if (printer := on_print.get()) is None else self._wrap_printer(printer, order)
+        self._open()
+
+    def _open(self) -> None:
+        self._codec.clear_cache()
+        self._program: Program | None = None
+        self.permutations = array("I")
+        self.evaluator.open(self._budget.memory_left)
+        self._c.module_set_printer(self._printer)
+
+    def _wrap_printer(self, printer: Printer, order: Order) -> object:
+        """Return the function for C. Any worker can call it, and values can be freed between two calls."""
+        codec, lock = Codec(self._c, self.atoms, order, self._require_word), threading.Lock()
+
+        def print_words(number: int, *words: int) -> bool:
+            with lock:
+                codec.clear_cache()
+                try:
+                    values = [codec.value_of(word) for word in words if word]
+                except TooLarge as error:
+                    values = [describe_unprinted(error.message)]
+                return printer(self.nodes[number].span, format_line(values, order))
+
+        return _PRINTER(print_words)
+
+    def reset(self) -> None:
+        """Forgets the program and all values. No search may be running."""
+        self._flagged.add_from(self)
+        self._c.module_close()  # its memory is left for the new heap
+        self._open()
+
+    @property
+    def c_library(self) -> ctypes.CDLL:
+        return self._c
+
+    @cached_property
+    def library(self) -> Library:
+        return Library(self._c, "sized_kernel")
+
+    # --- programs -----------------------------------------------------------------------------------
+
+    def load(self, root: Node, variables: Sequence[Node] = ()) -> None:
+        self._flagged.add_from(self)
+        program = Program(self._lowering, root, variables, self._codec.word_of)
+        self._program = None
+        self.evaluator.load(program.image)
+        self._program = program
+
+    @property
+    def nodes(self) -> Sequence[Node]:
+        """The nodes of the loaded program, by their numbers."""
+        return self._program.nodes if self._program else ()
+
+    def portable_image(self) -> Image:
+        """Return the loaded program in a form that another heap can load."""
+        program = self._program
+        assert program is not None
+        words = ((at, word) for at in program.literals if (word := program.code[at]) >= FIRST_STORED)
+        stored = [(at, self._c.module_header(word)[0] & 7, self._codec.items(word)) for at, word in words]
+        return program.image._replace(stored=stored)
+
+    def load_model(self, roots: Node, variables: Sequence[Node], findings: int) -> None:
+        """Loads a list with the members of `roots` in states.h."""
+        self.load(roots, variables)
+        self._c.module_set_roots(findings)
+
+    def set_permutations(self, atoms: Sequence[Atom], group: Sequence[Permutation]) -> None:
+        """Sets the permutations of the loaded model, which make its views canonical. Each has the images of `atoms`."""
+        words = [*map(self._codec.word_of, atoms)]
+        row, self.permutations = array("I", range(1 + max(len(self._lowering.model_values), *words, 0))), array("I")
+        for images in group:
+            for word, image in zip(words, images, strict=True):
+                row[word] = self._codec.word_of(image)
+            self.permutations += row
+        self.evaluator.set_permutations(self.permutations, len(row))
+
+    def select_symmetries(
+        self, atoms: Sequence[Atom], candidates: Sequence[Permutation], words: Sequence[int]
+    ) -> list[Permutation]:
+        """Return the candidates that keep the value of each word. They replace the permutations of the model."""
+        self.set_permutations(atoms, candidates)
+        keeping = self._require_word(self._c.module_keeping_permutations(array("I", words).tobytes(), len(words)))
+        return [candidates[number] for number in self._codec.items(keeping)]
+
+    def parts_of(self, n: Node) -> Sequence[Node]:
+        """Return the parts that a node has in the loaded program."""
+        assert self._program is not None
+        return self._program.parts[n]
+
+    def word_of_constant(self, n: Node, *, evaluates: bool) -> int:
+        """Return the word of a constant of the program. It is 0 before the first use, unless this `evaluates` it."""
+        assert self._program is not None
+        query = self._c.module_evaluate if evaluates else self._c.module_known_constant
+        return int(query(self._program.numbers[n]))
+
+    def set_feature_parts(
+        self, nodes: Sequence[Value], parts: Iterable[tuple[Sequence[int], Sequence[Value | None]]]
+    ) -> None:
+        """Tell the evaluator which parts of a state get a feature hash.
+
+        Each part has the numbers and the values of a `Part` in outlines.h.
+        """
+        rows = [[*numbers, *(0 if x is None else self._codec.word_of(x) for x in values)] for numbers, values in parts]
+        self._tables = words = array("I", map(self._codec.word_of, nodes)).tobytes(), array("I", chain(*rows)).tobytes()
+        self._c.module_set_outlines(words[0], len(nodes), words[1], len(rows))
+
+    def set_stopped(self, is_stopped: bool) -> None:
+        """Set the flag that makes each long evaluation fail."""
+        self.evaluator.set_stopped(is_stopped)
+
+    def node_flags(self) -> Iterator[tuple[Node, NodeFlag]]:
+        return ((self.nodes[number], NodeFlag(flags)) for number, flags in self.evaluator.node_flags() if self._program)
+
+    def add_flags(self, number: int, flags: NodeFlag) -> None:
+        self._c.module_add_remarks(number, flags.value)
+
+    @property
+    def met_too_large_set(self) -> bool:
+        """Whether the search has needed a set that it cannot list."""
+        return bool(self._c.module_is_too_large())
+
+    @property
+    def bytes_used(self) -> int:
+        return int(self._c.module_bytes())
+
+    @contextmanager
+    def attached_to(self, search: Search) -> Iterator[None]:
+        """Tie the evaluator to a search during a `with` block.
+
+        The limits of the search then also end an evaluation, values are collected, and generated code may take over.
+        """
+        most_waiting = 0
+
+        def share_left() -> float:
+            """A search is about half done when the most states wait, and ends as they become fewer."""
+            nonlocal most_waiting
+            counts = search.counts()
+            most_waiting = max(most_waiting, waiting := counts.states - counts.expanded)
+            return waiting / most_waiting if most_waiting > 0 else 1.0
+
+        self._c.module_follow(search.handle)
+        try:
+            with self._garbage_collection(search), self.accelerator.compile_in_background(share_left):
+                yield
+        finally:
+            self._c.module_follow(None)
+
+    @contextmanager
+    def _garbage_collection(self, search: Search | None) -> Iterator[None]:
+        """Allow the collector to free values during a `with` block; see collector.h.
+
+        A new word stays valid only if a constant or the search holds it.
+        """
+        handle = None if search is None else search.handle
+        self._c.module_begin_collecting(handle, c_uint64(MIN_GROWTH_TO_COLLECT))
+        try:
+            yield
+        finally:
+            self._c.module_end_collecting(handle)
+            self._codec.clear_cache()
+
+    def obey_exit(self) -> None:
+        """Let `TLCSet("exit", TRUE)` end the searches of the loaded model, as a limit on their depth does."""
+        self._c.module_obey_exit()
+
+    def move_finding_to_last_state(self, search: Search, finding: int) -> None:
+        """Let an unused finding of a search without orbits be in its last state, which is a deepest one."""
+        counts = search.counts()
+        self._c.module_place_finding(
+            search.handle, finding, counts.depth, _aligned_copy(search.state(counts.states - 1))
+        )
+
+    def run_to(self, search: Search, finding: int, capacity: int) -> list[bytes]:
+        """Return the packed states of the run to a finding. Its steps are taken again, and their values are freed."""
+        with self._garbage_collection(search):
+            return search.run_to(finding, capacity)
+
+    # --- evaluation ---------------------------------------------------------------------------------
+
+    def evaluate_constant(self, n: Node) -> Value:
+        """Return the value of a node that needs no state. This replaces the loaded program."""
+        self.load(n)
+        return self._codec.value_of(self.run_query(lambda: self._c.module_evaluate(0)))
+
+    def unpack(self, packed: bytes) -> tuple[Value, ...]:
+        return (*map(self._codec.value_of, self.variable_words(packed)),)
+
+    def variable_words(self, packed: bytes) -> list[int]:
+        """Return a number for the value of each variable. Equal values have the same one."""
+        return self._codec.items(self._require_word(self._c.module_variables(_aligned_copy(packed))))
+
+    def unpack_flat(self, flat: bytes) -> tuple[Value, ...]:
+        return (*map(self._codec.value_of, self._codec.items(self.run_query(lambda: self._c.module_read_flat(flat)))),)
+
+    def write_flat(self, packed: bytes, flat: ctypes.Array[ctypes.c_char]) -> int | None:
+        """Writes a state into the first half of a buffer, and its view into the second. Call it in `run_query`.
+
+        Returns the bytes that a half needs, or None if it has fewer.
+        """
+        size = self._c.module_write_flat(_aligned_copy(packed), flat, len(flat) // 2)
+        return None if not size and self._c.module_failure() == _NO_ROOM else self._require_word(size)
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether an undefined step has ended the last list of `successors`."""
+        return bool(self._c.module_failure())
+
+    def successors(self, values: Iterable[Value]) -> list[Successor]:
+        """Return the steps from a state in their order, up to one that is undefined.
+
+        Those that a constraint cuts are included.
+        """
+        words = array("I", map(self._codec.word_of, values)).tobytes()
+        link, steps = self.run_query(lambda: self._c.module_steps(words, True)), []
+        while items := self._codec.items(link):
+            label, arguments, link, *values = items
+            shown = map(self._codec.value_of, self._codec.items(arguments))
+            steps.append(Successor(label - ZERO, (*shown,), (*map(self._codec.value_of, values),)))
+        return steps[::-1]
+
+    def steps_along(self, run: Sequence[Row]) -> list[Successor]:
+        """Return a step between each two states of a run, and free the values that this needs. Raises Difference."""
+        steps = []
+        with self._garbage_collection(None):
+            for before, after in pairwise(run):
+                if (step := next((each for each in self.successors(before) if each.values == after), None)) is None:
+                    raise Difference("a step of the search cannot be taken again")
+                steps.append(step)
+                if self._c.module_collect_if_due():
+                    self._codec.clear_cache()
+        return steps
+
+    def compare_generated_steps(self, words: Iterable[int]) -> None:
+        """Raises Difference unless generated code takes the evaluator's steps from a state, in the same order."""
+        state = array("I", words).tobytes()
+
+        def steps(*, are_interpreted: bool) -> tuple[list[tuple[int, ...]], bool]:
+            link, taken = self.run_query(lambda: self._c.module_steps(state, are_interpreted)), []
+            while items := self._codec.items(link):
+                label, _, link, *values = items
+                taken.append((label, *values))
+            return taken, self.has_failed
+
+        if self.evaluator.has_generated_code and steps(are_interpreted=False) != steps(are_interpreted=True):
+            raise Difference("generated code has other steps than the evaluator")
+
+    def meets_goal(self, finding: int, states: Iterable[Iterable[Value]]) -> bool | None:
+        """Whether the goal with a finding is true in one state, or for a step between two. None if it is undefined."""
+        words = array("I", map(self._codec.word_of, chain(*states)))
+        try:
+            return self.run_query(lambda: self._c.module_test_goal(finding, words.tobytes(), len(words))) > FALSE
+        except NoValue:
+            return None
+
+    def pack(self, values: Iterable[Value]) -> bytes:
+        """Return the state with these values of the variables, and with its view or its feature hashes."""
+        state = (c_uint64 * self._state_words)()
+        self._require_word(self._c.module_pack(array("I", map(self._codec.word_of, values)).tobytes(), state))
+        return bytes(state)
+
+    def run_query(self, query: Callable[[], int]) -> int:
+        """Run a call of C in a thread with a large stack, so that it can be stopped, and return its word.
+
+        The call returns 0 if it fails.
+        """
+        stops, wait = list[Cause](), on_wait.get()
+
+        def watch() -> None:
+            self._budget.check_time()
+            wait("evaluating the module")
+
+        def stop(why: Cause) -> None:
+            stops.append(why)
+            self.set_stopped(True)
+
+        word = run_in_thread(query, watch, REPORT_SECONDS, stop)
+        self.set_stopped(False)
+        if stops:
+            raise stop_for(stops[0])
+        return self._require_word(word)
+
+    def _require_word(self, word: int) -> int:
+        """Return the word of a query. Raises Stopped or NoValue if it is 0."""
+        if not word:
+            raise Stopped("memory") if self._c.module_failure() == _NO_MEMORY else NoValue
+        return word
+
+
+def _known_order(order: Order) -> KnownOrder:
+    if order.other_ranks is None:
+        return KnownOrder(None, order.has_lazy_unions, order.has_k_subsets)
+    ranks = array("I", [order.other_ranks.get(word, 0) for word in order.words])
+    return KnownOrder(ranks.tobytes(), order.has_lazy_unions, order.has_k_subsets)
+
+
+def _model_value_type(value: ModelValue) -> int:
+    """Return the type letter of a model value, or 0.
+
+    In TLC, a name such as `n_1` has the type `n`. It can be compared only with model values of no other type.
+    """
+    return value.name.encode()[0] if len(value.name) > 2 and value.name[1] == "_" else 0
+
+
+def _aligned_copy(packed: bytes) -> ctypes.Array[c_uint64]:
+    return (c_uint64 * 4).from_buffer_copy(packed)

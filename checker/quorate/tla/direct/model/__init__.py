@@ -1,0 +1,1 @@
+"""A module as a graph of operations: its expressions, statements, actions and properties."""

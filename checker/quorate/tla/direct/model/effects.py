@@ -1,0 +1,182 @@
+"""The nodes for the operators that use the host.
+
+What a module reads is constant, so it becomes data. An operator whose result or effect depends on the order of the
+search gets no operation: such a model is searched by the reference evaluator, in `ordered`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from typing import Any, NamedTuple
+
+from quorate.source import Span
+from quorate.tla.direct.model.graph import Code, Data, Graph, Node
+from quorate.tla.effects.host import Host
+from quorate.tla.effects.operators import CONVERSIONS, RANDOM, Effect
+from quorate.tla.errors import (
+    Forbidden,
+    Refusal,
+    TooLarge,
+    Undefined,
+    Unsupported,
+    UntranslatedEffect,
+    unknown_statistic,
+)
+from quorate.tla.reference import Evaluator
+from quorate.tla.resolve.closures import Closure, closure_of_value
+from quorate.tla.resolve.constants import ConstantEvaluator
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_reachable
+from quorate.tla.resolve.model import Model
+from quorate.tla.values import Order, Value
+
+_READS = frozenset({Effect.READ_JSON, Effect.READ_LOG})
+_ALL_REGISTERS_KEY = "all"
+
+
+class EffectUse(NamedTuple):
+    effect: Effect
+    span: Span | None
+
+
+class EffectLowering:
+    """Lowers the operators of one model. `ordered` has those that need the reference, and `inputs` those with data."""
+
+    def __init__(self, model: Model, reference: Evaluator, host: Host) -> None:
+        self._model, self._reference, self._host = model, reference, host
+        self._constants = _ConstantsWithInputs(model.order, host)
+        self.ordered: list[EffectUse] = []
+        self.inputs: list[EffectUse] = []
+        self.exits: list[EffectUse] = []
+
+    def fresh_copy(self) -> EffectLowering:
+        """Return one for another graph."""
+        return EffectLowering(self._model, self._reference, self._host)
+
+    def lower(self, g: Graph, e: Expr, env: Mapping[Binder, object], lower_part: Callable[[Expr], Node]) -> Node:
+        """Return the node for a call of an operator. Raises a Refusal."""
+        use, parts = EffectUse(e.data.effect, e.span), [*map(lower_part, e.args)]
+        closure = _constant_closure(e.args[0], env) if e.args else None
+        first = closure and self._constants.value(closure)
+        match use.effect:
+            case form if form in CONVERSIONS:
+                names = g.literal(tuple(value.name for value in self._model.config.model_values(self._model.order)))
+                return g.node(Code.TO_JSON, parts[0], names, detail=CONVERSIONS.index(form))
+            case Effect.ENVIRONMENT:
+                return self._input_node(g, use, lambda: self._host.environment)
+            case effect if effect in _READS and isinstance(first, str):
+                return self._input_node(g, use, lambda: self._host.read_file(effect, first))
+            case effect if effect in _READS and closure and self._constants.lacks_variable(closure):
+                return g.node(Code.UNDEFINED)
+            case Effect.GET if first == "config":
+                return self._input_node(g, use, lambda: self._host.settings)
+            case Effect.GET if isinstance(first, str) and first != _ALL_REGISTERS_KEY:
+                raise unknown_statistic(f'TLCGet("{first}")', e.span)
+            case Effect.SET if first == "exit":
+                self.exits.append(use)
+                return g.node(Code.EXIT, parts[1])
+        self.ordered.append(use)
+        return g.node(Code.OPAQUE, g.node(Code.CASE, g.node(Code.UNDEFINED), g.node(Code.TUPLE, *parts), g.true))
+
+    def _input_node(self, g: Graph, use: EffectUse, read: Callable[[], Value]) -> Node:
+        """Return a node with the data that `read` gives, or an undefined one if that fails.
+
+        A failure counts only if the search needs the value. The reference then says what has failed.
+        """
+        self.inputs.append(use)
+        try:
+            return g.node(Code.DATA, detail=Data(read()))
+        except (Undefined, Forbidden):
+            return g.node(Code.UNDEFINED)
+
+    def find_forbidden(self, call: Expr) -> Forbidden | None:
+        """Return the error for a call that reads what the module may not."""
+        try:
+            if call.data.effect is Effect.ENVIRONMENT:
+                _ = self._host.environment
+            elif call.data.effect in _READS and not call.args[0].facts.free:
+                name = self._constants.value(Closure(call.args[0], {}))
+                if isinstance(name, str):
+                    self._host.read_file(call.data.effect, name)
+        except Forbidden as error:
+            return error
+        except Undefined:
+            pass  # it counts only if the search needs the value
+        return None
+
+    def drawn_value(self, definition: Definition) -> Value | None:
+        """Return the value of a random constant of the root module. Like TLC, the reference draws it only once."""
+        if not self._host.may_draw or self._model.root.find(definition.name) is not definition:
+            return None
+        if definition.parameters or definition.facts.level:
+            return None
+        needed = [part.data for part in _unsupported_parts([definition])]
+        effects = {error.effect if isinstance(error, UntranslatedEffect) else None for error in needed}
+        if effects & RANDOM and effects <= {*RANDOM, *_READS, *CONVERSIONS, Effect.ENVIRONMENT}:
+            with suppress(Undefined, Unsupported, TooLarge):
+                return self._reference.value(definition.name, {})
+        return None
+
+
+def refuse_uses(uses: Sequence[EffectUse], where: str, hint: str) -> None:
+    """Raise Unsupported for the first of these calls, if there is one."""
+    for use in uses:
+        raise Unsupported(f"this `{use.effect.value}` is not supported {where}", use.span, hint)
+
+
+def find_unprintable(shown: Sequence[Expr | Definition], effects: EffectLowering | None) -> Refusal | None:
+    """Return the error for a part of a printed value that a search lacks. The level would change the search."""
+    for part in _unsupported_parts(shown):
+        if not isinstance(part.data, UntranslatedEffect):
+            return part.data  # type: ignore[no-any-return]
+        key = part.args[0].data if part.data.effect is Effect.GET else None
+        if isinstance(key, str) and key not in ("config", _ALL_REGISTERS_KEY):
+            return unknown_statistic(f'TLCGet("{key}")', part.span)
+        if effects and (error := effects.find_forbidden(part)):
+            return error
+    return None
+
+
+def _unsupported_parts(roots: Sequence[Expr | Definition]) -> Iterable[Expr]:
+    return (part for part in walk_reachable([*roots]) if isinstance(part, Expr) and part.op is Op.UNSUPPORTED)
+
+
+def _constant_closure(e: Expr, env: Mapping[Binder, object]) -> Closure | None:
+    """Return an expression with the values of its free names, if all of them are literals."""
+    meanings = {name: env[name] for name in e.facts.free}
+    literals = {name: n.detail for name, n in meanings.items() if isinstance(n, Node) and n.code is Code.LITERAL}
+    return (
+        Closure(e, {name: closure_of_value(value) for name, value in literals.items()})
+        if len(literals) == len(meanings)
+        else None
+    )
+
+
+class _ConstantsWithInputs(ConstantEvaluator):
+    """Also evaluates what a module reads, because the name of a file usually comes from a variable."""
+
+    def __init__(self, order: Order, host: Host) -> None:
+        super().__init__(order)
+        self._host = host
+
+    def lacks_variable(self, closure: Closure) -> bool:
+        """Whether an expression is `IOEnv.NAME`, and has no value. That is usual in a branch that is not taken."""
+        if (whole := closure.unfold()).op is not Op.APPLY or whole.parts[1].op is not Op.LITERAL:
+            return False
+        error = whole.parts[0].unfold().expr.data
+        return (
+            isinstance(error, UntranslatedEffect) and error.effect is Effect.ENVIRONMENT and self.value(whole) is None
+        )
+
+    def _compute(self, closure: Closure, op: Op, parts: list[Closure]) -> Any:
+        if not isinstance(error := closure.expr.data, UntranslatedEffect):
+            return super()._compute(closure, op, parts)
+        try:
+            if error.effect is Effect.ENVIRONMENT:
+                return self._host.environment
+        except Forbidden as reason:
+            raise Forbidden(reason.message, closure.expr.span, reason.hint) from None
+        with suppress(Refusal):
+            if error.effect in _READS and isinstance(name := self._value(parts[0]), str):
+                return self._host.read_file(error.effect, name)
+        raise ValueError

@@ -1,0 +1,63 @@
+"""Upper bounds on `TLCGet("level")`, which only limit the depth of a search.
+
+A search merges the states that differ only in their level, and keeps the lowest one. That hides nothing if each
+formula that reads the level allows at a lower level all that it allows at a higher one.
+"""
+
+from __future__ import annotations
+
+from quorate.tla.direct.model.graph import Code, Graph, Node
+
+
+class LevelBounds:
+    """Recognises the formulas and statements that a higher `level` can only make false. It lists the allowed forms."""
+
+    def __init__(self, graph: Graph, level: Node) -> None:
+        self._graph, self._level = graph, level
+        self._registers = level.reads | graph.primed(level).reads
+
+    def reads_level(self, n: Node) -> bool:
+        return bool(n.reads & self._registers)
+
+    def is_upper_bound(self, n: Node) -> bool:
+        """Whether a node reads the level only as an upper bound, or not at all."""
+        if not self.reads_level(n):
+            return True
+        parts = n.parts
+        match n.code:
+            case Code.AND | Code.ALL | Code.ANY | Code.GUARD | Code.OPAQUE | Code.PRIME:
+                return all(map(self.is_upper_bound, parts))
+            case Code.OR | Code.OR_OF_ALL:  # a part after the bound would be evaluated only at higher levels
+                return not any(map(self.reads_level, parts[:-1])) and self.is_upper_bound(parts[-1])
+            case Code.FORALL | Code.LET | Code.PICK | Code.BIND:
+                return not self.reads_level(parts[1]) and self.is_upper_bound(parts[2])
+            case Code.LABEL:
+                return self.is_upper_bound(parts[0])
+            case Code.CASE | Code.BRANCH if len(parts) == 3:
+                condition, then, otherwise = parts
+                is_guard = otherwise is self._graph.false and self.is_upper_bound(condition)
+                return (is_guard or not self.reads_level(condition)) and all(
+                    map(self.is_upper_bound, (then, otherwise))
+                )
+            case Code.LESS | Code.AT_MOST:
+                return self._compares_level_to_limit(*parts)
+            case Code.GREATER | Code.AT_LEAST:
+                return self._compares_level_to_limit(*parts[::-1])
+            case Code.NOT if parts[0].code in (Code.GREATER, Code.AT_LEAST):
+                return self._compares_level_to_limit(*parts[0].parts)
+            case Code.NOT if parts[0].code in (Code.LESS, Code.AT_MOST):
+                return self._compares_level_to_limit(*parts[0].parts[::-1])
+            case Code.IN if parts[1].code is Code.RANGE:
+                first, last = parts[1].parts
+                starts_low = first in (self._graph.literal(0), self._graph.literal(1))
+                is_level = parts[0].code is Code.OPAQUE and parts[0].parts[0] is self._level
+                return starts_low and is_level and not self.reads_level(last)
+        return False
+
+    def _compares_level_to_limit(self, number: Node, limit: Node) -> bool:
+        """Whether `number` is the level plus an offset, and neither that offset nor the `limit` reads the level."""
+        while number.code in (Code.OPAQUE, Code.PRIME, Code.PLUS, Code.MINUS):
+            if any(map(self.reads_level, number.parts[1:])):
+                return False
+            number = number.parts[0]
+        return number is self._level and not self.reads_level(limit)

@@ -1,0 +1,271 @@
+"""The specification and the properties of a configuration, as nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from enum import Enum
+from typing import NamedTuple
+
+from quorate.source import Span
+from quorate.support.frozen import frozen
+from quorate.tla.configuration import Word
+from quorate.tla.direct.model.actions import Actions
+from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
+from quorate.tla.direct.model.graph import PRIMES, Code, Node, flatten_tuples
+from quorate.tla.direct.model.level_bounds import LevelBounds
+from quorate.tla.direct.model.lowering import Lowering
+from quorate.tla.direct.model.statements import Mode
+from quorate.tla.direct.model.temporal import constant_set, stuttering_value
+from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
+from quorate.tla.resolve.closures import Closure, is_liveness
+from quorate.tla.resolve.expressions import Level
+from quorate.tla.resolve.model import Model
+from quorate.tla.values import LEVEL
+
+_MAX_CONSTRAINTS = 64  # as in model.h
+
+
+class ClaimLevel(Enum):
+    """When a claim is checked. Each value has the kind of its result, and its suffix if a property has several."""
+
+    INITIALLY = "invariant", "_initially"
+    IN_STATES = "invariant", "_invariant"
+    IN_STEPS = "step", "_step"
+    IN_RUNS = "liveness", ""
+
+    @property
+    def kind(self) -> str:
+        return self.value[0]
+
+
+@frozen
+class Claim:
+    """An invariant, or the part of the property `origin` that has one level. Only `IN_RUNS` is temporal."""
+
+    name: str
+    origin: str
+    level: ClaimLevel
+    formula: Node
+    span: Span | None
+
+
+class Constraint(NamedTuple):
+    name: str
+    formula: Node
+    is_of_steps: bool
+
+
+class Premise(NamedTuple):
+    """An implication in an invariant, and a test for a state in which its premise is true."""
+
+    span: Span
+    occurs: Node
+
+
+class Roots(NamedTuple):
+    """The parts of a model, as `roots` in states.h. Each goal is a `LIST` with its finding."""
+
+    initial: Node
+    next: Node
+    step_class: Node
+    constraints: Sequence[Node]
+    step_constraints: Sequence[Node]
+    initial_goals: Sequence[Node] = ()
+    state_goals: Sequence[Node] = ()
+    step_goals: Sequence[Node] = ()
+    view: Sequence[Node] = ()
+    fairness: Sequence[Node] = ()
+    actions: Sequence[Node] = ()
+
+
+class System:
+    """The variables, steps, claims and constraints of a model, as nodes. Raises a Refusal.
+
+    `fresh_names` are those of the `variables`, and end with `TLCGet("level")` if the module reads it. `assumed` has the
+    temporal conjuncts of the specification. Properties that are `left_out` have no claims.
+    """
+
+    def __init__(self, model: Model, left_out: Collection[str], effects: EffectLowering) -> None:
+        self.model, config, behaviour = model, model.config, model.behaviour()
+        self._left_out, self.effects = left_out, effects
+        model.check_constants()
+        self.lowering = lowering = Lowering(config.model_values(model.order), effects)
+        self.graph = g = lowering.graph
+        self.variables = [*map(g.variable, model.variables)]
+        self._initial = [
+            lowering.statements.to_statement(lowering.lower_closure(each), Mode.INITIAL) for each in behaviour.inits
+        ]
+        self.actions = Actions(lowering, behaviour.next)
+        self.claims = [self._invariant_claim(each) for each in config.invariants if each.text not in left_out]
+        self.claims += (
+            claim for each in config.properties if each.text not in left_out for claim in self._property_claims(each)
+        )
+        self.constraints = [
+            Constraint(each.text, self._lower_named(each, Level.STATE), False) for each in config.constraints
+        ]
+        self.constraints += (
+            Constraint(each.text, self._lower_named(each, Level.ACTION), True) for each in config.action_constraints
+        )
+        if len(self.constraints) > _MAX_CONSTRAINTS:
+            raise TooLarge(f"there are more than {_MAX_CONSTRAINTS} constraints", None, "join some of them")
+        self.view = (
+            flatten_tuples(self._lower_named(config.view, Level.STATE)) or [g.true]
+            if config.view
+            else [*self.variables]
+        )
+        self.symmetry = self._lower_named(config.symmetry, Level.CONSTANT) if config.symmetry else None
+        self.assumed = [*map(lowering.lower_closure, behaviour.others)] if self.liveness_claims else []
+        is_of_whole_runs = self.liveness_claims and not self.safety_claims and not config.check_deadlock
+        for each in behaviour.others:
+            if not is_of_whole_runs and not is_liveness(each):
+                message = "this conjunct of the specification is not supported"
+                raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
+        self.has_level = lowering.uses_level
+        self.fresh_names = [*model.variables, *[LEVEL] * self.has_level]
+        if self.has_level and (self.liveness_claims or lowering.uses_composition):
+            message = '`TLCGet("level")` is not supported together with liveness or `\\cdot`'
+            raise Unsupported(message, behaviour.next.expr.span, "count the steps in a variable")
+        if self.liveness_claims:
+            refuse_uses(
+                [*effects.ordered, *effects.exits], "together with liveness", "leave out the property with `--without`"
+            )
+        if self.has_level:
+            self.variables.append(lowering.level_variable())
+
+    @property
+    def safety_claims(self) -> list[Claim]:
+        return [each for each in self.claims if each.level is not ClaimLevel.IN_RUNS]
+
+    @property
+    def liveness_claims(self) -> list[Claim]:
+        return [each for each in self.claims if each.level is ClaimLevel.IN_RUNS]
+
+    def depth_limit(self, *, has_deadlock: bool) -> str | None:
+        """Return the formula that bounds the level, if the module reads the level only in upper bounds.
+
+        A bound within `Next` causes deadlocks at higher levels, which a search does not reach.
+        """
+        if not self.has_level:
+            return None
+        bounds, config = LevelBounds(self.graph, self.variables[-1]), self.model.config
+        observers = [*(each.formula for each in self.claims), *self.view]
+        limits = [(each.name, each.formula) for each in self.constraints]
+        if has_deadlock:
+            observers.append(self.actions.statement)
+        elif word := config.next or config.specification:
+            limits.append((word.text, self.actions.statement))
+        if any(map(bounds.reads_level, observers)) or not all(bounds.is_upper_bound(n) for _, n in limits):
+            return None
+        return next((name for name, formula in limits if bounds.reads_level(formula)), None)
+
+    def roots(self) -> Roots:
+        """Return the parts of the model, without goals, view and fairness."""
+        g, initial = self.graph, [*self._initial]
+        if self.has_level:
+            initial.append(g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
+        of_states = [each.formula for each in self.constraints if not each.is_of_steps]
+        of_steps = [each.formula if each.is_of_steps else g.primed(each.formula) for each in self.constraints]
+        step = self._with_level_increment(self.actions.statement)
+        return Roots(self.lowering.statements.sequence(initial), step, g.literal(0), of_states, of_steps)
+
+    def steps_by_label(self) -> list[Node]:
+        return [*map(self._with_level_increment, self.actions.statements_by_label())]
+
+    def _with_level_increment(self, step: Node) -> Node:
+        if not self.has_level:
+            return step
+        g, level = self.graph, self.variables[-1]
+        counted = g.node(Code.ASSIGN, g.primed(level), g.node(Code.PLUS, level, g.literal(1)))
+        return self.lowering.statements.sequence([counted, step])
+
+    def root_node(self, roots: Roots) -> Node:
+        g = self.graph
+        return g.node(Code.LIST, *(each if isinstance(each, Node) else g.node(Code.LIST, *each) for each in roots))
+
+    def premises(self, claims: Iterable[Claim]) -> Iterator[Premise]:
+        """Yield the premises of the implications in the invariants.
+
+        Each is tested only where its invariant holds, because it may be undefined elsewhere.
+        """
+        for formula in (each.formula for each in claims if each.level is ClaimLevel.IN_STATES):
+            for span, occurs in self._premises_in(formula):
+                yield Premise(span, self.graph.node(Code.AND, formula, occurs))
+
+    def _premises_in(self, formula: Node) -> Iterator[Premise]:
+        """Yield the premises that an invariant evaluates in each state in which it holds."""
+        match formula.code:
+            case Code.AND:
+                yield from (premise for each in dict.fromkeys(formula.parts) for premise in self._premises_in(each))
+            case Code.FORALL:
+                for span, occurs in self._premises_in(formula.parts[2]):
+                    yield Premise(span, self.graph.node(Code.EXISTS, *formula.parts[:2], occurs))
+            case Code.CASE if place := self.lowering.implications.get(formula):
+                yield Premise(place, formula.parts[0])
+
+    # --- the configuration --------------------------------------------------------------------------
+
+    def state_formula(self, word: Word) -> Node:
+        """Return the node for a state formula that the configuration does not name.
+
+        A copy of the system tries it first, since a refusal spoils a lowering.
+        """
+        trial = System(self.model, self._left_out, self.effects.fresh_copy())
+        trial._lower_named(word, Level.STATE)
+        refuse_uses(trial.effects.ordered, "in a condition", "remove it")
+        if trial.lowering.uses_level and not self.has_level:
+            message = '`TLCGet("level")` is not supported here, because the model does not read it'
+            raise Unsupported(message, word.span, "remove it from the condition")
+        return self._lower_named(word, Level.STATE)
+
+    def _lower_named(self, word: Word, level: Level) -> Node:
+        """Return the node for a formula of the configuration, which may have at most this level."""
+        node = self.lowering.lower_closure(self.model.formula_named(word))
+        if _level_of(node, self.model.formula_named(word)) > level:
+            hint = "name a formula without temporal operators; only `ACTION_CONSTRAINT` allows primes"
+            raise BadConfiguration(f"`{word.text}` does not fit this section", word.span, hint)
+        return node
+
+    def _invariant_claim(self, word: Word) -> Claim:
+        formula = self.model.formula_named(word)
+        if _level_of(node := self.lowering.lower_closure(formula), formula) > Level.STATE:
+            message = f"`{word.text}` is not about one state"
+            raise BadConfiguration(message, formula.expr.span, "list it under `PROPERTY`")
+        return Claim(word.text, word.text, ClaimLevel.IN_STATES, node, formula.expr.span)
+
+    def _property_claims(self, word: Word) -> Iterator[Claim]:
+        formula, parts = self.model.formula_named(word), dict[ClaimLevel, list[Node]]()
+        for level, part in self._conjuncts_by_level(self.lowering.lower_closure(formula)):
+            parts.setdefault(level, []).append(part)
+        is_shared = len(parts) > 1 or any(each.text == word.text for each in self.model.config.invariants)
+        for level, conjuncts in parts.items():
+            name = word.text + level.value[1] * is_shared
+            yield Claim(name, word.text, level, self.graph.conjunction(conjuncts), formula.expr.span)
+
+    def _conjuncts_by_level(self, n: Node) -> Iterator[tuple[ClaimLevel, Node]]:
+        """Yield the conjuncts of a property, each with its level.
+
+        As in TLC, a conjunct `P`, `[]P` or `[][A]_v` is checked on finite runs, and without the fairness.
+        """
+        body = n.parts[0] if n.code is Code.ALWAYS else n
+        if not body.is_temporal and not body.reads & PRIMES and stuttering_value(body) is None:
+            yield ClaimLevel.INITIALLY if body is n else ClaimLevel.IN_STATES, body
+        elif not body.is_temporal:
+            if body is n or not stuttering_value(body):
+                raise BadModule("an action needs a subscript here", n.span, "write `[][A]_vars` or `<><<A>>_vars`")
+            yield ClaimLevel.IN_STEPS, body
+        elif n.code is Code.AND:
+            yield from (conjunct for each in n.parts for conjunct in self._conjuncts_by_level(each))
+        elif n.code is Code.FORALL:
+            for level, part in self._conjuncts_by_level(n.parts[2]):
+                yield level, self.graph.node(Code.FORALL, n.parts[0], constant_set(n), part)
+        else:
+            yield ClaimLevel.IN_RUNS, n
+
+
+def _level_of(n: Node, formula: Closure) -> Level:
+    """Return the lower of the levels of a node and of its formula.
+
+    Both overestimate it: a formula for arguments that are not used, and a node for recursions.
+    """
+    node_level = Level.TEMPORAL if n.is_temporal else Level.ACTION if n.reads & PRIMES else Level(bool(n.reads))
+    return min(node_level, formula.level)

@@ -1,0 +1,287 @@
+"""Looks for a behaviour of the specification that violates a property, with the kernel for fair runs of `native/`.
+
+The specification and the negated property become *cases*: conjunctions, of which a run must satisfy one. The kernel
+answers the usual ones as queries about one graph. For `P ~> Q` with `WF_v(A)`, it looks for a run that begins in a
+state with P, avoids Q, and serves a weak group. Any other case gets an `Automaton`, and a graph of its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
+
+from quorate.native.fair_goals import MAX_GOALS
+from quorate.native.fair_runs import check_graph
+from quorate.native.library import FairStatus, NativeFairGraph, NativeQuery, Search, Stop
+from quorate.search.answer import End
+from quorate.search.problem import Options
+from quorate.search.progress import OnProgress, Progress
+from quorate.support.budget import Stopwatch, stop_for
+from quorate.support.frozen import frozen
+from quorate.tla.direct.evaluator.interface import Runtime
+from quorate.tla.direct.model.automaton import Automaton
+from quorate.tla.direct.model.graph import Code, Graph, Node
+from quorate.tla.direct.model.system import Claim, ClaimLevel, Roots, System
+from quorate.tla.direct.model.temporal import (
+    AllOf,
+    Always,
+    Atom,
+    Eventually,
+    Fairness,
+    Formula,
+    NormalForm,
+    conjuncts,
+    dnf_cases,
+)
+from quorate.tla.direct.search.safety import ERROR, FIRST_GOAL, Goal, compare_generated_code, run_search, with_goals
+from quorate.tla.values import Value, is_same
+
+_MAX_STEP_TESTS = 11
+_ACTIONS = 4095  # as in model.h. The graph has the class of a step as its action: a bit for each test that it fails
+
+
+@frozen
+class _Case:
+    """A run that starts to avoid the states with `avoid` in one with `begin`, which may have to be initial.
+
+    From some point on, all its states are `lasting`, and all its steps `allowed`. It never stays in `missed` for good.
+    """
+
+    fairness: tuple[Fairness, ...] = ()
+    others: tuple[Formula, ...] = ()
+    is_initial: bool = True
+    begin: tuple[Node, ...] = ()
+    avoid: Node | None = None
+    lasting: tuple[Node, ...] = ()
+    allowed: tuple[Node, ...] = ()
+    missed: Node | None = None
+
+    @property
+    def goals(self) -> list[Node]:
+        """The state predicates that the search must evaluate for this case."""
+        return [*self.begin, *self.lasting, *filter(None, (self.avoid, self.missed))]
+
+
+@dataclass
+class _Batch:
+    """Cases that share a graph, each with its claim. A case without a claim is one of the specification alone."""
+
+    fairness: tuple[Fairness, ...]
+    others: tuple[Formula, ...]
+    cases: list[tuple[Claim | None, _Case]] = field(default_factory=list)
+    goals: dict[Node, None] = field(default_factory=dict)
+    allowed: dict[Node, None] = field(default_factory=dict)
+
+    def can_add(self, case: _Case) -> bool:
+        fits = len({*self.goals, *case.goals}) <= MAX_GOALS and len({*self.allowed, *case.allowed}) <= _MAX_STEP_TESTS
+        return fits and (self.fairness, self.others) == (case.fairness, case.others)
+
+    def add(self, claim: Claim | None, case: _Case) -> None:
+        self.cases.append((claim, case))
+        self.goals |= dict.fromkeys(case.goals)
+        self.allowed |= dict.fromkeys(case.allowed)
+
+    def goal_mask(self, *goals: Node | None) -> int:
+        return sum(1 << number for number, each in enumerate(self.goals, FIRST_GOAL) if each in goals)
+
+    def query_for(self, case: _Case) -> NativeQuery:
+        failed = sum(1 << number for number, each in enumerate(self.allowed) if each in case.allowed)
+        excluded = [bool(step_class & failed) for step_class in range(_ACTIONS)]
+        begin, lasting = self.goal_mask(*case.begin), self.goal_mask(*case.lasting)
+        return NativeQuery(
+            begin, self.goal_mask(case.avoid), lasting, case.is_initial, False, excluded, self.goal_mask(case.missed)
+        )
+
+
+class Lasso(NamedTuple):
+    """The values of the variables in each state. The last state is the one at `loop_from` again, or the run stops."""
+
+    states: list[tuple[Value, ...]]
+    loop_from: int
+
+
+class UndefinedInGraph(Exception):
+    """A part of a temporal formula has no value in some state or step. A search with these `goals` finds it."""
+
+    def __init__(self, goals: Sequence[Goal]) -> None:
+        super().__init__()
+        self.goals = goals
+
+
+class FairRunSearch:
+    """Searches for fair runs that violate some claims.
+
+    The results so far are `violations`, and a `behaviour` of the specification, if there is one. The claims that are
+    `vacuous` have a premise that is never true. All graphs without an automaton have the same states, which are
+    `stored` if the search for safety has them. `extra_states` is the largest count of another search.
+    """
+
+    def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim], stored: Search | None) -> None:
+        self._system, self._runtime, self._graph, self._stored = system, runtime, system.graph, stored
+        self._clock, self.extra_states = Stopwatch(), 0
+        self.violations: dict[Claim, Lasso] = {}
+        self.behaviour: Lasso | None = None
+        self.vacuous = {*claims}
+        forms = NormalForm(system.graph, system.model.order, runtime.evaluate_constant)
+        assumed = [forms.convert(each, is_positive=True) for each in system.assumed]
+        self._batches: list[_Batch] = []
+        for claim in (None, *claims):
+            negated = [forms.convert(claim.formula, is_positive=False)] if claim else []
+            for each in dnf_cases(AllOf((*assumed, *negated))):
+                self._add_case(claim, _case_of(self._graph, each))
+
+    def _add_case(self, claim: Claim | None, case: _Case) -> None:
+        if (batch := next((each for each in self._batches if each.can_add(case)), None)) is None:
+            self._batches.append(batch := _Batch(case.fairness, case.others))
+        batch.add(claim, case)
+
+    def is_decided(self, claim: Claim | None) -> bool:
+        """Return whether a claim is decided, or without a claim whether it is known if a behaviour exists."""
+        is_found = claim in self.violations if claim else self.behaviour is not None
+        return is_found or all(claim != case_claim for batch in self._batches for case_claim, _ in batch.cases)
+
+    def search(self, options: Options, progress: OnProgress) -> None:
+        """Search each batch that has an undecided claim. Raises UndefinedInGraph, and `STOPS`."""
+        with ExitStack() as shared:
+            while self._batches:
+                batch = self._batches[0]
+                if not all(self.is_decided(claim) for claim, _ in batch.cases):
+                    with self._load_batch(batch, shared, options, progress) as search:
+                        self._search_batch(batch, search, progress)
+                del self._batches[0]
+
+    def _search_batch(self, batch: _Batch, search: Search, progress: OnProgress) -> None:
+        """Build the graph of a batch, and look in it for a run of each case."""
+
+        def report() -> None:
+            if progress is not None:
+                progress(Progress(counts.states, counts.transitions, counts.depth, 0, self._clock.seconds))
+
+        counts, observed = search.counts(), b"\xff" * self._runtime.library.shape.state_bytes
+        with self._runtime.attached_to(search):
+            graph = search.fair_graph(observed, (False, True), report)
+        with closing(graph):
+            if graph.status is FairStatus.UNSUPPORTED and not search.stopped:
+                raise UndefinedInGraph([*self._definedness_goals(batch)])
+            check_graph(search, graph)
+            compare_generated_code(self._runtime, search)
+            for claim, case in batch.cases:
+                self._search_case(claim, batch.query_for(case), search, graph)
+
+    def _search_case(self, claim: Claim | None, query: NativeQuery, search: Search, graph: NativeFairGraph) -> None:
+        """Look for the run of one case, and record it as a behaviour and as a violation of its claim."""
+        if claim and graph.goals_occur(query.begin):
+            self.vacuous.discard(claim)
+        run = None if self.is_decided(claim) else graph.find_run(query)
+        check_graph(search, graph)
+        if run is not None:
+            states = [self._runtime.unpack(packed)[: len(self._system.variables)] for packed in run[0]]
+            self.behaviour = self.behaviour or _remove_stuttering(states, run[1])
+            self.violations |= {claim: _remove_stuttering(states, run[1])} if claim else {}
+
+    def _load_batch(
+        self, batch: _Batch, shared: ExitStack, options: Options, progress: OnProgress
+    ) -> AbstractContextManager[Search]:
+        """Loads the model of a batch, and returns a search with all its states. `shared` closes the `stored` one."""
+        roots, variables = self._batch_model(batch)
+        self._runtime.load_model(self._system.root_node(roots), variables, FIRST_GOAL + len(batch.goals))
+        if batch.others:
+            return self._explore_states(batch, options, progress)
+        self._stored = self._stored or shared.enter_context(self._explore_states(batch, options, progress))
+        return nullcontext(self._stored)
+
+    @contextmanager
+    def _explore_states(self, batch: _Batch, options: Options, progress: OnProgress) -> Iterator[Search]:
+        stops = [Stop.ALONE if each == ERROR else Stop.IGNORED for each in range(FIRST_GOAL + len(batch.goals))]
+        with run_search(self._runtime, stops, replace(options, depth=None), progress) as (search, end):
+            self.extra_states = max(self.extra_states, search.counts().states)
+            if search.finding(ERROR):
+                raise UndefinedInGraph([*self._definedness_goals(batch)])
+            if end is not End.COMPLETE:
+                raise stop_for("interrupted" if end is End.INTERRUPTED else "time" if end is End.TIME else "memory")
+            yield search
+
+    def _batch_model(self, batch: _Batch) -> tuple[Roots, list[Node]]:
+        """Return the roots and the variables for a batch, with an automaton if it needs one."""
+        g, system, fairness = self._graph, self._system, [*batch.fairness]
+        roots, variables = (
+            with_goals(system, system.roots(), [Goal(ClaimLevel.IN_STATES, each) for each in batch.goals]),
+            [*system.variables],
+        )
+        if batch.others:
+            automaton, stutters = Automaton(g, batch.others), g.unchanged(g.node(Code.TUPLE, *variables))
+            keeps = system.lowering.statements.sequence(g.node(Code.KEEP, each) for each in variables)
+            roots = roots._replace(
+                initial=g.node(Code.ALL, g.node(Code.ASSIGN, automaton.variable, g.literal(0)), roots.initial),
+                next=automaton.product(g.node(Code.ANY, roots.next, keeps)),
+                step_constraints=[g.disjunction([stutters, each]) for each in roots.step_constraints],
+            )
+            variables.append(automaton.variable)
+            fairness += automaton.fairness()
+        for number, test in enumerate(batch.allowed):
+            bit = g.node(Code.CASE, test, g.literal(0), g.literal(1 << number))
+            roots = roots._replace(step_class=g.node(Code.PLUS, roots.step_class, bit))
+        conditions = [
+            g.node(Code.LIST, each.is_enabled, each.is_taken, detail=int(each.is_strong)) for each in fairness
+        ]
+        return roots._replace(fairness=conditions), variables
+
+    def _definedness_goals(self, batch: _Batch) -> Iterator[Goal]:
+        """Yield goals that are never found, but evaluate each part of the formulas."""
+        g, atoms = self._graph, [*_atoms_in(AllOf((*batch.fairness, *batch.others)))]
+        for each in (*map(Atom, batch.goals), *(Atom(test, True) for test in batch.allowed), *atoms):
+            occasion = ClaimLevel.IN_STATES if each.on_stuttering is None else ClaimLevel.IN_STEPS
+            yield Goal(occasion, g.conjunction([each.test, g.false]))
+
+
+def _atoms_in(formula: Formula) -> Iterator[Atom]:
+    match formula:
+        case Atom():
+            yield formula
+        case Fairness(is_enabled, is_taken):
+            yield from (Atom(is_enabled), Atom(is_taken, False))
+        case Always(part) | Eventually(part):
+            yield from _atoms_in(part)
+        case _:
+            yield from (atom for each in formula.parts for atom in _atoms_in(each))
+
+
+def _case_of(g: Graph, formulas: Sequence[Formula]) -> _Case:
+    """Sort a conjunction of formulas into the fields of a case. Those that fit no field become `others`."""
+    case, others = _Case(), list[Formula]()
+    for formula in formulas:
+        match formula:
+            case Fairness():
+                case = replace(case, fairness=(*case.fairness, formula))
+            case Eventually(Always(Atom(test, None))):
+                case = replace(case, lasting=(g.conjunction([*case.lasting, test]),))
+            case Eventually(Always(Atom(test, True))):
+                case = replace(case, allowed=(g.conjunction([*case.allowed, test]),))
+            case Always(Eventually(Atom(test, None))) if case.missed is None:
+                case = replace(case, missed=g.negation(test))
+            case Always(Eventually(Atom(test, None))):
+                case = replace(case, fairness=(*case.fairness, Fairness(g.negation(test), g.false)))
+            case Always(Eventually(Atom(test, False))):
+                case = replace(case, fairness=(*case.fairness, Fairness(g.true, test)))
+            case _:
+                others.append(formula)
+    is_later = len(others) == 1 and isinstance(others[0], Eventually)
+    now, stays = list[Node](), list[Node]()
+    for formula in conjuncts(others[0].part) if is_later and isinstance(others[0], Eventually) else others:
+        match formula:
+            case Atom(test, None):
+                now.append(test)
+            case Always(Atom(test, None)):
+                stays.append(test)
+            case _:
+                return replace(case, others=tuple(others))
+    begin, avoid = (g.conjunction(now),) * bool(now), g.negation(g.conjunction(stays)) if stays else None
+    return replace(case, is_initial=not is_later, begin=begin, avoid=avoid)
+
+
+def _remove_stuttering(states: Sequence[tuple[Value, ...]], loop_from: int) -> Lasso:
+    """Return the lasso without repeated states. An automaton can move while the variables stay."""
+    kept = [i for i, state in enumerate(states) if i == 0 or not is_same(state, states[i - 1])]
+    return Lasso([states[i] for i in kept], sum(i <= loop_from for i in kept) - 1)

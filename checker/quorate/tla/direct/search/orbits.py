@@ -1,0 +1,259 @@
+"""Finds a symmetry that nobody has declared, and lets a running search store one state of each orbit.
+
+A module names model values and strings only through its constants. Take the permutations that keep each largest
+constant, also those of `Init`. If no operation tells the values apart, they keep each step and each property, and each
+level of the search consists of whole orbits. So the search can begin to merge orbits after any level, and the sizes of
+the orbits add up to the counts of a plain search.
+
+An operation can tell values apart in these ways, and a search that meets one of them is repeated without symmetry:
+
+* The result depends on their order, as with a tie of `CHOOSE`, or a sum that may overflow. The evaluator notes this.
+* It reads the characters of a string.
+* A loop ends early, before an element for which it is undefined. So loops go on, and any error counts.
+* A comparison ends early, before values of different kinds. So any such values count; see reordering.h.
+"""
+
+from __future__ import annotations
+
+import ctypes
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import combinations
+
+from quorate.native.library import Search
+from quorate.search.answer import End
+from quorate.support.budget import Stopped, stop_for
+from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Row, Runtime
+from quorate.tla.direct.evaluator.permutations import Permutation, extend_group, permute_value
+from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node
+from quorate.tla.direct.search.safety import ERROR
+from quorate.tla.direct.search.symmetry import is_commutative
+from quorate.tla.errors import Difference
+from quorate.tla.values import Atom, ModelValue, atom_text, is_same
+
+MIN_STATES = 20_000
+"""A search looks for a symmetry before the first level that follows so many states."""
+_MAX_PERMUTATIONS = 720
+_SLOWDOWN, _MIN_WORK_PER_STATE, _SPARE_WORK = 10, 1000, 100_000_000
+"""Loops that go on can take exponential time. So a search gives up its symmetry if it becomes so much slower."""
+_MAX_BYTES_PER_STATE = 10_000
+"""A search that is out of memory with fewer states may have spent it in such loops."""
+_MAX_ATOMS, _MAX_ATOMS_FOR_DOUBLE_SWAPS = 40, 10
+
+_BLIND_TO_NAMES = frozenset({
+    *REGISTERS, *INFINITE, Code.LITERAL, Code.LIST, Code.UNDEFINED, Code.NOT, Code.AND, Code.OR, Code.OR_OF_ALL,
+    Code.IFF, Code.CASE, Code.EQUAL, Code.SAME, Code.OF_KIND, Code.PERHAPS_OF_KIND, Code.PRIME, Code.ENABLED,
+    Code.ASSIGNED, Code.PLUS, Code.MINUS, Code.TIMES, Code.QUOTIENT, Code.REMAINDER, Code.POWER, Code.LESS,
+    Code.AT_MOST, Code.GREATER, Code.AT_LEAST, Code.RANGE, Code.BETWEEN, Code.SET, Code.CARDINALITY, Code.IN,
+    Code.TUPLES, Code.WITH, Code.WITHOUT, Code.UNION, Code.INTERSECTION, Code.DIFFERENCE, Code.SUBSET_EQ, Code.FLATTEN,
+    Code.SUBSETS, Code.PRODUCT, Code.FUNCTIONS, Code.TUPLE, Code.DOMAIN, Code.RECORD, Code.APPLY, Code.SINGLETON,
+    Code.MERGE, Code.LENGTH, Code.IS_SEQUENCE, Code.HEAD, Code.TAIL, Code.SUBSEQUENCE, Code.APPEND, Code.CONCAT,
+    Code.LET, Code.FORALL, Code.FORALL_VALUES, Code.EXISTS, Code.EXISTS_OF_ALL, Code.FILTER, Code.SELECT,
+    Code.IMAGE, Code.FUNCTION, Code.CHOOSE, Code.EXCEPT, Code.FOLD, Code.CALL, Code.ALLOWS, Code.ALL, Code.ANY,
+    Code.BRANCH, Code.GUARD, Code.PICK, Code.BIND, Code.RECUR, Code.ASSIGN, Code.ASSIGN_ANY, Code.KEEP, Code.COMPOSE,
+    Code.LABEL, Code.CHOOSE_SUBSET, Code.SUBSETS_OF_SIZE, Code.IS_FUNCTION,
+})  # fmt: skip
+"""The operations that tell values apart only in the ways above. `EACH` can assign in the order of its elements, and
+`PRINT` would show only one state of each orbit."""
+_SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION})
+"""A fold of Booleans or intersections can pass over an undefined element, and a product can overflow before a zero."""
+
+
+class SymmetryBroken(Exception):
+    """A search that has merged orbits must be repeated without symmetry."""
+
+
+class Orbits:
+    """The symmetry of the next search of the loaded model. Keep this object until the search has ended."""
+
+    def __init__(self, runtime: Runtime) -> None:
+        self._runtime = runtime
+        self._operations: set[Node] = set()  # the nodes that are not within constants
+        self._moved_atoms: list[Atom] = []
+        self._group: list[Permutation] = []
+        self._is_moved = b""  # the search reads it
+        self._has_stopped = False
+        self._failures: list[BaseException] = []
+        self._callback = ctypes.CFUNCTYPE(None)(self._begin_merging)
+        self._c, self._work_per_state = runtime.c_library, 0
+        self._c.module_stored_states.restype = self._c.module_work.restype = ctypes.c_uint64
+        self._c.module_call_after_states(ctypes.c_uint64(MIN_STATES), self._callback)
+
+    @property
+    def are_merged(self) -> bool:
+        return bool(self._group)
+
+    def attach(self, search: Search) -> None:
+        """Attach to the search, before it starts."""
+        self._search = search
+
+    def stop_if_useless(self) -> None:
+        """Stop a running search that must be repeated, or that does far more work than a plain one would."""
+        if self.are_merged:
+            allowed = _SPARE_WORK + _SLOWDOWN * self._work_per_state * self._search.counts().states
+            if self._c.module_work() > allowed or self._may_distinguish(self._moved_atoms):
+                self._has_stopped = True
+                self._search.stop()
+
+    def require_symmetry(self, end: End, memory: int) -> None:
+        """Raise Asymmetric if the finished search must be repeated, or instead the stop that it got from outside.
+
+        It has had so many bytes of `memory`.
+        """
+        if self._failures:
+            raise self._failures[0]
+        search = self._search
+        is_starved = end is End.MEMORY and self._c.module_stored_states(search.handle) * _MAX_BYTES_PER_STATE < memory
+        has_failed = self._has_stopped or is_starved or search.finding(ERROR)
+        if self.are_merged and (has_failed or self._may_distinguish(self._moved_atoms)):
+            raise stop_for(search.stopped) if search.stopped else SymmetryBroken
+
+    def describe(self) -> str:
+        """Return the note for a search that has merged orbits."""
+        stored = self._c.module_stored_states(self._search.handle)
+        images = ({each[number] for each in self._group} for number in range(len(self._moved_atoms)))
+        sets = dict.fromkeys(", ".join(_format_atom(x) for x in self._moved_atoms if x in each) for each in images)
+        names = " and ".join(f"{{{each}}}" for each in sets)
+        return f"the model is symmetric in {names}, so only {stored:,} states were stored; `--no-symmetry` stores all"
+
+    def connect_run(
+        self, stored: Sequence[Row], ends_with_step: bool, is_allowed: Callable[[Row, Row], bool]
+    ) -> list[Row]:
+        """Return a run with the last of these states, and with an image of each other one.
+
+        If the run `ends_with_step` that shows a finding, the search has not renamed its last state.
+        `is_allowed` gets the states after and before a step, and says whether the constraints allow it.
+        """
+        run = [*stored]
+        for number in reversed(range(len(run) - 1 - ends_with_step)) if self.are_merged else ():
+            run[number] = self._image_leading_to(run[number], run[number + 1], is_allowed)
+        return run
+
+    def _image_leading_to(self, state: Row, target: Row, is_allowed: Callable[[Row, Row], bool]) -> Row:
+        """Return an image of a state that has a step to the target."""
+        runtime, orbit = self._runtime, self._runtime.pack(target)
+        for successor in (each.values for each in runtime.successors(state)):
+            if runtime.pack(successor) == orbit and is_allowed(successor, state):
+                for images in (dict(zip(self._moved_atoms, each, strict=True)) for each in self._group):
+                    if all(is_same(permute_value(x, images), y) for x, y in zip(successor, target, strict=True)):
+                        return tuple(permute_value(each, images) for each in state)
+        raise Difference("a run of the search with symmetry has no image in the module")
+
+    # --- finding the group --------------------------------------------------------------------------
+
+    def _begin_merging(self) -> None:
+        """Find a group, and hand it to the search. The search calls this between two levels, and ignores exceptions."""
+        try:
+            atoms, group = self._find_group()
+            if len(group) > 1:
+                self._runtime.set_permutations(atoms, group)
+                moved = [number for number, atom in enumerate(atoms) if any(x[number] != atom for x in group)]
+                self._moved_atoms = [atoms[number] for number in moved]
+                self._is_moved = bytes([False, *(each in self._moved_atoms for each in self._runtime.atoms)])
+                done = self._c.module_work() // self._c.module_stored_states(self._search.handle)
+                self._work_per_state = max(done, _MIN_WORK_PER_STATE)
+                self._c.module_merge_orbits(self._is_moved)
+                self._group = [tuple(each[number] for number in moved) for each in group]
+        except (NoValue, Stopped):
+            pass
+        except BaseException as failure:
+            self._failures.append(failure)
+
+    def _find_group(self) -> tuple[list[Atom], list[Permutation]]:
+        """Return some atoms, and a group of their permutations that keep all constants. It begins with the identity."""
+        if any(
+            self._runtime.evaluator.atoms.types
+        ):  # whether two typed model values are comparable depends on those between
+            return [], [()]
+        constants = self._find_constants()
+        named = {each.detail for each in constants if each.code is Code.LITERAL}
+        atoms = [each for each in self._atoms_in_states() if each not in named]
+        atoms = [each for each in atoms if isinstance(each, ModelValue)] if self._may_distinguish(atoms) else atoms
+        atoms = atoms[:_MAX_ATOMS]
+        group = [(*atoms,)]
+        if len(atoms) < 2 or self._may_distinguish(atoms):
+            return atoms, group
+        swaps, generators = [*_list_swaps(atoms), *_list_parallel_swaps(atoms, constants)], list[Permutation]()
+        for each in self._runtime.select_symmetries(atoms, swaps, [*constants.values()]) if swaps else ():
+            if each not in group:
+                generators.append(each)
+                if (larger := extend_group(group, generators, _MAX_PERMUTATIONS)) is None:
+                    break
+                group = larger
+        return atoms, group
+
+    def _find_constants(self) -> dict[Node, int]:
+        """Return the words of the largest constants. One that the search has not needed yet counts by its parts."""
+        runtime, words, todo = self._runtime, dict[Node, int](), [self._runtime.nodes[0]]
+        while todo:
+            if (n := todo.pop()) in words or n in self._operations:
+                continue
+            is_constant = not n.reads and n.code not in STATEMENTS and n.code is not Code.LIST
+            if is_constant and (
+                constant_word := runtime.word_of_constant(n, evaluates=_uniform_set_shape(n) is not None)
+            ):
+                words[n] = constant_word
+                continue
+            self._operations.add(n)
+            todo += runtime.parts_of(n)
+            if n.code in (Code.RECORD, Code.PRODUCT):  # their parts are in the order of the fields
+                todo += n.parts[0].parts
+        return words
+
+    def _atoms_in_states(self) -> list[Atom]:
+        """Return the model values and strings that can get into a state, the model values first."""
+        seen = dict.fromkeys(todo := [*self._runtime.parts_of(self._runtime.nodes[0])[:2]])
+        for n in todo:
+            todo += (new := [each for each in dict.fromkeys(self._runtime.parts_of(n)) if each not in seen])
+            seen |= dict.fromkeys(new)
+        literals = {n.detail for n in seen if n.code is Code.LITERAL and isinstance(n.detail, ModelValue | str)}
+        return [each for each in self._runtime.atoms if each in literals]
+
+    def _may_distinguish(self, atoms: Iterable[Atom]) -> bool:
+        """Whether an operation of the search so far may have depended on the order or the names of these values."""
+        has_strings = any(isinstance(atom, str) for atom in atoms)
+        if self._c.module_depends_on_order() or (has_strings and self._c.module_has_read_text()):
+            return True
+        return any(n.code not in _BLIND_TO_NAMES for n in self._operations) or any(
+            NodeFlag.INCOMPARABLE in flags or (n in self._operations and _depends_on_order(n, flags))
+            for n, flags in self._runtime.node_flags()
+        )
+
+
+def _depends_on_order(n: Node, flags: NodeFlag) -> bool:
+    """Whether a result or an error may depend on the order of a set."""
+    if NodeFlag.ORDER in flags and (not is_commutative(n) or n.parts[-1].code not in _SAFE_IN_ANY_ORDER):
+        return True
+    return NodeFlag.TIE in flags
+
+
+def _uniform_set_shape(n: Node) -> tuple[int, type] | None:
+    """Return the depth and the kind of atoms of a set that lists similar elements, as in a configuration, or None."""
+    if n.code is Code.LITERAL and isinstance(n.detail, ModelValue | str):
+        return 0, type(n.detail)
+    shapes = {*map(_uniform_set_shape, n.parts)} if n.code is Code.SET else set()
+    return (shape[0] + 1, shape[1]) if len(shapes) == 1 and (shape := shapes.pop()) else None
+
+
+def _list_swaps(atoms: Sequence[Atom]) -> Iterator[Permutation]:
+    """Yield the permutations that swap two atoms of one kind, and then those with two such swaps, as for a grid."""
+    pairs = [(a, b) for b in atoms for a in atoms[: atoms.index(b)] if type(a) is type(b)]
+    doubles = combinations(pairs, 2) if len(atoms) <= _MAX_ATOMS_FOR_DOUBLE_SWAPS else ()
+    for swapped in (*zip(pairs), *doubles):
+        images = {old: new for a, b in swapped for old, new in ((a, b), (b, a))}
+        if len(images) == 2 * len(swapped):
+            yield tuple(images.get(each, each) for each in atoms)
+
+
+def _list_parallel_swaps(atoms: Sequence[Atom], constants: Iterable[Node]) -> Iterator[Permutation]:
+    """Yield the permutations that swap the same two positions in all sets of one size, as for nodes with processes."""
+    elements = ({part.detail for part in n.parts} for n in constants if n.code is Code.SET)
+    rows = sorted({tuple(x for x in atoms if x in each) for each in elements}, key=lambda row: [*map(atoms.index, row)])
+    for size in sorted({*map(len, rows)}):
+        for i, j in combinations(range(size), 2):
+            images = {row[a]: row[b] for row in rows if len(row) == size for a, b in ((i, j), (j, i))}
+            if all(images[new] == old and type(new) is type(old) for old, new in images.items()):
+                yield tuple(images.get(each, each) for each in atoms)
+
+
+def _format_atom(atom: Atom) -> str:
+    return f'"{atom}"' if isinstance(atom, str) else atom_text(atom)

@@ -1,0 +1,30 @@
+"""The states of a search of a module that has ended, for `--dump`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import ExitStack
+
+from quorate.search.answer import Answer
+from quorate.support.frozen import frozen
+from quorate.tla.direct.evaluator.interface import Row
+from quorate.tla.resolve.model import Model
+from quorate.tla.shown import to_shown
+from quorate.verdict import ShownValue
+
+
+@frozen
+class StoredStates:
+    """The states of a finished search, which holds its memory until `resources` are closed."""
+
+    answer: Answer
+    model: Model
+    rows: Iterator[Row]
+    resources: ExitStack
+
+    def states(self) -> Iterator[dict[str, ShownValue]]:
+        """Yield the values of the variables in each state. They can be read only once."""
+        for row in self.rows:
+            yield {
+                name: to_shown(value, self.model.order) for name, value in zip(self.model.variables, row, strict=False)
+            }

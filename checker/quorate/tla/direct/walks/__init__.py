@@ -1,0 +1,1 @@
+"""Single steps and walks, for `explore`, state graphs, simulations and hunts."""
