@@ -154,7 +154,8 @@ class _StagedEngine:
             except STOPS as stop:
                 stopped = empty_answer(problem, End.from_exception(stop))
                 return replace(stopped, engine=_NATIVE.name, preserves=_NATIVE.preserves, seconds=clock.seconds)
-            spent, result = clock.seconds, stage.search(problem, options, progress)
+            spent = clock.seconds
+            result = stage.search(problem, options, progress)
             if isinstance(result, Refusal) and is_compiled:
                 obstacle = result.reason
             if isinstance(result, Answer):

@@ -53,7 +53,8 @@ class ModuleProof:
     """
 
     def __init__(self, request: Request, watches: Sequence[str] = ()) -> None:
-        self.request, self._watches = replace(request, for_proof=True, is_kept=True, unbounded=True), watches
+        self.request = replace(request, for_proof=True, is_kept=True, unbounded=True)
+        self._watches = watches
         self._notes: tuple[str, ...] = ()
         self._signed_variables: set[str] = set()
         if request.is_saved:
@@ -194,7 +195,8 @@ class ModuleProof:
         """
         while True:
             with self.errors_in_module():
-                preview, variables = ProofPreview(self.spec, options, tick), self._import.runs.written.variables
+                preview = ProofPreview(self.spec, options, tick)
+                variables = self._import.runs.written.variables
             if not (
                 newly_signed := {variables[name] for name in preview.find_unproved_ranges()} - self._signed_variables
             ):

@@ -54,7 +54,8 @@ def repair_module(
     """
     if not proof.has_identifier_sorts:
         return _find_repair(proof, options, search, enter)
-    clock, brief = Stopwatch(), replace(options, explore=0.0, hasty=True)
+    clock = Stopwatch()
+    brief = replace(options, explore=0.0, hasty=True)
     with enter("checking") as tick, suppress(SpecError):
         if is_safety_proved(proof.with_configured_sets().prove_once(brief, tick)):
             return ProofRepair(proof.prove(options, tick), proof.sources[0].text, seconds=clock.seconds)
@@ -136,7 +137,8 @@ def _new_clauses(repair: ProofRepair, assumed: ModuleProof) -> list[ir.Expr]:
 
 def _translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
     """Return the result of the search in the words of the module, without its repair."""
-    verdicts, verdict = assumed.verdict_translator(), repair.verdict
+    verdicts = assumed.verdict_translator()
+    verdict = repair.verdict
     if repair.repaired:  # its notes and messages are about that repair
         rows = (
             replace(result, message="") if result.status is Status.UNKNOWN else result for result in verdict.properties

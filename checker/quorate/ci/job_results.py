@@ -94,7 +94,8 @@ def _why_not_excused(result: Result) -> str:
 
     Empty for a success, and for a new violation, which has its run.
     """
-    verdict, cannot = result.verdict, "`baseline` cannot excuse"
+    verdict = result.verdict
+    cannot = "`baseline` cannot excuse"
     if result.outcome is Outcome.BUDGET:
         return f"{cannot} a limit, so raise it or use `skip`"
     if result.outcome is Outcome.WEAK:

@@ -92,9 +92,11 @@ def plan_models(
     jobs, refused, names = list[Job](), list[Result](), set[str]()
     may_refuse = changed is None or any(is_tla_file(path) or not path.suffix for path in changed)
     for model in models:
-        request, path = model.request, path_from_root(settings, model.request.path)
+        request = model.request
+        path = path_from_root(settings, model.request.path)
         names.add(name := request.instance)
-        limits, known_patterns = settings.limits_of(path, name, model.limits), settings.baseline_patterns(path, name)
+        limits = settings.limits_of(path, name, model.limits)
+        known_patterns = settings.baseline_patterns(path, name)
         skipped = any(matches_pattern(pattern, path, name) for pattern in settings.skip)
         proof, proving = request.proof_name, settings.limits_of(path, request.proof_name, model.limits)
         proving = replace(proving, assurance="proved") if limits.assurance == "proved" else proving

@@ -131,7 +131,8 @@ def _jobs_of_spec(settings: ProjectSettings, file: str, outline: Outline, cache:
             denies_warnings=denies,
         )
 
-    instances, proof = [job(name, "instance", place) for name, place in outline.instances], job(PROOF, "proof")
+    instances = [job(name, "instance", place) for name, place in outline.instances]
+    proof = job(PROOF, "proof")
     yield from instances
     is_inherited = settings.limits_of(path, "").assurance == "proved"  # an override for the proof can then lower it
     asking = (proof, *(instance_job for instance_job in instances if not instance_job.skipped and not is_inherited))

@@ -46,7 +46,8 @@ def _config_module_pairs(script: str) -> Iterator[tuple[str, str]]:
         words = [_UP_TO_VARIABLE.sub("", re.sub("[\"']", "", word)).strip("()`") for word in command.split()]
         if "-config" in words[:-1]:
             position = words.index("-config")
-            config, others = words[position + 1], words[:position] + words[position + 2 :]
+            config = words[position + 1]
+            others = words[:position] + words[position + 2 :]
             for word in [argument for argument in others if argument.endswith(".tla")] or words[position + 2 :]:
                 yield (
                     config if config.endswith(".tla") else config.removesuffix(".cfg") + ".cfg",

@@ -117,7 +117,8 @@ class _Literals:
                 none = "-1" if isinstance(item, ty.Order) else "None"
                 return none if value is None else self.to_text(item, value, span)
             case ty.Set(item):
-                return f"{{{', '.join(self.to_text(item, each, span) for each in sorted(value, key=domains.optional_sort_key(item)))}}}"
+                members = sorted(value, key=domains.optional_sort_key(item))
+                return f"{{{', '.join(self.to_text(item, member, span) for member in members)}}}"
             case ty.Seq(_, item):
                 return f"<<{', '.join(self.to_text(item, each, span) for each in value)}>>"
             case ty.Map(key, item):

@@ -84,10 +84,8 @@ def join_rows(*rows: Row, level: int = ATOM, operator: str = "") -> Tla:
 def infix(left: Tla, operator: str, right: Tla) -> Tla:
     level = LEVELS[operator]
     same = operator in _LEFT_ASSOCIATIVE and left.operator == operator
-    first, second = (
-        Row("", left if same else left.parenthesize_for(level)),
-        Row(f"{operator} ", right.parenthesize_for(level)),
-    )
+    first = Row("", left if same else left.parenthesize_for(level))
+    second = Row(f"{operator} ", right.parenthesize_for(level))
     return join_rows(first, second, level=level, operator=operator)
 
 

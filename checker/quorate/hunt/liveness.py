@@ -387,12 +387,10 @@ class LivenessHunt:
 
         If no truncated run of the turn gives one, a round with longer orders is tried.
         """
-        graph, unbounded, truncated, hunted.truncated = (
-            hunted.graph,
-            hunted.graph.confirmation.unbounded,
-            hunted.truncated,
-            [],
-        )
+        graph = hunted.graph
+        unbounded = hunted.graph.confirmation.unbounded
+        truncated = hunted.truncated
+        hunted.truncated = []
         self._report_progress()
         if not hunted.has_looked_beyond and (hunted.rounds >= BEYOND_ROUNDS or hunted.idle >= IDLE_ROUNDS):
             hunted.has_looked_beyond = True

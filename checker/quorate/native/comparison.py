@@ -102,10 +102,8 @@ class _Comparison:
         wanted = {
             self._packing.stored_form(after, self._packing.pack(after)): action for after, action in actions.items()
         }
-        found, same = (
-            self._stepper.successors(packed, len(expansion.steps)),
-            {packed, self._packing.stored_form(state, packed)},
-        )
+        found = self._stepper.successors(packed, len(expansion.steps))
+        same = {packed, self._packing.stored_form(state, packed)}
         if found is None or not found <= wanted.keys() | same:
             raise EnginesDiffer(problem, f"a state at depth {depth} has a successor too many")
         for missing in wanted.keys() - found - same:

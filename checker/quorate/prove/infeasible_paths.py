@@ -99,10 +99,8 @@ class _PathQueries:
         outcome = self.discharger.checks[2].decide(obligation.facts, t.FALSE, smallest=False)
         if isinstance(outcome, FiniteModel):
             return False
-        work, queries = (
-            ObligationWork(obligation, solver_steps(self.discharger.options.timeout)),
-            NAMED_PREMISES[:_QUICK_ATTEMPTS],
-        )
+        work = ObligationWork(obligation, solver_steps(self.discharger.options.timeout))
+        queries = NAMED_PREMISES[:_QUICK_ATTEMPTS]
         if with_invariants and isinstance(outcome, UnsatCore):
             work.core = frozenset(obligation.facts[i].name for i in outcome.facts)
             queries += (*CORE, *CORE_WITH_MORE_WORK)

@@ -110,7 +110,8 @@ def accept_proof(
         if p in liveness
     }
     missing = {} if witnesses.has_start() else dict.fromkeys((*properties, DEFINEDNESS), MissingWitness.START)
-    unproved, unusable = [o for o in plan.obligations if o not in needs], {*unattempted, *missing, *finite_only}
+    unproved = [o for o in plan.obligations if o not in needs]
+    unusable = {*unattempted, *missing, *finite_only}
     failed = _propagate_failures(unproved, needs, unusable)
     is_whole = not plan.refused and not any(c.is_assertion for step in plan.transitions for c in step.checks)
     until_undefined = (
@@ -159,7 +160,8 @@ def _propagate_failures(
     while True:
         failed |= {o.about for o in unproved}
         undefined |= {_moment(o) for o in unproved if o.about == DEFINEDNESS}
-        unproved, remaining = [o for o in remaining if not is_supported(o)], list(filter(is_supported, remaining))
+        unproved = [o for o in remaining if not is_supported(o)]
+        remaining = list(filter(is_supported, remaining))
         if not unproved:
             return failed
 
@@ -192,7 +194,10 @@ class _PlanCheck:
     """Checks that the obligations of a plan, if they are all true, prove the properties that are not refused."""
 
     def __init__(self, plan: ProofPlan, abstract: Mapping[str, AcceptedProof]) -> None:
-        self.plan, self.spec, self.abstract, self.analysis = plan, plan.spec, abstract, Analysis(plan.spec)
+        self.plan = plan
+        self.spec = plan.spec
+        self.abstract = abstract
+        self.analysis = Analysis(plan.spec)
         self.paths = (*(step.path for step in plan.transitions), *plan.left_out)
         self.checks = {id(step.path): {id(c.formula) for c in step.checks} for step in plan.transitions}
         self.initial_only = {
@@ -305,7 +310,8 @@ class _PlanCheck:
 
     def may_assume(self, o: Obligation, fact: Assumption) -> bool:
         """Whether other obligations establish the fact at the moment at which this one assumes it."""
-        clause, checks = (fact.source, fact.clause), self.checks.get(id(o.path), ())
+        clause = (fact.source, fact.clause)
+        checks = self.checks.get(id(o.path), ())
         if o.kind == "counting":
             return False  # every other obligation may use these facts
         match fact.basis:
@@ -372,15 +378,11 @@ def accept_instance_proof(
     graph: dict[_Clause, set[_Clause]] = defaultdict(set)
     covered = set()
     for query in proved:
-        goal, is_base = (
-            query.goal,
-            any(f.kind in (StatementKind.ENTERED, StatementKind.SEEN) and not f.state for f in query.facts),
-        )
+        goal = query.goal
+        is_base = any(f.kind in (StatementKind.ENTERED, StatementKind.SEEN) and not f.state for f in query.facts)
         for fact in query.facts:
-            is_earlier, is_last = (
-                0 <= fact.state < goal.state,
-                fact.state == goal.state and goal.kind is StatementKind.CLAUSE,
-            )
+            is_earlier = 0 <= fact.state < goal.state
+            is_last = fact.state == goal.state and goal.kind is StatementKind.CLAUSE
             if fact.kind is not StatementKind.CLAUSE:
                 allowed = (
                     is_earlier

@@ -42,7 +42,8 @@ def retry_with_open_ranges(
     ):
         kept_ends |= {name: RangeEnds.NONE if name in kept_ends else RangeEnds.LOW for name in names}
         results, accepted = attempt(kept_ends)
-    failed, listed = _failed_safety_obligations(plan, results), ", ".join(f"`{name}`" for name in kept_ends)
+    failed = _failed_safety_obligations(plan, results)
+    listed = ", ".join(f"`{name}`" for name in kept_ends)
     notes = [_range_advice(plan, name, ends) for name, ends in kept_ends.items() if not missing and not failed]
     if kept_ends and failed:
         notes.append(f"if it does not assume the range of {listed}, the proof fails at `{failed[0].name}`")

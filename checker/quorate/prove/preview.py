@@ -26,7 +26,8 @@ class ProofPreview:
     """
 
     def __init__(self, spec: ir.Spec, options: ProofOptions, tick: Callable[[], None]) -> None:
-        self._plan, self._tick = build_full_plan(spec, wanted=lambda _: False), tick
+        self._plan = build_full_plan(spec, wanted=lambda _: False)
+        self._tick = tick
         brief = replace(options.budget, shrink=0.0, explore=0.0)
         timeout = min(options.timeout, _SECONDS_PER_OBLIGATION)
         self._options = replace(options, timeout=timeout, budget=brief, failures=None, only=())

@@ -185,7 +185,8 @@ class _WarningSearch:
 
     def run(self) -> None:
         """Search for the warnings and store them. There are none without an initial state."""
-        plan, checks = self.discharger.plan, tuple(self.discharger.checks.values())
+        plan = self.discharger.plan
+        checks = tuple(self.discharger.checks.values())
         with self.discharger.options.profile.phase("witness"):
             self.warnings = find_proof_warnings(plan, checks, self.starts) if self.has_start else ProofWarnings()
 
@@ -522,10 +523,8 @@ def find_violations(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tupl
     from quorate.search.check import check  # most proofs do not need it
     from quorate.search.problem import Options
 
-    options, provable = (
-        Options(budget=Budget(seconds), deadlock=False, threads=1),
-        {p.name for p in spec.provable_claims},
-    )
+    options = Options(budget=Budget(seconds), deadlock=False, threads=1)
+    provable = {p.name for p in spec.provable_claims}
     for decl in spec.instances:
         if options.budget.is_late:
             break

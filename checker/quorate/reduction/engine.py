@@ -147,10 +147,8 @@ def _merge_plain_findings(answer: ReducedAnswer, plain: Answer) -> ReducedAnswer
 def _build_answer(problem: Problem, approximation: Problem, searched: ReducedResult, options: Options) -> ReducedAnswer:
     found = {each.subject: _replay_finding(problem, approximation, each, options) for each in searched.found}
     taken = {a.qualified for a, has in zip(approximation.interpreter.spec.actions, searched.taken, strict=True) if has}
-    actions, written = (
-        problem.interpreter.spec.actions,
-        tuple(goal for goal in approximation.goals if goal.kind != "probe"),
-    )
+    actions = problem.interpreter.spec.actions
+    written = tuple(goal for goal in approximation.goals if goal.kind != "probe")
     return ReducedAnswer(
         end=searched.end,
         states=searched.stored,

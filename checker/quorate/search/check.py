@@ -73,7 +73,8 @@ def check(
     options = options or Options()
     with guard_recursion(spec):
         task = _prepare_check(spec, decl, options, engine)
-        safety_problem, early = task.problem, EarlyResults(task.problem, progress)
+        safety_problem = task.problem
+        early = EarlyResults(task.problem, progress)
         solve = partial(with_forecast, recommended, engine.answer) if recommended else engine.answer
         excluded_starts = check_excluded_starts(safety_problem, options)
         answer = answer_if_decisive(safety_problem, excluded_starts) or with_findings(
@@ -411,7 +412,8 @@ def _goal_result(problem: Problem, goal: Goal, finding: SearchFinding | None, co
         return _result_without_finding(result, covered)
     interpreter, run = problem.interpreter, finding.run
     trace = trace_from_states(interpreter, run, goal.clauses, may_leave=goal.is_violation)
-    last, old = run[-1], run[-2] if goal.kind == "step" else None
+    last = run[-1]
+    old = run[-2] if goal.kind == "step" else None
     if not problem.run_shows(finding.subject, run):
         raise NotARun(f"the run reported for `{goal.name}` does not show it")
     if goal.is_violation:

@@ -35,7 +35,8 @@ class EarlyResults:
 
     def liveness_progress(self, answer: Answer) -> OnProgress:
         """Return the callback for the check of liveness, which follows a complete search."""
-        found_subjects, progress = {finding.subject for finding in answer.found}, self.progress
+        found_subjects = {finding.subject for finding in answer.found}
+        progress = self.progress
         if progress is None or answer.end is not End.COMPLETE or ERROR in found_subjects:
             return progress
         results = self._decisions(self.problem.subjects, found_subjects, answer.engine)

@@ -146,7 +146,9 @@ class Problem:
 
         Outside of a constraint, a search looks only for violations. It needs `terminal` only to decide a deadlock.
         """
-        interpreter, last, old = self.interpreter, run[-1], run[-2] if len(run) > 1 else None
+        interpreter = self.interpreter
+        last = run[-1]
+        old = run[-2] if len(run) > 1 else None
         kinds = ("invariant", "lemma", *(() if old is None else ("step",)))
         is_explored = not interpreter.is_cut_off(run)
         try:

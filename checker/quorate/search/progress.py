@@ -114,5 +114,6 @@ class StageMeter(Meter):
             self._due = self.spent + BETWEEN_REPORTS
             self._budget.check()
             if self._progress:
-                seconds, used = self._clock.seconds, min(1, self.spent / self._whole)
+                seconds = self._clock.seconds
+                used = min(1, self.spent / self._whole)
                 self._progress(WorkProgress(0, 0, 0, 0, seconds, stage=self._stage, is_brief=True, used=used))

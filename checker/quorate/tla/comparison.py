@@ -42,7 +42,8 @@ class TranslationMismatch(Exception):
     def __init__(self, row: Row | None, code: str, message: str, span: Span | None) -> None:
         super().__init__(message)
         self.row, self.message, self.span = row, message, span
-        self.is_too_small, self.is_tie = code in _TOO_SMALL_CODES, code == "Q0604"
+        self.is_too_small = code in _TOO_SMALL_CODES
+        self.is_tie = code == "Q0604"
 
 
 class Comparison:
@@ -61,14 +62,16 @@ class Comparison:
         meter: Meter | None = None,
     ) -> None:
         self._spec, self._written, self._translation, self._samples = spec, written, translation, samples
-        self._config, self._reference = translation.model.config, samples.reference
+        self._config = translation.model.config
+        self._reference = samples.reference
         self._decl = replace(spec.instances[0], constraints=(), view=None)
         self._interpreter = Interpreter(instantiate(prepare_for_stepping(spec, self._decl), self._decl))
         if meter is not None:
             self._interpreter = MeteredInterpreter(self._interpreter, meter)
         self._decoder = Decoder(written, translation)
         self._states: dict[Row, State] = {}
-        variables, domains = self._interpreter.spec.variables, self._interpreter.instance.valuations[0].domains
+        variables = self._interpreter.spec.variables
+        domains = self._interpreter.instance.valuations[0].domains
         columns = {
             written.variables[variable.name]: (number, variable.type) for number, variable in enumerate(variables)
         }
@@ -135,7 +138,9 @@ class Comparison:
 
     def _is_surely_initial(self, row: Row, other: State) -> bool:
         """Whether the spec surely has this initial state. The `other` one gives the values that are not chosen."""
-        spec, domains, values = self._interpreter.spec, self._interpreter.domains(other), [*other]
+        spec = self._interpreter.spec
+        domains = self._interpreter.domains(other)
+        values = [*other]
         with suppress(LookupError, EvaluationError):
             for number, variable in enumerate(spec.variables):
                 if variable.initial is None:
@@ -198,7 +203,8 @@ class Comparison:
                 if isinstance(part, ir.Property)
                 for clause in part.clauses
             ]
-            in_spec, in_module = partial(holds, clauses, state), partial(samples.holds, name, row)
+            in_spec = partial(holds, clauses, state)
+            in_module = partial(samples.holds, name, row)
             if clauses and not self._require_agreement(name, row, in_spec, in_module):
                 return False
         if (
@@ -249,7 +255,8 @@ class Comparison:
         if self._positions > _MAX_POSITIONS or not all(map(self._search_continues.get, run)):
             return
         self._positions += len(run)
-        spec_states, states = [self._states[row] for row in run], [*map(self._samples.named_state, run)]
+        spec_states = [self._states[row] for row in run]
+        states = [*map(self._samples.named_state, run)]
         lasso, start = self._lasso(spec_states, loop_from), self._lasso(spec_states[:1], 0)
 
         def satisfies(parts: Sequence[ir.Property | ir.Liveness]) -> bool:

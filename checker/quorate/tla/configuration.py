@@ -149,7 +149,8 @@ def parse_configuration(source: Source, overrides: Mapping[str, str]) -> Configu
 
 def _apply_override(config: Configuration, name: str, reader: _Reader) -> None:
     """Replace the settings of a constant by the one that the reader has. Raises BadConfiguration."""
-    new, old = reader.read_setting(), [setting for setting in config.settings if setting.name.text == name]
+    new = reader.read_setting()
+    old = [setting for setting in config.settings if setting.name.text == name]
     if reader.words:
         raise BadConfiguration("a value ends before this", reader.words[-1].span, "write a set as `{a, b}`")
     if any(isinstance(setting.value, frozenset) for setting in old) and not isinstance(new.value, frozenset):
@@ -163,7 +164,9 @@ class _Reader:
 
     def __init__(self, source: Source) -> None:
         text = extract_configuration(source) if is_module(source.name) else separate_comments(source)
-        places, self.source, self.code = Places(text.source), text.source, text.code
+        places = Places(text.source)
+        self.source = text.source
+        self.code = text.code
         self._places = places
         self.words = [Word(token[0], places.span(*token.span())) for token in _TOKEN.finditer(self.code)][::-1]
         self._end = places.span(len(self.code.rstrip()), len(self.code.rstrip()))
@@ -179,7 +182,8 @@ class _Reader:
             names = getattr(config, _LIST_SECTIONS[keyword])
             while self._section_continues():
                 name = self._read_name()
-                names += [name] * all(name.text != listed.text for listed in names)
+                if all(name.text != listed.text for listed in names):
+                    names.append(name)
         elif keyword in ("CONSTANT", "CONSTANTS"):
             while self._section_continues():
                 config.settings.append(self.read_setting())

@@ -43,7 +43,9 @@ class Decoder:
     """Converts between the values of a written spec and those of its module."""
 
     def __init__(self, written: WrittenSpec, translation: Translation) -> None:
-        self._ty, self._products, self._settings = translation.ty, written.types.products, written.settings
+        self._ty = translation.ty
+        self._products = written.types.products
+        self._settings = written.settings
         sorts = translation.parameters.sorts.items()
         self._sorts: Mapping[str, Any] = {name: self._settings.get(sort, sort.value) for name, sort in sorts}
         self._names: Mapping[str, Value] = {**written.types.atoms, **written.elements}
@@ -96,11 +98,10 @@ class Decoder:
                 decode_item = self.decoder_for(item, item_type, domains)
                 return cache(lambda items: tuple(map(decode_item, items)))
             case types.Map(key, item), (Map() as member,):
-                decode_key, decode_item = (
-                    self.decoder_for(key, member.key, domains),
-                    self.decoder_for(item, member.value, domains),
-                )
-                keys, has_none = domains.values(key, domains.spec.span), self._ty.sentinel(member.value)
+                decode_key = self.decoder_for(key, member.key, domains)
+                decode_item = self.decoder_for(item, member.value, domains)
+                keys = domains.values(key, domains.spec.span)
+                has_none = self._ty.sentinel(member.value)
 
                 def table(items: Iterable[object]) -> Value:
                     pairs = zip(keys, items, strict=True)
@@ -113,7 +114,8 @@ class Decoder:
 
     def encode(self, value: Any, type_: Type, written: types.Type, domains: Domains) -> object:
         """Return the value of the `written` type for a value of the module. Raises LookupError if it finds none."""
-        ty, encode = self._ty, partial(self.encode, domains=domains)
+        ty = self._ty
+        encode = partial(self.encode, domains=domains)
         match written, type_, value:
             case types.Range() | types.Int(), _, int() if domains.contains_value(written, value):
                 return value

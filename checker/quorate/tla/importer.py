@@ -54,7 +54,9 @@ class Import:
     loaded: LoadedSpec
 
     def __init__(self, request: Request) -> None:
-        self._request, self._slack, self._outliers = request, 0, list[Row]()
+        self._request = request
+        self._slack = 0
+        self._outliers = list[Row]()
         self._possible_ties: list[Span] = []
         self._signed_variables: set[str] = set()
         self._may_postpone = request.for_proof
@@ -111,7 +113,8 @@ class Import:
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """The warnings about the module and its translation so far. A search can add some."""
-        reference, constants = self._samples.reference, self._translation.parameters.values
+        reference = self._samples.reference
+        constants = self._translation.parameters.values
         with self._explaining_failures():
             ties = reference.ambiguous or self._possible_ties or constants.ties(reference.choices)
         weaker = (

@@ -77,7 +77,8 @@ class Lasso:
     def _satisfies_clause(self, clause: ir.LeadsTo, names: Env) -> bool:
         if clause.initially is not None and not self._evaluate(clause.initially, self._states[0], names):
             return True
-        goals, start = self._truth_by_position(clause.goal, clause.taken, names), self._loop_from
+        goals = self._truth_by_position(clause.goal, clause.taken, names)
+        start = self._loop_from
         if clause.form != "eventually":
             missed = goals if clause.taken else [not is_reached for is_reached in goals]
             return not any(missed[start if clause.form == "eventually always" else 0 :])

@@ -144,7 +144,9 @@ def _modules_between(source: Source, start: int, end: int) -> Iterator[tuple[int
 
 def _non_code_parts(text: str, places: Places, module: int | None) -> Iterator[tuple[int, int, bool]]:
     """Yield the start and end of each part that is not code, and whether it is a comment."""
-    position, depth, is_module = module or 0, 0, module is not None
+    position = module or 0
+    depth = 0
+    is_module = module is not None
     yield 0, position, False
     while mark := _MARKS.search(text, position):
         position = _end_of_comment(text, mark.start(), places) if mark[0] == "(*" else mark.end()

@@ -107,10 +107,13 @@ class LoadedModule:
 
         `origin` is its place in messages. The text keeps its indentation, on which the meaning of a list depends.
         """
-        model, order, expression = self.model, self.model.order, Source(origin, text.rstrip())
+        model = self.model
+        order = self.model.order
+        expression = Source(origin, text.rstrip())
         taken = {*order.words, *model.root.fresh_names, *re.findall(r"\w+", expression.text)}
         name = next(candidate for n in count(1) if (candidate := f"{stem}{n}") not in taken)
-        module, values = model.modules.add_definition(name, expression), model.config.model_values(order)
+        module = model.modules.add_definition(name, expression)
+        values = model.config.model_values(order)
         model.add_definition(module, values)
         self.reference.add_definition(module, values)
         return Word(name, module.span(module.node))

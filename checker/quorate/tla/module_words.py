@@ -54,7 +54,9 @@ def read_words(module: Module) -> ModuleWords:
 
 def _read_imports(module: Node) -> ModuleWords:
     """Return the modules that a module extends, instantiates and contains, without any words."""
-    extends, instances, nested = list[str](), list[str](), list[tuple[str, ModuleWords]]()
+    extends = list[str]()
+    instances = list[str]()
+    nested = list[tuple[str, ModuleWords]]()
     todo = module.named_children[::-1]
     while todo:
         node = todo.pop()

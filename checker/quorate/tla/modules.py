@@ -184,7 +184,8 @@ class Modules:
         """Return the text of a span on one line, without comments."""
         module = next(candidate for candidate in (*self.by_name.values(), *self._added) if candidate.contains(span))
         span = span_in_code(span)
-        start, end = module.byte_offset(span.line, span.column), module.byte_offset(span.end_line, span.end_column)
+        start = module.byte_offset(span.line, span.column)
+        end = module.byte_offset(span.end_line, span.end_column)
         return on_one_line(module.text.code.encode(), module.node, start, end)
 
     def add_definition(self, name: str, expression: Source) -> Module:

@@ -62,7 +62,8 @@ def misread_prefix(node: Node) -> Node | None:
     """
     if node.type not in ("bound_infix_op", "bound_postfix_op", "function_evaluation", "record_value"):
         return None
-    operand, outer = node.named_children[0], node.child_by_field_name("symbol")
+    operand = node.named_children[0]
+    outer = node.child_by_field_name("symbol")
     while operand.type in ("bound_postfix_op", "bound_infix_op", "bound_prefix_op"):
         operand = operand.child_by_field_name("rhs") or operand.named_children[0]
     if operand.type != "bound_nonfix_op" or operand.children[0].type != "prefix_op_symbol":

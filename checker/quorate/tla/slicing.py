@@ -36,7 +36,10 @@ class ModuleRunReader:
     """
 
     def __init__(self, result: PropertyResult, formula: str, model: Model, run: Sequence[State]) -> None:
-        self._result, self._formula, self._order, self._run = result, formula, model.order, run
+        self._result = result
+        self._formula = formula
+        self._order = model.order
+        self._run = run
         self._reference = Evaluator(model.modules, model.config, model.order, is_exact=True)
         self._reference.max_work = _WORK
 

@@ -46,7 +46,8 @@ class VerdictMapper:
 
     def __init__(self, source: Source, written: WrittenSpec, translation: Translation, samples: Samples) -> None:
         self._source, self.written, self.translation, self._samples = source, written, translation, samples
-        self._reference, self._config = samples.reference, translation.model.config
+        self._reference = samples.reference
+        self._config = translation.model.config
         self._decoder = Decoder(written, translation)
 
     def for_instance(self, written: WrittenSpec, samples: Samples | None = None) -> VerdictMapper:
@@ -96,11 +97,13 @@ class VerdictMapper:
         Raises TranslationMismatch or Difference.
         """
         assert result.trace is not None
-        run, reference = self._decode_states(result.trace), self._reference
+        run = self._decode_states(result.trace)
+        reference = self._reference
         if result.is_error:
             return self._confirm_error(result, run)
         self._require_module_run(run)
-        states, part = [*map(self._samples.named_state, run)], self.written.properties.get(result.name)
+        states = [*map(self._samples.named_state, run)]
+        part = self.written.properties.get(result.name)
         if part is not None and part.kind is Kind.LIVENESS:
             return self._confirm_liveness(result, part.origin, run)
         if result.kind == "deadlock":
@@ -153,7 +156,8 @@ class VerdictMapper:
         last = bisect_left(
             range(len(run) - 1), True, key=lambda end: self._find_module_error(run[: end + 1]) is not None
         )
-        error, trace = self._find_module_error(run[: last + 1]), result.trace
+        error = self._find_module_error(run[: last + 1])
+        trace = result.trace
         assert error is not None
         watched = tuple(
             Watched(
@@ -162,7 +166,8 @@ class VerdictMapper:
             for column in trace.watched
         )
         trace = Trace(trace.variables, trace.states[: last + 1], trace.steps[:last], trace.constants, watched=watched)
-        at, kind = span_place(error.span) if error.span else None, "undefined"
+        at = span_place(error.span) if error.span else None
+        kind = "undefined"
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else result.status
         return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
 
@@ -256,7 +261,8 @@ class VerdictMapper:
 
     def _rename_elements(self, text: str) -> str:
         """Return a text of a report with the model values in place of the elements of sorts."""
-        elements, order = self.written.elements, self.translation.model.order
+        elements = self.written.elements
+        order = self.translation.model.order
         return re.sub(r"\w+", lambda word: order.text(elements[word[0]]) if word[0] in elements else word[0], text)
 
     def _rename_literals(self, text: str) -> str:
@@ -283,7 +289,8 @@ class VerdictMapper:
         return replace(watched, values=tuple(values))
 
     def _convert_trace(self, trace: Trace) -> Trace:
-        order, declared = self.translation.model.order, {self.written.variables[v.name]: v for v in trace.variables}
+        order = self.translation.model.order
+        declared = {self.written.variables[v.name]: v for v in trace.variables}
         return replace(
             trace,
             variables=tuple(replace(declared[name], name=name) for name in self._reference.variables),
@@ -296,7 +303,8 @@ class VerdictMapper:
     def _convert_step(self, step: Step) -> Step:
         case = self.written.actions[step.action]
         pairs = zip(case.parameters, step.arguments, strict=False)
-        order, decode = self.translation.model.order, self._decoder.value
+        order = self.translation.model.order
+        decode = self._decoder.value
         arguments = tuple((name.word, to_shown(decode(value, name.type), order)) for (name, _), (_, value) in pairs)
         return replace(step, action=case.word, arguments=arguments, place=self.rename_part(step.place))
 

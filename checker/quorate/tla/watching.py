@@ -19,7 +19,8 @@ class ModuleWatcher:
     """Adds the values of watched expressions to runs. Raises a Refusal if an expression has an error."""
 
     def __init__(self, module: LoadedModule, texts: Sequence[str]) -> None:
-        self._module, self._alias = module, module.model.config.alias
+        self._module = module
+        self._alias = module.model.config.alias
         with allow_deep_calls(module.sources[0].name):
             self._names = {" ".join(x.split()): module.define_expression("--watch", x).text for x in texts}
 

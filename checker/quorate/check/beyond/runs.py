@@ -130,7 +130,8 @@ def _replay_with_settings(
 ) -> PropertyResult | None:
     """Replay a violation with other settings, and return its result or None. Of a fair run, only the steps count."""
     assert violation.trace is not None
-    spec, saved = larger.spec, _unroll_loop(violation.trace).without_fair_steps(larger.spec)
+    spec = larger.spec
+    saved = _unroll_loop(violation.trace).without_fair_steps(larger.spec)
     with suppress(SpecError, EvaluationError):
         question = instance_problem(spec, larger.instance(settings), options)
         run = replay_run(question.interpreter, saved)

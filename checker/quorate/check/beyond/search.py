@@ -176,7 +176,8 @@ class SearchBeyond:
             self.meter.record_spent(spent)
             degree = 1 + verdict.census.transitions // max(1, verdict.census.states)
             states = work.affordable_steps(self._model_size, spent) // degree
-            options, stages = replace(self._options(budget), states=max(1, states)), work.limit_stages(spent, progress)
+            options = replace(self._options(budget), states=max(1, states))
+            stages = work.limit_stages(spent, progress)
             if self._explore(
                 self._higher_bounds, [*safety, *liveness], options, stages, work.metered_interpreter(spent)
             ):

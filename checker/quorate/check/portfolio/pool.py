@@ -73,7 +73,8 @@ class EnginePool:
 
     def schedule(self, undecided: Collection[str]) -> list[EngineSlot]:
         """Stop the processes that are obsolete or use too much memory. Return the runnable slots, the next first."""
-        free, runnable = self.results.options.budget.memory_left, set()
+        free = self.results.options.budget.memory_left
+        runnable = set()
         for slot in sorted(self.slots, key=lambda candidate: (candidate.process is None, candidate.memory)):
             if not self._is_needed(slot, undecided):
                 slot.close()

@@ -135,7 +135,8 @@ class _Scheduler:
 
     def _head_start_seconds_left(self) -> float:
         """Return how much longer the first engine may run alone. It leaves the plain search half of a time limit."""
-        first, left = self.pool.slots[0], self.results.options.budget.seconds_left
+        first = self.pool.slots[0]
+        left = self.results.options.budget.seconds_left
         if first not in self.schedule() or first.head_start_used >= self.policy.head_start_seconds:
             return 0.0
         return inf if left is None else (left - first.seconds) / 2
@@ -150,7 +151,8 @@ class _Scheduler:
 
     def _decisions(self) -> dict[str, Decision]:
         """Return the decision on each property so far, with the early results of the running plain search."""
-        plain, parts = self.plain, [*self.results.verdicts, *filter(None, [self.plain.verdict])]
+        plain = self.plain
+        parts = [*self.results.verdicts, *filter(None, [self.plain.verdict])]
         decided = replace(self.results, verdicts=parts).decided_results.items()
         early = plain.progress.results if plain.verdict is None and plain.progress is not None else ()
         decisions = (*(Decision(name, result.status, source.engine) for name, (result, source) in decided), *early)
@@ -200,7 +202,8 @@ class _Scheduler:
         reason = cut_text(cut) if cut and cut != plain.cut else plain.reason
         reason = f"out of time after {self.clock.seconds:.1f} s" if cut == "time" else reason
         if self.results.suspected_properties and cut != "interrupted":
-            cut, reason = "", suspected_run_reason(self.results.suspected_properties)
+            cut = ""
+            reason = suspected_run_reason(self.results.suspected_properties)
         verdict = self.results.merge(plain, cut, reason, self.clock.seconds)
         if verdict.assurance is Assurance.INCONCLUSIVE and verdict.doubts and not verdict.reason:
             verdict = replace(verdict, reason=f"a run may violate {', '.join(p.name for p in verdict.doubts)}")
@@ -214,6 +217,8 @@ class _Scheduler:
             return self.plain.verdict
         if not self.results.verdicts:
             raise stop
-        spec, decl, cut = self.pool.spec, self.results.decl, cause_of(stop)
+        spec = self.pool.spec
+        decl = self.results.decl
+        cut = cause_of(stop)
         sizes = instantiate(spec, decl).sizes
         return Verdict(spec.name, decl.name, "native", Assurance.INCONCLUSIVE, (), sizes, reason=cut_text(cut), cut=cut)

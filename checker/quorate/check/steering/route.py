@@ -63,7 +63,8 @@ def follow_route(
             search_problem, goals=tuple(goal for goal in search_problem.goals if goal.kind != "probe")
         )
         if names_elements(waypoints):
-            initial_notes += ["symmetry reduction is not used: a waypoint names an element"] * bool(options.symmetry)
+            if options.symmetry:
+                initial_notes.append("symmetry reduction is not used: a waypoint names an element")
             options = replace(options, symmetry=False)
         search = SteeredSearch(search_problem, waypoints, options, progress, initial_notes)
         saved: tuple[Step, ...] = ()
@@ -115,7 +116,8 @@ def _replay_saved_run(interpreter: Interpreter, saved: SavedRun) -> tuple[Replay
     Raises SpecError (Q0742) if it is not a run of the instance.
     """
     saved = saved.without_fair_steps(interpreter.spec)
-    replayed, instance = replay_run(interpreter, saved), interpreter.instance
+    replayed = replay_run(interpreter, saved)
+    instance = interpreter.instance
     steps = len(replayed.steps)
     if replayed.differences[0]:
         why = f"no initial state has its value of `{replayed.differences[0][0]}`"

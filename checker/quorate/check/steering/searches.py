@@ -66,9 +66,8 @@ class SteeredSearch:
         A random search needs this, since it may reach a waypoint in a state that leads nowhere.
         """
         if self.problem.last_level(self.findings) is not None:
-            self.notes += ["the saved run itself shows the violation; `--continue` searches beyond it"] * bool(
-                self.runs
-            )
+            if self.runs:
+                self.notes.append("the saved run itself shows the violation; `--continue` searches beyond it")
             return Extent(Assurance.INCONCLUSIVE, "the search ended with a violation")
         start, furthest, dead_ends = self.runs, self.passed, 0
         for solve in attempts:
@@ -146,7 +145,8 @@ class SteeredSearch:
     def _final_extent(self, answer: Answer) -> Extent:
         """Return the extent of the whole steered search. Its reason names the first waypoint that is not reached."""
         missed = next(iter(self.waypoints[len(self.passed) :]), None)
-        reach, place = search_extent(answer, self.options), self._position_text()
+        reach = search_extent(answer, self.options)
+        place = self._position_text()
         within = f"within {count(reach.depth or 0, 'step')} " if answer.end is End.DEPTH else ""
         covered = answer.end in (End.COMPLETE, End.DEPTH)
         if missed is None:
@@ -164,7 +164,8 @@ class SteeredSearch:
 
     def combined_answer(self) -> Answer:
         """Return the answers of all searches as one. A state counts once for each search that has seen it."""
-        answers, zeros = self.answers, (0,) * len(self.problem.interpreter.spec.actions)
+        answers = self.answers
+        zeros = (0,) * len(self.problem.interpreter.spec.actions)
         last = answers[-1] if answers else None
         passed = ", ".join(f"{n} after {count(steps, 'step')}" for n, steps in enumerate(self.passed, start=1))
         route = [f"waypoints reached: {passed}"] if passed else []

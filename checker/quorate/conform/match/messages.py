@@ -179,10 +179,8 @@ class MessageMatcher:
         if isinstance(resolved.received, str):
             copies = hypothesis.copies(resolved.received)
             if copies is not None:
-                fits, takes = (
-                    self._receivable_pattern(resolved, candidate, kind),
-                    self._consumes_message(candidate.action),
-                )
+                fits = self._receivable_pattern(resolved, candidate, kind)
+                takes = self._consumes_message(candidate.action)
                 if candidate.action in self._peeking:
                     copies = tuple(copy for copy in copies if copy[2] != GONE)
                 there = [m for k, m, place in copies if k == kind and (place == 0 or not takes)]

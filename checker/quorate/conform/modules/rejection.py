@@ -99,11 +99,9 @@ class Rejection:
         (run, way, stop, differences), order = similar[0], self._model.order
         if stop is not None and stop.others:
             return self._argument_mismatch(stop, similar)
-        name, arguments, at = (
-            self._steps.name(way),
-            self._arguments(run.state, way),
-            span_place(self._steps.action_span(way)),
-        )
+        name = self._steps.name(way)
+        arguments = self._arguments(run.state, way)
+        at = span_place(self._steps.action_span(way))
         found = Obstacle(name, "effect", arguments, others=len(similar) - 1, place=at)
         if stop is None:
             texts = tuple(each.text(order) for each in differences[:_MAX_SHOWN])

@@ -50,12 +50,10 @@ class _TextLog:
     """The events of one file."""
 
     def __init__(self, log: LogFile, format_: TextFormat, writers: LineNodes, unchecked: UncheckedLines) -> None:
-        self._log, self._writers, self._patterns, self._split = (
-            log,
-            writers,
-            format_.patterns,
-            format_.nodes.split_prefix,
-        )
+        self._log = log
+        self._writers = writers
+        self._patterns = format_.patterns
+        self._split = format_.nodes.split_prefix
         self._lines, self._matches, self._nodes = 0, Counter[int](), set[str]()
         self._unread: dict[int, UnreadLines] = {}
         self._unchecked = unchecked

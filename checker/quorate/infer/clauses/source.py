@@ -147,10 +147,8 @@ class ClauseSource:
     @property
     def notes(self) -> tuple[str, ...]:
         """The states in which the clauses were tested, and the limits of their grammar."""
-        states, instances = (
-            plurals.count(self.state_count, "state"),
-            plurals.count(len(self._samples), "small instance"),
-        )
+        states = plurals.count(self.state_count, "state")
+        instances = plurals.count(len(self._samples), "small instance")
         found = [f"candidates were tested in {states} of {instances}"]
         if left_out := (*self._circuit.tables.left_out, *self._vocabulary.left_out):
             found.append(f"candidates cannot mention {', '.join(f'`{name}`' for name in left_out)}")

@@ -375,11 +375,9 @@ class StrengtheningSearch:
 
         The first user of each clause is tried first, as it most likely needs it.
         """
-        rest, gone, supports = (
-            self.pools.sort_by_cost(set(self.needed_clauses()) - {clause}),
-            [clause],
-            dict(self.supports),
-        )
+        rest = self.pools.sort_by_cost(set(self.needed_clauses()) - {clause})
+        gone = [clause]
+        supports = dict(self.supports)
         usable = self._usable_clauses(whole := self.goals.implication_goal(clause), rest)
         implied = cache(lambda solver: solver.decide(whole, usable, len(usable)))
         pairs = [(goal, solver) for solver in solvers for goal in self.goals_of(rest)]

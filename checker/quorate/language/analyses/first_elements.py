@@ -109,10 +109,8 @@ class ValueOrder:
 
         def value_here(whole: ir.Expr) -> ir.Binder:
             each, absent = self._new_binder(entry, whole), default_value(value, span)
-            matches, own = (
-                build.compare(key(each), "==", key(here)),
-                ir.FieldOf(build.use(each), "value", type=value, span=span),
-            )
+            matches = build.compare(key(each), "==", key(here))
+            own = ir.FieldOf(build.use(each), "value", type=value, span=span)
             found = ir.Fold("fold", (each, self._new_binder(value, None)), absent, matches, own, type=value, span=span)
             return self._new_binder(value, build.set_of(ty.Set(value), [found], span))
 

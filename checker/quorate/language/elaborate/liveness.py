@@ -140,10 +140,8 @@ class LivenessProperties:
             trigger, premise = self._steps_satisfying(premise, conditions), build.boolean(True, premise.span)
         if is_about_steps(goal):
             of_all = tree.operator in _FORMS
-            taken, goal = (
-                self._steps_satisfying(build.not_(goal) if of_all else goal, conditions),
-                build.boolean(of_all, goal.span),
-            )
+            taken = self._steps_satisfying(build.not_(goal) if of_all else goal, conditions)
+            goal = build.boolean(of_all, goal.span)
         if conditions and premise is not None:
             premise = build.all_of([*conditions, premise])
         elif conditions:

@@ -201,10 +201,8 @@ class _Elaborator:
     def _build_spec(self, name: s.Word, instances: tuple[ir.InstanceDecl, ...]) -> ir.Spec:
         symbols = self.symbols
         constants = {constant.name for constant in self.declarations.constants}
-        network, rounds = (
-            tuple(self.start.with_initial_messages(Networking(symbols).variables(), constants)),
-            Rounds(symbols),
-        )
+        network = tuple(self.start.with_initial_messages(Networking(symbols).variables(), constants))
+        rounds = Rounds(symbols)
         return ir.Spec(
             name=name.text,
             span=name.span,

@@ -92,10 +92,8 @@ def _with_only_property(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
     exactly if, for one of these values, the variable is true from some point on.
     """
     if property_.assumed_of_steps:
-        steps, flag = (
-            [match_any_step(build.not_(each)) for each in property_.assumed_of_steps],
-            _read_flag("steps assumed", spec),
-        )
+        steps = [match_any_step(build.not_(each)) for each in property_.assumed_of_steps]
+        flag = _read_flag("steps assumed", spec)
         spec = _add_observer(spec, flag, StepTests(spec, steps).toggle_flag_on_match, starts_false=False)
         property_ = replace(property_, assumed=(*property_.assumed, flag), assumed_of_steps=())
     return replace(spec, liveness=(property_,), rankings=())

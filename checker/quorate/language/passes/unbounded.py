@@ -515,10 +515,8 @@ class _BoundTestInserter:
         def stays_false(guard: ir.Expr) -> bool:
             match guard:
                 case ir.Binary("<" | "<=", term, other) | ir.Binary(">" | ">=", other, term) if grows(term):
-                    uid, is_limit = (
-                        binder.uid,
-                        isinstance(binder.type, t.Range) and not type_bounds_read(binder.type.low),
-                    )
+                    uid = binder.uid
+                    is_limit = isinstance(binder.type, t.Range) and not type_bounds_read(binder.type.low)
                 case ir.Binary("==", ir.Local(uid=uid), other) | ir.Binary("==", other, ir.Local(uid=uid)):
                     is_limit = isinstance(binder.type, t.Range) and self.capacity.ranges.is_in_range(other, binder.type)
                 case ir.Binary("in", ir.Local(uid=uid), other):

@@ -61,10 +61,8 @@ def _footprint(encoding: Encoding, touch: AffectedGoals, sort: ty.Type | None, g
     fields = [field for field in encoding.layout.fields if field.name in reads]
     masks = [sum(field.mask for field in fields)]
     if sort is not None and sh.size(encoding.shapes.shape_of(sort)) <= MAX_NODES:
-        nodes, elsewhere = (
-            encoding.shapes.shape_of(sort),
-            {VALUATION_FIELD}.union(*(touch.local[goal].elsewhere for goal in goals)),
-        )
+        nodes = encoding.shapes.shape_of(sort)
+        elsewhere = {VALUATION_FIELD}.union(*(touch.local[goal].elsewhere for goal in goals))
         masks += (
             sum(_bits_read_by_node(field, nodes, node, elsewhere) for field in fields) for node in range(sh.size(nodes))
         )

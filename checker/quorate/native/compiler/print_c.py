@@ -300,10 +300,8 @@ class _Writer:
 
     def write_if(self, when: c.IfStatement) -> None:
         condition = self.term_text(when.condition)
-        then, otherwise = (
-            self.capture_lines(lambda: self.write_body(when.then)),
-            self.capture_lines(lambda: self.write_body(when.otherwise)),
-        )
+        then = self.capture_lines(lambda: self.write_body(when.then))
+        otherwise = self.capture_lines(lambda: self.write_body(when.otherwise))
         if (
             len(then) == 1
             and not otherwise

@@ -94,11 +94,9 @@ def fair_runs(
     with ExitStack() as resources:
         model = resources.enter_context(_model(problem, options, sorts, FAIR_RUNS, defines, brief))
         model.use_symmetry()
-        running, library, confirm = (
-            _SearchRunner(model, progress, clock, brief),
-            model.runtime.library,
-            model.runtime.confirm,
-        )
+        running = _SearchRunner(model, progress, clock, brief)
+        library = model.runtime.library
+        confirm = model.runtime.confirm
         try:
             runs = explore_fair_runs(
                 goals, problem, model, library, options, OBSERVED, running.run, confirm, running.graph_building_block

@@ -187,11 +187,9 @@ class Walker(Walks):
         assert program.nodes is not None
         self.problem, self.program, self.nodes = problem, program, program.nodes
         self.model, self.searches = model, searches
-        self.subjects, self.actions, self.bounds = (
-            problem.subjects,
-            len(problem.interpreter.spec.actions),
-            program.bounds,
-        )
+        self.subjects = problem.subjects
+        self.actions = len(problem.interpreter.spec.actions)
+        self.bounds = program.bounds
         self.roles = [len(numbers) for numbers in self.nodes.of.values()]
 
     @property

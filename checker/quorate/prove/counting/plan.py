@@ -124,8 +124,6 @@ def _plan_formulas(plan: ProofPlan) -> Iterator[tuple[SpecPart | None, Term]]:
 
 
 def _is_valid(child: SolverProcess, vocabulary: Vocabulary, formula: Term) -> bool:
-    script, limit = (
-        ScriptWriter(vocabulary, Style(marks=False)).write_script((), formula),
-        seconds_to_steps(_SECONDS_PER_CANDIDATE),
-    )
+    script = ScriptWriter(vocabulary, Style(marks=False)).write_script((), formula)
+    limit = seconds_to_steps(_SECONDS_PER_CANDIDATE)
     return child.ask(ENCODINGS["marks"].make_request(script, limit), hang_timeout_seconds(limit))["answer"] == "unsat"

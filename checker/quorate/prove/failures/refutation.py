@@ -43,10 +43,8 @@ class Refuter:
         self.grounding = max(_MIN_GROUNDING_SECONDS, timeout)
         scopes = {n: with_slots(uniform_scope(plan, n), plan.spec) for n in (2, 3)}
         self.checks = {n: FiniteCheck(each, self.seconds, profile, self.grounding) for n, each in scopes.items()}
-        self.budget, self.min_explore_seconds = (
-            replace(budget, shrink=min(budget.shrink, self.grounding)),
-            budget.explore / 10,
-        )
+        self.budget = replace(budget, shrink=min(budget.shrink, self.grounding))
+        self.min_explore_seconds = budget.explore / 10
 
     def find_falsifying_model(self, work: ObligationWork, size: int) -> FiniteModel | None:
         """A structure in which the obligation is false without its hints. If it holds, record the facts that it needs.

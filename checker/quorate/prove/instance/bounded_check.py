@@ -110,10 +110,8 @@ class _BoundedSearch:
             if goal.kind == "probe" or (goal.kind == "step" and number == 0):
                 continue
             if goal.is_violation or not only_violations:
-                defined, holds = (
-                    unrolling.defined_formula(goal.clauses, number),
-                    unrolling.holds_formula(goal.clauses, number),
-                )
+                defined = unrolling.defined_formula(goal.clauses, number)
+                holds = unrolling.holds_formula(goal.clauses, number)
                 target = t.and_(defined, t.not_(holds)) if goal.is_violation else holds
                 self.search_for_target(unrolling, run, subject, target, number)
                 self.search_for_target(unrolling, run, ERROR, t.not_(defined), number)

@@ -99,12 +99,10 @@ def prove_instance(
     violations: dict[str, PropertyResult] = {}
     found: dict[str, ObligationResult] = {}
     cut: Cut = ""
-    valuation_count, accepted, proved, tests = (
-        len(interpreter.instance.valuations),
-        AcceptedProof(),
-        list[RunQuery](),
-        list[Validation](),
-    )
+    valuation_count = len(interpreter.instance.valuations)
+    accepted = AcceptedProof()
+    proved = list[RunQuery]()
+    tests = list[Validation]()
     try:
         with locate_errors_at(spec.span):
             for valuation in range(valuation_count):

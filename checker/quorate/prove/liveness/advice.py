@@ -70,10 +70,8 @@ def _measure_written_sets(sample: Sample) -> list[MeasuredSet]:
 
 
 def _describe_flaw(sample: Sample) -> str:
-    ranking, where = (
-        _measure_written_sets(sample),
-        f"in a reachable state of the instance {sample.interpreter.instance.decl.name}",
-    )
+    ranking = _measure_written_sets(sample)
+    where = f"in a reachable state of the instance {sample.interpreter.instance.decl.name}"
     if (found := sample.find_forbidden_growth(ranking)) is not None:
         return f"{where}, `{found[1].action}` makes `{found[0].text}` larger, so a lemma cannot repair the proof"
     if not all(sample.helpful_steps_by_point(ranking, any_arrival=True).values()):

@@ -64,10 +64,8 @@ class RankingInState:
         if self.is_true(self.claim.clause.goal, after):
             return None
         if o.kind == "stable":
-            goal, assumed = (
-                self.claim.clause.goal,
-                self.satisfies_assumptions(before) and self.satisfies_assumptions(after),
-            )
+            goal = self.claim.clause.goal
+            assumed = self.satisfies_assumptions(before) and self.satisfies_assumptions(after)
             return self.make_explanation(f"not ({span_text(goal.span)})", goal.span) if assumed else None
         if o.kind == "pending":
             condition = self.claim.condition

@@ -141,10 +141,8 @@ class RankingObligations:
         """Add an obligation. All invariants and lemmas that are not explicit can be used to prove it."""
         name = f"{self.claim.liveness.name}: {text}"
         givens = tuple(fact for fact in (*self.plan.axioms, *facts) if fact.formula.op != "true")
-        about, names = (
-            self.claim.liveness.name,
-            tuple((b, self.pre_state_env.locals[b.uid]) for b in self.claim.clause.binders),
-        )
+        about = self.claim.liveness.name
+        names = tuple((b, self.pre_state_env.locals[b.uid]) for b in self.claim.clause.binders)
         o = Obligation(name, kind, place, goal, givens, self.plan.offered, about, path=path, names=names)
         self.obligations.append(replace(o, decided="form") if goal.op == "true" else o)
 

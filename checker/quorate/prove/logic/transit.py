@@ -177,10 +177,8 @@ class TransitTranslator:
 
     def _is_head(self, expr: ir.Heads, message: SymbolicValue) -> Term:
         (link,) = self._matching_links(expr.channels, {**_fields(message), "to": self._operand(expr.receiver)})
-        leads, head = (
-            _starts_with_kind(link.queue, expr.kind),
-            self.signature.queued_message(link.queue, expr.kind, ONE),
-        )
+        leads = _starts_with_kind(link.queue, expr.kind)
+        head = self.signature.queued_message(link.queue, expr.kind, ONE)
         return t.and_(link.exists, leads, self._match_formula(expr.kind, _fields(head), message))
 
     def _translate_ahead(self, first: ir.InTransit, second: ir.InTransit) -> Term:

@@ -189,7 +189,9 @@ class _Planner:
         wanted: Callable[[ir.Property], bool],
     ) -> None:
         self.spec = spec = e.spec
-        self.e, self.wanted, self.left_out = e, wanted, {refusal.form for refusal in refusals}
+        self.e = e
+        self.wanted = wanted
+        self.left_out = {refusal.form for refusal in refusals}
         self.forms: dict[int, tuple[SpecPart, object]] = {}  # by identity, so it keeps the part alive
         self.refused = find_unprovable_subjects(self.e.analysis, refusals)
         self.initial_only = {
@@ -407,7 +409,8 @@ class _Planner:
         env = Environment({}, self.start.__getitem__)
         for i, formula in enumerate(self.initial_conditions(), start=1):
             with attribute_refusal_to(formula):
-                condition, truth = has_value_condition(formula, env, self.e), self.e.truth(formula, env)
+                condition = has_value_condition(formula, env, self.e)
+                truth = self.e.truth(formula, env)
             if condition.op != "true":
                 name = f"initial condition {i} is defined"
                 self.add_obligation(Obligation(name, "defined", formula.span, condition, self.initial, initial=True))
@@ -422,7 +425,8 @@ class _Planner:
             if sent_sets_covering(self.spec, v) and range_subject(v.name) not in self.refused
         ):
             with attribute_refusal_to(v):
-                name, goal = f"the initial messages of {v.name} were sent", messages_were_sent_formula(self.e, v, env)
+                name = f"the initial messages of {v.name} were sent"
+                goal = messages_were_sent_formula(self.e, v, env)
             self.add_obligation(
                 Obligation(name, "range", v.span, goal, self.initial, about=range_subject(v.name), initial=True)
             )
@@ -507,7 +511,8 @@ class _Planner:
             self.drop_explicit_lemmas(self.invariants, *named) if self.explicit.intersection(named) else self.offered
         )
         for c in step.checks:
-            name, facts = f"{where}: {c.text}", (*self.ranges, *c.facts)
+            name = f"{where}: {c.text}"
+            facts = (*self.ranges, *c.facts)
             self.add_obligation(
                 Obligation(
                     name,
@@ -641,7 +646,8 @@ class _Planner:
         path: Path | None = None,
     ) -> None:
         """Add the obligation that a clause is defined after a path, or else initially."""
-        clause, name = p.clauses[i], f"{clause_name(p, i)} is defined {when}"
+        clause = p.clauses[i]
+        name = f"{clause_name(p, i)} is defined {when}"
         untouched = path is not None and self.is_untouched(p, clause, path)
         with attribute_refusal_to(p), locate_errors_at(clause.span):
             goal = t.TRUE if untouched else has_value_condition(clause, env, self.e)

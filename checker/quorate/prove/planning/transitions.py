@@ -122,10 +122,8 @@ def translate_transition(
     Its parameters and choices are constants of the `moment` in a run. Calls for the same state and moment can share
     `prefixes`, because the paths of an action begin alike.
     """
-    translator, prefixes = (
-        _PathTranslator(e, moment, Environment({}, state.__getitem__)),
-        {} if prefixes is None else prefixes,
-    )
+    translator = _PathTranslator(e, moment, Environment({}, state.__getitem__))
+    prefixes = {} if prefixes is None else prefixes
     prefix: tuple[int, ...] = ()
     parts: tuple[ir.Binder | Item, ...] = (*path.parameters, *path.items)
     for part in parts:
@@ -204,7 +202,8 @@ class _PathTranslator:
         """Fix the case of `x` after `require x is kind`, so that later formulas need not distinguish its cases."""
         match guard:
             case ir.Binary("==", ir.FieldOf(ir.Local(uid=uid) as whole, ty.CASE), ir.Const() as case):
-                union, value = ty.union_decl(self.e.spec, whole.type), self.env.locals[uid]
+                union = ty.union_decl(self.e.spec, whole.type)
+                value = self.env.locals[uid]
                 if union and isinstance(value, RecordV):
                     self.env = self.env.bind(
                         uid, normalize_union_value(union, {**value.fields, ty.CASE: self.e.translate_literal(case)})

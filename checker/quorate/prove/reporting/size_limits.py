@@ -51,10 +51,8 @@ def describe_size_limits(plan: ProofPlan, starts: InitialStateSearch) -> str:
 def _forced_value_equations(plan: ProofPlan, starts: InitialStateSearch, fixed: Container[str]) -> Iterator[str]:
     """An equation for each further number or Boolean that must have the value that it has in a witness."""
     for name in (each.name for each in starts.spec.constants if each.origin is None and each.name not in fixed):
-        symbol, value = (
-            plan.evaluator.constants.get(name),
-            starts.witnesses[0].values.get(name) if starts.witnesses else None,
-        )
+        symbol = plan.evaluator.constants.get(name)
+        value = starts.witnesses[0].values.get(name) if starts.witnesses else None
         if isinstance(symbol, Term) and isinstance(value, int):
             literal = t.TRUE if value is True else t.FALSE if value is False else t.integer(value)
             if symbol.sort == literal.sort and is_quickly_provable(plan, plan.axioms, t.eq(symbol, literal)):
@@ -84,10 +82,8 @@ def _describe_tiny_sizes(plan: ProofPlan, starts: InitialStateSearch, sorts: Seq
     proved, confirmed = [], []
     for sort in (sort for sort in sorts if not starts.has_witness({sort.name: _SEVERAL}, briefly=True)):
         if is_quickly_provable(plan, facts, _size_at_most_formula(sort, 2)):
-            proved.append(
-                "at most "
-                f"{_ELEMENT_COUNT_WORDS[1 if is_quickly_provable(plan, facts, _size_at_most_formula(sort, 1)) else 2]} of {sort.name}"
-            )
+            max_size = 1 if is_quickly_provable(plan, facts, _size_at_most_formula(sort, 1)) else 2
+            proved.append(f"at most {_ELEMENT_COUNT_WORDS[max_size]} of {sort.name}")
         elif not starts.has_witness({sort.name: _SEVERAL}):
             confirmed.append(f"{_ELEMENT_COUNT_WORDS[2 if starts.has_witness({sort.name: 2}) else 1]} of {sort.name}")
     parts = [f"the assumptions allow {' and '.join(proved)}"] * bool(proved)

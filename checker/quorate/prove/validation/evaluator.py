@@ -233,11 +233,9 @@ class TermEvaluator:
     def _find_representative(self, s: Selection, values: Values) -> Row | None:
         """The object with the contents that the selection asks for. Only one that occurs can make a difference."""
         (variable,), interpretation = s.variables, self.interpretation
-        slot, is_it, count = (
-            self.variable_slot(variable),
-            self.compile_term(s.member),
-            interpretation.object_count(variable.sort),
-        )
+        slot = self.variable_slot(variable)
+        is_it = self.compile_term(s.member)
+        count = interpretation.object_count(variable.sort)
         interpretation.meter.spend(2 + 2 * count)
         for values[slot] in range(count):
             if is_it(values):

@@ -314,10 +314,8 @@ class Interpretation:
         return write
 
     def _option_writer(self, symbol: Uninterpreted, item: ty.Type) -> _Writer:
-        flag, inside = (
-            self._cached_writer(symbol.extend_path("flag"), ty.Bool()),
-            self._cached_writer(symbol.extend_path("value"), item),
-        )
+        flag = self._cached_writer(symbol.extend_path("flag"), ty.Bool())
+        inside = self._cached_writer(symbol.extend_path("value"), item)
 
         def write(row: Row, value: Value) -> None:
             flag(row, value is not None)

@@ -142,10 +142,8 @@ class RankingRules(ValidationRules):
             n for b, x in element for n in _integers_in_value(domains, b.type, x)
         )
         unbounded = ((b, x) for b, x in element if b.domain is not None or not isinstance(b.type, ty.Range))
-        numbers, sign = (
-            [n for b, x in unbounded for n in _integers_in_value(domains, b.type, x)],
-            self.chance.choice((1, -1)),
-        )
+        numbers = [n for b, x in unbounded for n in _integers_in_value(domains, b.type, x)]
+        sign = self.chance.choice((1, -1))
         left = [o for o in obligations if o.goal.op == "exists" and [v.sort for v in o.goal.bound] == [t.INT]]
         left = [o for o in left if o.place == each.span]
         for n in sorted(numbers, reverse=sign > 0):  # an obligation that fits one integer also fits the later ones

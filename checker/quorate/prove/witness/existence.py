@@ -53,10 +53,8 @@ def solver_finds_witness(plan: ProofPlan, facts: Sequence[Assumption], min_sizes
         _min_size_formula(s, min_sizes[s.name], s in counted) for s in instance_sorts(plan.spec) if s.name in min_sizes
     )
     writer = ScriptWriter(replace(plan.vocabulary, unbounded=frozenset()), Style("int", marks=False, witnesses=False))
-    script, limit = (
-        writer.write_script((*facts, Assumption("sizes", t.and_(*large))), t.FALSE),
-        seconds_to_steps(_SECONDS),
-    )
+    script = writer.write_script((*facts, Assumption("sizes", t.and_(*large))), t.FALSE)
+    limit = seconds_to_steps(_SECONDS)
     with closing(SolverProcess()) as child:
         request = QueryEncoding(writer.style, mbqi=True, simple=False).make_request(script, limit, fresh=True)
         return child.ask(request, hang_timeout_seconds(limit))["answer"] == "sat"

@@ -81,12 +81,10 @@ def find_missing_run_witness(starts: InitialStateSearch, property_: ir.Liveness)
 
 class _RunSearch:
     def __init__(self, starts: InitialStateSearch, property_: ir.Liveness) -> None:
-        self.starts, self.plan, self.property_, self.ends = (
-            starts,
-            starts.plan,
-            property_,
-            OrderEndAnalysis(starts.plan.spec),
-        )
+        self.starts = starts
+        self.plan = starts.plan
+        self.property_ = property_
+        self.ends = OrderEndAnalysis(starts.plan.spec)
         self.clause = property_.clauses[0]
         self.results: dict[int, tuple[Proposal, _SearchOutcome]] = {}
 

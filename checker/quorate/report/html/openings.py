@@ -84,10 +84,8 @@ def _project_header(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]
 
 
 def _result_row(number: int, result: Result, runs: Sequence[tuple[str, str]]) -> ResultRow:
-    tone, errors = (
-        _OUTCOMES.get(result.outcome, "warn"),
-        tuple(_printable_lines(each.render()) for each in result.diagnostics),
-    )
+    tone = _OUTCOMES.get(result.outcome, "warn")
+    errors = tuple(_printable_lines(each.render()) for each in result.diagnostics)
     answer, _ = summary.result_answer(result)
     return ResultRow(
         number, printable(result.title), tone, printable(answer), summary.duration_text(result), errors, runs

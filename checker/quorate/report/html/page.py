@@ -310,11 +310,9 @@ def _texts_for_obligation(o: ObligationResult, failure: InductionFailure, verdic
     notes = [f"Means: {proof.explain_failure(o, failure)}."]
     notes += [f"Try: {suggestion}" for suggestion in failure.suggestions]
     tone = "bad" if failure.reachable else "warn"
-    title, section, handled = (
-        printable(proof.headline(o)),
-        tuple(map(printable, notes)),
-        _handled_message_types(verdict),
-    )
+    title = printable(proof.headline(o))
+    section = tuple(map(printable, notes))
+    handled = _handled_message_types(verdict)
     if spurious := failure.spurious:
         about = printable(f"{verdict.spec}, on the set of all sent messages: {sizes_text(spurious.sizes)}")
         yield _RunTexts(title, about, tone, spurious.trace, (spurious.clause,), handled=handled, remarks=section)

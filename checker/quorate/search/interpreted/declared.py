@@ -60,7 +60,8 @@ def sample_declared(
 
 def replay_declared(spec: ir.Spec, results: Iterable[PropertyResult]) -> None:
     """Raise NotARun unless the declared spec, without any bounds, has the runs of these results."""
-    meter, interpreters = Meter(0), dict[str, MeteredInterpreter]()
+    meter = Meter(0)
+    interpreters = dict[str, MeteredInterpreter]()
     for result in results:
         if result.trace is not None and (origin := result.trace.origin) is not None and origin.from_start:
             meter.limit = meter.spent + _WORK
@@ -75,7 +76,8 @@ def _replay_trace(interpreter: MeteredInterpreter, trace: Trace, kind: str) -> N
 
     A step can leave the declared state as it is: in fair runs, it may change only what is in transit.
     """
-    spec, recorded = interpreter.spec, trace_columns(interpreter.instance, trace)
+    spec = interpreter.spec
+    recorded = trace_columns(interpreter.instance, trace)
     if kind == "liveness":  # a lie that was lost is sent again, with its ghost updates
         recorded = {v.name: recorded[v.name] for v in spec.variables if v.name in recorded and v.kind != "ghost"}
     states = [*first_states(interpreter, recorded)]  # they differ only in variables that the run leaves out

@@ -42,7 +42,8 @@ def hidden_deadlock_reason(
     if not limits or (spec := without_guessed_cuts(instance.spec)) == instance.spec:
         return None
     instance = replace(instance, spec=spec)
-    strict, larger = Interpreter(instance), cache(lambda more: _with_larger_bounds(instance, more))
+    strict = Interpreter(instance)
+    larger = cache(lambda more: _with_larger_bounds(instance, more))
     visited: list[VisitedStates] = []
     if engine.explore_variant is not None:
         keep = visited.append if answer.symmetry and options.depth is None else None  # the interpreter has no symmetry

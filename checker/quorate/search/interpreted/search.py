@@ -156,7 +156,9 @@ class _Search:
 
     def expand(self, state: Any) -> None:
         expansion = self.model.expand(state)
-        parents, next_level, view = self.parents, self.next_level, self.limits.view
+        parents = self.parents
+        next_level = self.next_level
+        view = self.limits.view
         for action, successor in expansion.steps:
             self.taken[action] += 1
             if successor not in parents and (view is None or self.add_view(view(successor))):

@@ -160,7 +160,8 @@ def _step_names_phrase(interpreter: Interpreter, loop: Loop, steps: list[Enabled
 
 def step_name(interpreter: Interpreter, state: State, step: EnabledStep) -> str:
     """Return the step as traces name it: `enter(p0)`, `s0 grant(c0)`, or `c0 on Grant` without the message."""
-    action, domains = interpreter.spec.actions[step.action], interpreter.domains(state)
+    action = interpreter.spec.actions[step.action]
+    domains = interpreter.domains(state)
     chosen = step.choices[: len(action.parameters) - (action.is_handler or action.sends_queued_message)]
     values = [show(to_value(domains, binder.type, value)) for binder, value in chosen]
     node = f"{values.pop(0)} " if action.role and values else ""

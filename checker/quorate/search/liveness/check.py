@@ -61,8 +61,10 @@ def check_liveness(
         return LivenessResults(unchecked)
     clock = Stopwatch()
     unlimited, graphs, refused = smallest_graphs(spec, decl)
-    over_approx, parts = OverApproximation(spec, decl, runs_of, met, progress), list[LivenessResults]()
-    options, obstacles = options or Options(), dict[str, Obstacle]()
+    over_approx = OverApproximation(spec, decl, runs_of, met, progress)
+    parts = list[LivenessResults]()
+    options = options or Options()
+    obstacles = dict[str, Obstacle]()
     for graph in graphs:
         cut = parts[-1].cut if parts else ""
         parts.append(
@@ -79,7 +81,8 @@ def check_liveness(
         unlimited, [(p, fair_actions(unlimited, p)) for p in unlimited.liveness if p.name in holding]
     )
     vacuous = tuple(clause for part in parts for clause in part.vacuous)
-    cut, states = parts[-1].cut if parts else "", sum(part.states for part in parts)
+    cut = parts[-1].cut if parts else ""
+    states = sum(part.states for part in parts)
     has_extra_states = fair_loss.fair_runs_have_extra_steps(spec) or any(
         v.kind == "observer" for graph in graphs for v in graph.spec.variables
     )
@@ -137,7 +140,8 @@ def _combine_clause_results(results: Sequence[PropertyResult], bounds: Sequence[
 
 def _partial_results(spec: ir.Spec, cut: Cut, results: Sequence[PropertyResult] = ()) -> LivenessResults:
     """Return the results that were found before a limit was reached. The others are unknown."""
-    why, decided = cut_text(cut), {result.name for result in results}
+    why = cut_text(cut)
+    decided = {result.name for result in results}
     return LivenessResults(
         (*results, *(undecided_result(p, why) for p in spec.liveness if p.name not in decided)), cut=cut
     )
@@ -222,7 +226,9 @@ class _PropertyChecker:
 
     def decide(self) -> PropertyResult:
         """Search for a violation within the bounds, and then beyond them if they may hide one."""
-        property_, longer, runs = self.property_, self.confirmation.longer, self.runs
+        property_ = self.property_
+        longer = self.confirmation.longer
+        runs = self.runs
         violation = self.find_violation()
         if violation and isinstance(classification := self.confirmation.classify(property_, *violation), ConfirmedRun):
             return classification.violation
@@ -246,11 +252,9 @@ class _PropertyChecker:
 
         `runs` are those of the instance, and `suspected` is one of them.
         """
-        property_, unbounded_search, shown = (
-            self.property_,
-            self.confirmation.unbounded,
-            self.confirmation.result_with_run,
-        )
+        property_ = self.property_
+        unbounded_search = self.confirmation.unbounded
+        shown = self.confirmation.result_with_run
         run = unbounded_search.find(property_, runs.truncated_runs(property_), runs.states)
         if not isinstance(run, ConfirmedRun):
             run = (

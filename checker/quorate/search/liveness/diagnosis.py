@@ -115,7 +115,8 @@ class Diagnosis:
 
         Returns True if the clauses of this graph are not vacuous there, and False if no bound matters there.
         """
-        wider, spans = self.wider, {clause.span for clause in property_.clauses}
+        wider = self.wider
+        spans = {clause.span for clause in property_.clauses}
         if stop.larger is None:
             return None
         if isinstance(stop.larger, int):
@@ -146,7 +147,9 @@ class Diagnosis:
 
     def _sample_cuts(self, interpreter: Interpreter, chance: Random) -> Iterator[CutStep]:
         """Yield the cut steps of a depth-first search, which tries the steps in random order."""
-        todo, seen, work = interpreter.sample_initial(1, chance), set[State](), 0
+        todo = interpreter.sample_initial(1, chance)
+        seen = set[State]()
+        work = 0
         while todo and work < _MAX_STEPS:
             if (state := todo.pop()) not in seen:
                 seen.add(state)
@@ -168,10 +171,12 @@ class Diagnosis:
 
     def _blocking_bounds(self, cuts: Iterable[CutStep], met: Iterable[Bound] = ()) -> tuple[BlockingBound, ...]:
         spec = self.confirmation.steps.interpreter.spec
-        first, real_ends = original_action_numbers(spec), {EndOf(name) for name in node_orders(spec)}
+        first = original_action_numbers(spec)
+        real_ends = {EndOf(name) for name in node_orders(spec)}
         steps: dict[Bound, dict[str, None]] = {bound: {} for bound in met}
         for cut in sorted(cuts, key=lambda cut: cut.action):
-            names, action = steps.setdefault(cut.bound, {}), spec.actions[cut.action]
+            names = steps.setdefault(cut.bound, {})
+            action = spec.actions[cut.action]
             if not is_recurrence_action(spec.actions[first[action.qualified]]):  # a tick is not a step of the spec
                 names[action.family_name] = None
         bounds = sorted(steps.keys() - real_ends, key=str)

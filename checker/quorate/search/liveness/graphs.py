@@ -83,7 +83,8 @@ def _obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
     """Return the first construct that is not handled by the check, or by a translation that the spec needs."""
     tests: list[Callable[[ir.Spec, ir.InstanceDecl], str | None]] = [ALLOWED.obstacle]
     tests += [fair_loss.ALLOWED.obstacle] * fair_loss.needs_losses(spec)
-    tests += [observers.observers_obstacle] * any(map(observers.property_needs_observers, spec.liveness))
+    if any(map(observers.property_needs_observers, spec.liveness)):
+        tests.append(observers.observers_obstacle)
     return next(filter(None, (test(spec, decl) for test in tests)), None) or slow_steps.slow_steps_obstacle(spec)
 
 

@@ -82,7 +82,8 @@ def _refusing_handlers(
 
 def _has_no_effect(interpreter: Interpreter, start: State, before: State, step: EnabledStep) -> bool:
     """Whether a handler changes no variable of the spec, and sends nothing, not even a message that was sent before."""
-    variables, kind = interpreter.spec.variables, interpreter.spec.actions[step.action].message
+    variables = interpreter.spec.variables
+    kind = interpreter.spec.actions[step.action].message
     spec_variables = (
         n
         for n, variable in enumerate(variables)

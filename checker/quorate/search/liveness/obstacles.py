@@ -102,7 +102,8 @@ def describe_used_up(obstacle: BoundsUsedUp, command: str) -> Note:
 
 def describe_obstacle(names: Sequence[str], obstacle: Obstacle, command: str) -> Note:
     """Return the note for some properties that have the same obstacle. `command` repeats the check of the instance."""
-    subject, verb = join_words(names), "is" if len(names) == 1 else "are"
+    subject = join_words(names)
+    verb = "is" if len(names) == 1 else "are"
     unproved = f"{subject} {verb} not shown beyond the bounds"
     match obstacle:
         case VacuousWithinBounds(stops, is_cause):

@@ -25,7 +25,8 @@ class ReferenceRuns:
     """The fair runs of an instance. Raises the same exceptions as `build_state_space`."""
 
     def __init__(self, fair_steps: FairSteps, budget: Budget, progress: OnProgress = None, most: float = inf) -> None:
-        self._interpreter, self._budget = fair_steps.interpreter, budget
+        self._interpreter = fair_steps.interpreter
+        self._budget = budget
         self._space = build_state_space(fair_steps, budget, progress, most)
         self._within = self._space.graph.without_cut_groups()
         self.notes: tuple[str, ...] = ()
@@ -42,7 +43,8 @@ class ReferenceRuns:
                     holds(number)
 
     def find(self, query: RunQuery) -> FoundRun | None:
-        run, property_ = next(self._matching_runs(query), None), query.property_
+        run = next(self._matching_runs(query), None)
+        property_ = query.property_
         if run is not None and query.clause is not None:
             analysis = Analysis(self._interpreter.spec)
             for clause in property_.clauses:  # a violation must not hide that another clause or choice is undefined

@@ -32,7 +32,8 @@ class ResentRuns:
     """The fair runs of the instance `recorded`, from a search of the same instance with the links of `resent`."""
 
     def __init__(self, recorded: Interpreter, resent: FairSteps, runs_of: RunsOf) -> None:
-        self._resent, self._losses = resent, _LossRestorer(resent.interpreter, recorded)
+        self._resent = resent
+        self._losses = _LossRestorer(resent.interpreter, recorded)
         with self._restoring_error_runs():
             self._runs = runs_of(resent, None)
         self.notes, self.states = self._runs.notes, self._runs.states
@@ -124,7 +125,8 @@ class _LossRestorer:
         def follow(numbers: range) -> None:
             nonlocal now, in_transit
             for at in numbers:
-                step, staying = steps[at], needed[at + 1] - self._copies_sent(steps[at])
+                step = steps[at]
+                staying = needed[at + 1] - self._copies_sent(steps[at])
                 lose_all_but(staying | self._copies_received(step))
                 if self._spec.actions[step.action].origin is not ir.Origin.RESENDING:
                     now, in_transit = step.state, staying | self._copies_sent(step)

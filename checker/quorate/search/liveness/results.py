@@ -63,7 +63,8 @@ def suspected_run_reason(names: Sequence[str]) -> str:
 
 def result_of_error(interpreter: Interpreter, run: Sequence[State], error: EvaluationError) -> PropertyResult:
     """Return the result for a run that ends with an undefined operation or a value outside its range."""
-    name, trace = ERROR_NAMES[error.kind], trace_from_states(interpreter, run, may_leave=True)
+    name = ERROR_NAMES[error.kind]
+    trace = trace_from_states(interpreter, run, may_leave=True)
     result = PropertyResult(
         name, error.kind, Status.VIOLATED, span_place(error.span), trace, (), error.message, error.code
     )

@@ -46,7 +46,8 @@ def build_state_space(
     numbers: dict[State, int] = {}
     for state in interpreter.initial():
         numbers.setdefault(state, len(numbers))
-    initial, states = frozenset(numbers.values()), list(numbers)
+    initial = frozenset(numbers.values())
+    states = list(numbers)
     groups: dict[Group, int] = {}
     sets: dict[frozenset[Group], frozenset[Group]] = {}  # equal sets are stored once
     steps: list[list[GraphStep]] = []

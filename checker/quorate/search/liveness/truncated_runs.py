@@ -19,7 +19,8 @@ def truncated_runs(
 ) -> Iterator[tuple[int, tuple[int, ...]]]:
     """Yield the number of passes of each of the longest walks that a bound stops, with a shortest path to its end."""
     region = graph.reachable_states(filter(wanted.begin, states), wanted.during)
-    lasting, ends = set(filter(wanted.finally_, region)), dict[int, int]()
+    lasting = set(filter(wanted.finally_, region))
+    ends = dict[int, int]()
     rest = graph.without_actions(wanted.excluded)
     for start in sorted(lasting):
         passes, end = _fair_walk(rest, start, lasting)

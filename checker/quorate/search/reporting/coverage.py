@@ -22,7 +22,8 @@ class BranchRecorder:
         self.taken: set[int] = set()
         spec = replace(marks.spec, actions=tuple(filter(marks.flags_of_action, marks.spec.actions)))
         instance = instantiate(marks.spec, interpreter.instance.decl)
-        self._real, self._marked = interpreter, Interpreter(replace(instance, spec=spec))
+        self._real = interpreter
+        self._marked = Interpreter(replace(instance, spec=spec))
         self._cleared = (False,) * len(marks.branches)
 
     def expand(self, state: State) -> Expansion:

@@ -104,7 +104,8 @@ class _StepOrder:
     """The steps of a run in an order that changes, and that is always a run."""
 
     def __init__(self, interpreter: Interpreter, run: Run, *, by_rounds: bool) -> None:
-        self._interpreter, self._writer = interpreter, TraceWriter(interpreter, run.start)
+        self._interpreter = interpreter
+        self._writer = TraceWriter(interpreter, run.start)
         self._exchanges = 0
         self.events = list(self._events_of_run(run, by_rounds))
         self._rounds = self._rounds_of_events() if by_rounds else [0] * len(self.events)

@@ -44,7 +44,8 @@ def spread_of(spec: ir.Spec, states: Sequence[State]) -> Spread | None:
     columns = [_number_distinct(column) for column in zip(*states, strict=True)]
 
     def measured(name: str, part: tuple[int, ...]) -> VariableSpread:
-        selected, rest = (columns[i] for i in part), (column for i, column in enumerate(columns) if i not in part)
+        selected = (columns[i] for i in part)
+        rest = (column for i, column in enumerate(columns) if i not in part)
         return VariableSpread(name, len(set(zip(*selected, strict=True))), len(set(zip(*rest, strict=True))))
 
     return sorted_spread(len(states), (measured(*group) for group in variable_groups(spec).items())) if states else None

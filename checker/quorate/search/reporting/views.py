@@ -93,10 +93,8 @@ class _SearchWithoutView:
             )
             for after in expansion.beyond:
                 self._record_missed(problem, problem.cut_findings(state, after), (*run, after))
-            current_view, views = (
-                problem.view_of(state),
-                {problem.view_of(after): action for action, after in expansion.steps},
-            )
+            current_view = problem.view_of(state)
+            views = {problem.view_of(after): action for action, after in expansion.steps}
             usual = next_views.setdefault(current_view, {current_view, *views})
             if self.differing_action is None:
                 self.differing_action = next((action for view, action in views.items() if view not in usual), None)

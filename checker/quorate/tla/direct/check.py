@@ -219,7 +219,8 @@ class DirectCheck:
 
     def _assumptions_verdict(self, verdict: Verdict) -> Verdict:
         """Return the verdict about a configuration without a behaviour. A false assumption was refused earlier."""
-        spans, unchecked = [each.span for each in self._model.assumptions if each.span], self.module.unchecked
+        spans = [each.span for each in self._model.assumptions if each.span]
+        unchecked = self.module.unchecked
         result = PropertyResult("ASSUME", "assumption", Status.HOLDS, span_place(spans[0]) if spans else None)
         if unchecked:
             reason = f"the assumption at {unchecked[0].place} cannot be evaluated"

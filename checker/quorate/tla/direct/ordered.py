@@ -54,7 +54,9 @@ class OrderedSearch:
 
     def __init__(self, system: System, reference: Evaluator, host: Host, options: Options) -> None:
         self._system, self._reference, self._host, self._options = system, reference, host, options
-        self._config, self._order, self._wording = system.model.config, system.model.order, TraceFormatter(system)
+        self._config = system.model.config
+        self._order = system.model.order
+        self._wording = TraceFormatter(system)
         self._claims = ClaimEvaluator(system, reference, self._wording)
         self._visits: list[_Visit] = []
         self._views: set[str] = set()  # as texts, because Python takes 1 and TRUE to be equal
@@ -79,7 +81,8 @@ class OrderedSearch:
             if self._current is None:
                 raise
             end, errors = End.FOUND, [error_result(error, self._trace_to(self._current))]
-        results, answer = [*self._results.values(), *errors], self._current_answer(end)
+        results = [*self._results.values(), *errors]
+        answer = self._current_answer(end)
         has_exited = end is End.DEPTH and self._host.has_exited
         reach = extent_after_errors(search_extent(answer, replace(self._options, depth=None)), results)
         verdict = with_view(with_safety_results(verdict, results, reach, self._statistics(answer)), self._system)
@@ -163,7 +166,8 @@ class OrderedSearch:
             progress(Progress(now.states, now.transitions, now.depth, now.frontier, now.seconds))
 
     def _current_answer(self, end: End) -> Answer:
-        states, depth = len(self._visits), self._visits[-1].depth if self._visits else 0
+        states = len(self._visits)
+        depth = self._visits[-1].depth if self._visits else 0
         sizes = states, self._taken.total(), depth, states - self._expanded
         return Answer(end, *sizes, (), (), {}, (), self._clock.seconds)
 

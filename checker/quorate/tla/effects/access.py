@@ -28,7 +28,9 @@ class AccessPolicy:
     """Decides what the model of a request may read and write. `code` is the text of its modules and configuration."""
 
     def __init__(self, request: Request, code: str) -> None:
-        self._is_tlc, self._code, self._home = request.replaces_tlc, code, Path(request.path).parent
+        self._is_tlc = request.replaces_tlc
+        self._code = code
+        self._home = Path(request.path).parent
         allowed = [entry.strip() for entry in os.environ.get(ALLOW_VARIABLE, "").split(",")]
         self._variables = {entry for entry in allowed if "/" not in entry}
         self._directories = [Path(), self._home, *(Path(entry) for entry in allowed if "/" in entry)]

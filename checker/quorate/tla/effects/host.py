@@ -37,8 +37,10 @@ class Host:
 
     def __init__(self, request: Request, modules: Modules, config: Configuration) -> None:
         code = "\n".join([_users_code(modules, config), *request.invariants])
-        self._access, self._request = AccessPolicy(request, code), request
-        self.may_draw, self.may_read_logs = "Random" in code, Effect.READ_LOG.value in code
+        self._access = AccessPolicy(request, code)
+        self._request = request
+        self.may_draw = "Random" in code
+        self.may_read_logs = Effect.READ_LOG.value in code
         mode = "simulate" if request.simulates else "bfs"
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
         self.statistics: Function | None = None

@@ -164,10 +164,8 @@ class ActionWriter:
         heads = list[Block]()
         for binding in statement.bindings:
             assert binding.value is not None
-            name, value = (
-                word(binding.name.text, binding.name.span),
-                self._scope.write_expression(binding.value, assigned),
-            )
+            name = word(binding.name.text, binding.name.span)
+            value = self._scope.write_expression(binding.value, assigned)
             if binding.is_choice:
                 heads.append(beside(word("\\E", statement.span), " ", name, " \\in ", value, ":"))
             else:
@@ -199,7 +197,9 @@ class ActionWriter:
         return conjuncts
 
     def _write_new_value(self, parts: Sequence[_Update]) -> Block:
-        variable, span, identity = parts[0].variable, parts[0].span, self._scope.identity
+        variable = parts[0].variable
+        span = parts[0].span
+        identity = self._scope.identity
         own_key = (
             [beside("[", _with_origin(identity, span), "]")] if identity and variable in self._scope.per_process else []
         )

@@ -38,7 +38,8 @@ def write_fairness(algorithm: s.Algorithm, options: Options, scope_of: Callable[
 def _routine_conditions(routine: s.Routine, fairness: s.Fairness, scope: Scope) -> list[Block]:
     """Return the conditions on one routine, as the process of the scope runs it."""
     assert scope.identity is not None
-    span, is_single = routine.name.span, isinstance(routine, s.Process) and not routine.is_set
+    span = routine.name.span
+    is_single = isinstance(routine, s.Process) and not routine.is_set
     argument = "" if is_single else beside("(", scope.identity, ")")
     action = beside(word(routine.name.text, span), argument)
     unfair = [quote_label(label.name) for label in routine.labels if label.fairness is s.Fairness.NONE]

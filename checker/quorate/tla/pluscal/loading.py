@@ -24,7 +24,8 @@ def read_module(text: Text, *, translate: bool = False, retranslate: bool = Fals
     reading, covered = Reading(text), None
     if algorithm := find_algorithm(text):
         if translate or (retranslate and algorithm.has_translation and not algorithm.is_current):
-            reading, covered = algorithm.insert_translation(), algorithm.header
+            reading = algorithm.insert_translation()
+            covered = algorithm.header
         else:
             if algorithm.has_translation:
                 reading, covered = algorithm.compare(), algorithm.header

@@ -112,7 +112,8 @@ def _split_target(argument: Expression) -> tuple[str, tuple[Expression, ...]] | 
     first, *rest = argument.items
     target = _split_target(first.inner) if isinstance(first, Group) else (first.text, ()) if first.is_name else None
     tokens = [item if isinstance(item, Token) else Token("0", item.span) for item in rest]
-    cursor, selectors = Cursor([*tokens, Token("", argument.span)]), list[Expression]()
+    cursor = Cursor([*tokens, Token("", argument.span)])
+    selectors = list[Expression]()
     while cursor.is_at(".", "["):
         length = len(cursor.read_selector().items)
         selectors.append(Expression(tuple(rest[:length])))

@@ -93,7 +93,8 @@ def _is_variable(symbol: _Symbol) -> bool:
 def _check_declarations(symbols: list[_Symbol], reserved_variables: set[str]) -> None:
     declared = set[tuple[str, str, _Kind]]()
     for symbol in symbols:
-        name, kind = symbol.name.text, _Kind.GLOBAL if _is_variable(symbol) else symbol.kind
+        name = symbol.name.text
+        kind = _Kind.GLOBAL if _is_variable(symbol) else symbol.kind
         if (_is_variable(symbol) and name in reserved_variables) or (kind is _Kind.LABEL and name in (s.DONE, s.ERROR)):
             raise BadAlgorithm(f"the translation needs the name `{name}`", symbol.name.span, "rename this")
         if (name, symbol.owner, kind) in declared or (_is_variable(symbol) and (name, "", kind) in declared):

@@ -42,13 +42,16 @@ class Options:
 
 def read_options(source: Source) -> Options:
     """Return the options in a file. Raises BadAlgorithm."""
-    options, statement = Options(), _STATEMENT.search(source.text)
+    options = Options()
+    statement = _STATEMENT.search(source.text)
     if statement is None or statement[1] is None:
         return options
     words = re.compile(r"[^\s,]+").finditer(source.text, *statement.span(1))
     fairness_options = {option.value: option for option in FairnessOption}
     for match in words:
-        name, span, value = match[0].removeprefix("-"), Places(source).span(*match.span()), ""
+        name = match[0].removeprefix("-")
+        span = Places(source).span(*match.span())
+        value = ""
         if name in _WITH_VALUE:
             value = argument[0] if (argument := next(words, None)) else ""
             if not re.fullmatch(r"[A-Za-z_]\w*" if name == "labelRoot" else r"\d{1,9}(\.\d{1,9})?", value):

@@ -43,8 +43,11 @@ class _Parser(Cursor):
         name = self.read_name("the name of the algorithm")
         self._has_braces = bool(self.accept("{"))
         self.accept(";")
-        variables, definitions = self._read_variables(), self._read_define_block()
-        macros, procedures, processes = list[s.Macro](), list[s.Procedure](), list[s.Process]()
+        variables = self._read_variables()
+        definitions = self._read_define_block()
+        macros = list[s.Macro]()
+        procedures = list[s.Procedure]()
+        processes = list[s.Process]()
         while self.is_at("macro", "procedure"):
             if self.is_at("macro"):
                 macros.append(self._read_macro())
@@ -253,7 +256,8 @@ class _Parser(Cursor):
         return self.read_name("a label")
 
     def _read_assignment(self) -> s.Assignment:
-        variable, selectors = self.read_name("a variable"), list[Expression]()
+        variable = self.read_name("a variable")
+        selectors = list[Expression]()
         while self.is_at(".", "["):
             selectors.append(self.read_selector())
         if not self.accept(":=", "≔"):

@@ -59,7 +59,9 @@ def _names(bindings: Iterable[s.Binding]) -> list[Token]:
 
 class _Translator:
     def __init__(self, algorithm: s.Algorithm, options: Options) -> None:
-        self._algorithm, self._options, self._span = algorithm, options, algorithm.name.span
+        self._algorithm = algorithm
+        self._options = options
+        self._span = algorithm.name.span
         targets = _goto_targets(algorithm)
         self._has_pc = bool(options.keeps_pc or targets or algorithm.procedures) or not all(
             _is_infinite_loop(thread) and [label.fairness for label in thread.labels] == [None]

@@ -40,7 +40,8 @@ def update_translation(source: Source) -> list[TextChange]:
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:
     parse_reading(algorithm.insert_translation())
     _check_encoding(algorithm)
-    rows, translation = algorithm.replaced_rows(), algorithm.translate().text + "\n"
+    rows = algorithm.replaced_rows()
+    translation = algorithm.translate().text + "\n"
     if not algorithm.markers:
         translation = f"\\* BEGIN TRANSLATION\n{translation}\\* END TRANSLATION\n"
     changes = [TextChange(rows.start + 1, 1, rows.stop + 1, 1, translation)]
@@ -69,7 +70,8 @@ def _check_markers(text: Text) -> None:
 
 
 def _apply_changes(source: Source, changes: list[TextChange]) -> Source:
-    text, starts = source.text, [0, *accumulate(len(line) + 1 for line in source.lines)]
+    text = source.text
+    starts = [0, *accumulate(len(line) + 1 for line in source.lines)]
     for change in reversed(changes):
         start, end = starts[change.line - 1] + change.column - 1, starts[change.end_line - 1] + change.end_column - 1
         text = text[:start] + change.text + text[end:]

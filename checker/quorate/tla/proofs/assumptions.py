@@ -52,10 +52,8 @@ def unconfigured_constants(values: Mapping[Constant, Value], sorts: Mapping[Cons
 
 def _renamings(values: Mapping[Constant, Value], sorts: Mapping[Constant, Value]) -> Iterator[dict[Value, Value]]:
     """Yield the bijections from the elements that the values mention to those that the configured values mention."""
-    mentioned, configured = (
-        _model_values(tuple(values.values())),
-        _model_values(tuple(constant.value for constant in values)),
-    )
+    mentioned = _model_values(tuple(values.values()))
+    configured = _model_values(tuple(constant.value for constant in values))
     sources = [sorted(mentioned & _model_values(members), key=repr) for members in sorts.values()]
     targets = [sorted(configured & _model_values(sort.value), key=repr) for sort in sorts]
     if [*map(len, sources)] == [*map(len, targets)]:

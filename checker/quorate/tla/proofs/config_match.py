@@ -29,7 +29,8 @@ def require_matching_config(saved: Request) -> None:
 def _is_hidden(name: str, model: Model) -> bool:
     """Whether a module that the root extends has a meaning for a name, and the root has none or another one."""
     bases = (base for base in model.modules.bases(model.modules.root) if not base.in_library)
-    meanings, in_root = (model.scope_of(base).find(name) for base in bases), model.root.find(name)
+    meanings = (model.scope_of(base).find(name) for base in bases)
+    in_root = model.root.find(name)
     return any(
         meaning and (not in_root or definition_key(meaning, name) != definition_key(in_root, name))
         for meaning in meanings

@@ -180,7 +180,8 @@ def _implied_memberships(condition: ir.Expr) -> Iterator[tuple[ir.Expr, ir.Expr]
                     yield one.key, keys_of(one.operand)
                 yield one, build.set_of(ty.Set(other.type), [other], other.span)
         case ir.Quantified("exists", names, None, body) if all(name.domain is not None for name in names):
-            tests, inner_uids = [*conjuncts(body)], {name.uid for name in names}
+            tests = [*conjuncts(body)]
+            inner_uids = {name.uid for name in names}
             for position, test in enumerate(tests):
                 for element, among in _implied_memberships(test):
                     if (

@@ -14,7 +14,8 @@ from quorate.tla.translate.translation import Translation
 def find_ignored_errors(translation: Translation) -> list[str]:
     """Return the words for each kind of error that the module may have."""
     reachable = walk_reachable([formula.expr for formula in translation.translated_formulas()])
-    ty, parts = translation.ty, [part for part in reachable if isinstance(part, Expr)]
+    ty = translation.ty
+    parts = [part for part in reachable if isinstance(part, Expr)]
     kinds = {
         "errors in fairness": translation.has_guarded_properties and not translation.has_all_fairness,
         "comparisons of different kinds": bool(ty.incomparable_at) or ty.has_mixed_tests or has_mixed_collections(ty),

@@ -28,7 +28,8 @@ class CounterexampleInstance:
 
     def __init__(self, request: Request, runs: VerdictMapper, origin: Origin) -> None:
         self._request, self._configured, self._origin = request, runs, origin
-        written, self._order = runs.written, runs.translation.model.order
+        written = runs.written
+        self._order = runs.translation.model.order
         of_sorts = {name: dict(self._name_elements(name, origin.sizes[name])) for name in written.sorts}
         written = replace(written, elements={name: x for members in of_sorts.values() for name, x in members.items()})
         decoder = Decoder(written, runs.translation)

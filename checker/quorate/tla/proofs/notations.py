@@ -96,7 +96,8 @@ class Notations:
         assert isinstance(option, ty.Option)
         if notation.sentinel is not None:
             return notation.sentinel
-        sentinels, taken = self._written.types.sentinels, self._written.types.atoms.values()
+        sentinels = self._written.types.sentinels
+        taken = self._written.types.atoms.values()
         words = (f"none{'_' * length}" for length in count())
         others = (atom for atom in chain(sentinels.values(), words) if atom not in taken)
         return sentinels.get(ty.show(option.item)) or next(others)
@@ -165,7 +166,9 @@ class Notations:
         return next((self.notation_of(x.operand).keys for x in lookups if x.key == build.use(binder)), PLAIN)
 
     def _type_notation(self, type_: Type) -> Notation:
-        sentinel, set_, function = self._ty.sentinel(type_), find_member(type_, SetOf), find_member(type_, Indexed)
+        sentinel = self._ty.sentinel(type_)
+        set_ = find_member(type_, SetOf)
+        function = find_member(type_, Indexed)
         if isinstance(function, Tuple):  # it is a record in the translation
             function = None
         return Notation(

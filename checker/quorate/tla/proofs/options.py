@@ -150,7 +150,8 @@ class OptionRemover:
     def _key_set(self, whole: ir.Expr) -> ir.Expr:
         """Return the positions of a sequence, or the keys at which a map has a value."""
         key_type, value_type = ty.component_types(whole.type)
-        keys, notation = ty.Set(key_type), self._notations.notation_of(whole)
+        keys = ty.Set(key_type)
+        notation = self._notations.notation_of(whole)
         among: ir.Expr | None
         match whole:
             case ir.MapOf(key, ir.If(ir.Binary("in", ir.Local(uid=uid), among), ir.Lift(), ir.NoneValue())) if (

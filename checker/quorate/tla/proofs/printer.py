@@ -38,7 +38,9 @@ class ModulePrinter(TlaExpressions):
     """Prints formulas about `spec`, which is the translation with total maps. A union is printed as its member."""
 
     def __init__(self, spec: ir.Spec, written: WrittenSpec, translation: Translation) -> None:
-        self._written, self._ty, self._model = written, translation.ty, translation.model
+        self._written = written
+        self._ty = translation.ty
+        self._model = translation.model
         words = {**written.variables, **{name: constant.word for name, constant in written.constants.items()}}
         given = {("value", name): word for name, word in words.items()}
         given |= {("type", name): sort.word for name, sort in written.sorts.items()}
@@ -62,7 +64,8 @@ class ModulePrinter(TlaExpressions):
 
     def _is_in_module(self, name: str) -> bool:
         """Whether the root module has this definition, and a call needs no conversion of options."""
-        original, translated = self._model.root.find(name), self.analysis.definitions[name]
+        original = self._model.root.find(name)
+        translated = self.analysis.definitions[name]
         types = [translated.type, *(parameter.type for parameter in translated.parameters)]
         return (
             isinstance(original, Definition)
@@ -201,7 +204,8 @@ class ModulePrinter(TlaExpressions):
                 return self._fold(expr, scope)
             case ir.Recursive(arguments, binders, _, body):
                 again, outer = self._fresh_name("Again", scope)
-                inner, parameters = replace(outer, recursion=(again, "")), []
+                inner = replace(outer, recursion=(again, ""))
+                parameters = []
                 for binder in binders:
                     name, inner = self.bind(binder, inner)
                     parameters.append(name)
@@ -235,7 +239,9 @@ class ModulePrinter(TlaExpressions):
 
     def _member_test(self, test: IsMember, scope: TlaScope, *, is_wanted: bool) -> Tla:
         """Return a test that compares no values of different kinds, except model values, as TLC demands."""
-        value, member, members = self.term(test.operand, scope), test.member, test.members
+        value = self.term(test.operand, scope)
+        member = test.member
+        members = test.members
         model_values = [other for other in members if self._notations.has_only_model_values(other)]
         rivals = [other for other in members if other != member and other not in model_values]
         products = [self._written.types.products.get(ty.show(other)) for other in (member, *rivals)]

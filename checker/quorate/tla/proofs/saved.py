@@ -114,7 +114,8 @@ def _read_options(source: Source) -> ModuleOptions:
         words = shlex.split(line[1])
     except ValueError:
         words = [line[1]]
-    paired, place = [word for word in words if word != _RETRANSLATE], Places(source).span(*line.span())
+    paired = [word for word in words if word != _RETRANSLATE]
+    place = Places(source).span(*line.span())
     if len(paired) % 2 or not {*paired[::2]} <= {*_OPTIONS}:
         hint = f"write only `{_RETRANSLATE}`, and {', '.join(f'`{name}`' for name in _OPTIONS)}, each with one value"
         raise BadModule("these options of a proof are not valid", place, hint)
@@ -143,7 +144,8 @@ def saved_path(request: Request) -> Path:
 
 def _usual_paths(request: Request) -> Iterator[Path]:
     """Yield `LockProved.tla`, or `LockProved_five.tla` for `five.cfg`, and then this name with numbers."""
-    module, config = Path(request.path), request.config_path.stem
+    module = Path(request.path)
+    config = request.config_path.stem
     suffix = "" if config == module.stem else "_" + re.sub(r"\W", "_", config, flags=re.ASCII)
     for number in count(1):
         yield module.with_name(f"{module.stem}Proved{suffix}{f'_{number}' if number > 1 else ''}.tla")

@@ -56,7 +56,10 @@ class ModuleVerdicts:
     """
 
     def __init__(self, request: Request, found: Import, watches: Sequence[str] = ()) -> None:
-        self._request, self._spec, self._runs, self._watches = request, found.loaded.spec, found.runs, watches
+        self._request = request
+        self._spec = found.loaded.spec
+        self._runs = found.runs
+        self._watches = watches
         self._module = found.module
         self.printer = ModulePrinter(self._spec, found.runs.written, found.runs.translation)
         self._instances: dict[str, CounterexampleInstance] = {}
@@ -115,7 +118,8 @@ class ModuleVerdicts:
 
     def _without_domain_lemmas(self, graph: ProofGraph) -> ProofGraph:
         """Return the graph without the translation's lemmas among the unused ones, as the user cannot remove them."""
-        names, added = self._runs.property_names, self._runs.translation.domain_lemmas
+        names = self._runs.property_names
+        added = self._runs.translation.domain_lemmas
         return replace(graph, unused=tuple(name for name in graph.unused if names.get(name, name) not in added))
 
     def _is_undefined_alike(self) -> bool:
@@ -124,7 +128,8 @@ class ModuleVerdicts:
         Other operations can be undefined only in the translation: `EXCEPT` outside the domain, a negative divisor, or
         any that exceeds each bound under a quantifier that is cut.
         """
-        analysis, parts = Analysis(self._spec), walk_parts((self._spec.actions, self._spec.definitions))
+        analysis = Analysis(self._spec)
+        parts = walk_parts((self._spec.actions, self._spec.definitions))
         partial = (part for part in parts if isinstance(part, ir.Expr) and not analysis.is_total_root(part))
         is_cut = self._runs.translation.numbers.has_cut_quantifier
         return not is_cut and all(isinstance(part, _UNDEFINED_ALIKE) for part in partial)
@@ -232,8 +237,10 @@ class ModuleVerdicts:
         return f"line {span.line}" if (span := self._runs.origin(int(match[1]))) else "an expression"
 
     def _convert_failure(self, failure: InductionFailure, *, is_real: bool) -> InductionFailure:
-        runs, run = self._instance_of(failure.trace).runs, failure.run if is_real else None
-        trace, order = self._convert_trace(failure.trace), runs.translation.model.order
+        runs = self._instance_of(failure.trace).runs
+        run = failure.run if is_real else None
+        trace = self._convert_trace(failure.trace)
+        order = runs.translation.model.order
         words = {word for fact in failure.relevant for word in re.findall(r"\w+", fact)}
         read = {original for name, original in runs.written.variables.items() if name in words}
         state = zip(trace.variables, trace.states[0], strict=True)

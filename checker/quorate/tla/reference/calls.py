@@ -23,7 +23,9 @@ TRANSPARENT = frozenset({"definition", "parameter", "let_in"})
 
 def compile_entry(m: Machine, t: Term) -> Entry:
     """Return a function from the frame of a transparent term to the term that it stands for, with its frame."""
-    count, target, arguments = len(t.parts), t.detail, _compile_arguments(t.parts)
+    count = len(t.parts)
+    target = t.detail
+    arguments = _compile_arguments(t.parts)
     if t.kind == "let_in":
         return lambda frame: (t.parts[0], (*frame, {}))
     if t.kind == "parameter":
@@ -89,7 +91,8 @@ def variable_key(m: Machine, t: Term) -> str | None:
 
 def compile_operator(m: Machine, t: Term, count: int) -> Callable[..., Any]:
     """Return an argument that is an operator, as a function of a frame and of `count` values."""
-    code, given = m.compile(m.body(t, count)), Term("given", t.node, t.scope)
+    code = m.compile(m.body(t, count))
+    given = Term("given", t.node, t.scope)
     given.codes = [itemgetter(0)] * 2
     return lambda frame, *values: code((*frame, *[Cell(given, (each,)) for each in values]))
 

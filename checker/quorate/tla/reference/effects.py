@@ -149,7 +149,8 @@ def _draw_subset(m: Machine, host: Host, size: int, items: Any) -> Value:
 def _draw_subsets(m: Machine, host: Host, count: int, mean_size: int, items: Any) -> Value:
     _require_counts(count, mean_size)
     check_size(count)
-    elements, chance = _sorted_elements(m, items), host.use_random()
+    elements = _sorted_elements(m, items)
+    chance = host.use_random()
     if mean_size > len(elements) or count > 1 << len(elements):
         raise Undefined("this set has too few elements for such random subsets", None, "use smaller numbers")
     masks = ([chance.randrange(len(elements)) < mean_size for _ in elements] for _ in m.count_as_work(range(count)))

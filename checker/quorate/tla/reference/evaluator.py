@@ -114,7 +114,8 @@ class Evaluator:
     @contextmanager
     def work_limit(self, work: int) -> Iterator[None]:
         """Make more than this work raise TooLarge during a `with` block."""
-        outer_limit, self.max_work = self.max_work, min(self.max_work, self.work + work)
+        outer_limit = self.max_work
+        self.max_work = min(self.max_work, self.work + work)
         try:
             yield
         finally:

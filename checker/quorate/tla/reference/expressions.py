@@ -178,7 +178,8 @@ def _compile_fold(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _compile_select_seq(m: Machine, t: Term, loose: bool) -> Code:
-    sequence, test = m.compile(t.parts[0]), compile_operator(m, t.parts[1], 1)
+    sequence = m.compile(t.parts[0])
+    test = compile_operator(m, t.parts[1], 1)
 
     def keeps(frame: Frame, item: Any) -> bool:
         if type(verdict := test(frame, item)) is not bool:
@@ -195,7 +196,8 @@ def _compile_select_seq(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _compile_assert(m: Machine, t: Term, loose: bool) -> Code:
-    test, shown = m.compile_test(t.parts[0]), m.compile(t.parts[1])
+    test = m.compile_test(t.parts[0])
+    shown = m.compile(t.parts[1])
 
     def run(frame: Frame) -> bool:
         if test(frame):
@@ -222,7 +224,8 @@ def _compile_function(m: Machine, t: Term, loose: bool) -> Code:
     *domains, body = t.parts
     count = len(domains)
     if not loose or t.scope.module.in_library:
-        frames, code = binder_frames(m, t), with_uncertain_errors(m.compile(body))
+        frames = binder_frames(m, t)
+        code = with_uncertain_errors(m.compile(body))
         return lambda frame: make_function(
             {each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)}
         )
@@ -244,10 +247,8 @@ def _compile_function(m: Machine, t: Term, loose: bool) -> Code:
 
 def _compile_application(m: Machine, t: Term, loose: bool) -> Code:
     whole, *keys = t.parts
-    code, argument = (
-        m.compile(whole, True),
-        m.compile(keys[0] if len(keys) == 1 else Term("tuple_literal", t.node, t.scope, keys)),
-    )
+    code = m.compile(whole, True)
+    argument = m.compile(keys[0] if len(keys) == 1 else Term("tuple_literal", t.node, t.scope, keys))
     if (host := m.host) and host.may_read_logs:
         plain = code
 

@@ -76,14 +76,13 @@ class NamedSteps:
         self._machine, self._relation, self._frame, self._variables = m, relation, frame, variables
         self._outline = ActionIndex(m, relation)
         self.actions, self.rivals = self._outline.actions, cache(self._outline.rivals)
-        self._names, self._entry, self._bindings = (
-            cache(call_names),
-            cache(partial(compile_entry, m)),
-            cache(partial(binder_frames, m)),
-        )
+        self._names = cache(call_names)
+        self._entry = cache(partial(compile_entry, m))
+        self._bindings = cache(partial(binder_frames, m))
         self._arm = cache(lambda t: compile_arm_choice(m, _as_conditional(t), lambda arm: arm))
         self._stutter = cache(lambda t: Term("\\unchanged", t.node, t.scope, t.parts[1:]))
-        self._wanted, self._report = WantedAction(), list[DeadEnd]().append
+        self._wanted = WantedAction()
+        self._report = list[DeadEnd]().append
 
     def find_steps(
         self, state: State, wanted: WantedAction, report: Callable[[DeadEnd], None]

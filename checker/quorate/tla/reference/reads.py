@@ -124,7 +124,8 @@ class _ReadTracker:
 
     def _visit_update(self, whole: Term, update: Term, frame: Frame) -> None:
         """Visit a clause of `EXCEPT`. It reads the old entry only if it uses `@`."""
-        keys, old = tuple(self._visit_key([each], frame) for each in update.parts[:-1]), self._m.compile(whole)(frame)
+        keys = tuple(self._visit_key([each], frame) for each in update.parts[:-1])
+        old = self._m.compile(whole)(frame)
         for key in keys:
             if type(old) is tuple and type(key) is int and 0 < key <= len(old):
                 old = old[key - 1]

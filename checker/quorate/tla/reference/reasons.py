@@ -98,7 +98,8 @@ def _subscript_changes(m: Machine, t: Term, frame: Frame) -> Iterator[Change]:
 
 def _collect_reads(m: Machine, root: Term, root_frame: Frame) -> tuple[Read, ...]:
     """Return the parts of the state that a term mentions outside of binders, as far as they have a value."""
-    reads, todo = dict[Read, None](), [(root, root_frame, False)]
+    reads = dict[Read, None]()
+    todo = [(root, root_frame, False)]
     for t, frame, is_primed in todo:
         with suppress(Refusal):
             if read := _as_read(m, t, frame, is_primed):

@@ -131,7 +131,8 @@ class Scope:
 
     def add_unit(self, unit: Node, *, is_local: bool = False) -> None:
         """Adds what a unit of a module or of a `LET` declares or defines."""
-        parts, named = unit.named_children, unit.child_by_field_name("name")
+        parts = unit.named_children
+        named = unit.child_by_field_name("name")
         new: dict[str, Entry] = {}
         match unit.type:
             case "local_definition":
@@ -210,7 +211,8 @@ class Context:
 
     def scope(self, name: str) -> Scope:
         if name not in self._scopes:
-            module, outer = self.fresh_names.modules.by_name[name], self._outer
+            module = self.fresh_names.modules.by_name[name]
+            outer = self._outer
             enclosing = outer.context.enclosing.get(name) if outer else None
             scope = self._scopes[name] = Scope(module, self, outer.depth if outer else 1, enclosing)
             for unit in () if name in ("Naturals", "Integers", "Sequences") else module.node.named_children:
@@ -219,7 +221,9 @@ class Context:
         return self._scopes[name]
 
     def declare(self, name: str, unit: Node) -> Entry:
-        outer, given, is_variable = self._outer, self._substitutions.get(name), unit.type == "variable_declaration"
+        outer = self._outer
+        given = self._substitutions.get(name)
+        is_variable = unit.type == "variable_declaration"
         new: Entry
         if outer is None:
             new = Variable(name) if is_variable else Constant(None)

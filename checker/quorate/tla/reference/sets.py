@@ -353,7 +353,8 @@ def _compile_interval(m: Machine, t: Term, loose: bool) -> Code:
 
 
 def _compile_filter(m: Machine, t: Term, loose: bool) -> Code:
-    items, test = m.compile_set(t.parts[0], True), m.compile_test(t.parts[-1])
+    items = m.compile_set(t.parts[0], True)
+    test = m.compile_test(t.parts[-1])
     size = _demanded_size(m, t)
 
     def run(frame: Frame) -> AnySet:
@@ -418,7 +419,8 @@ def _compile_domain(m: Machine, t: Term, loose: bool) -> Code:
 
 def _membership_rule(wanted: bool) -> Rule:
     def rule(m: Machine, t: Term, loose: bool) -> Code:
-        element, items = m.compile(t.parts[0]), m.compile_set(t.parts[1], True)
+        element = m.compile(t.parts[0])
+        items = m.compile_set(t.parts[1], True)
 
         def run(frame: Frame) -> bool:
             value = element(frame)

@@ -144,15 +144,15 @@ def _application_step(m: Machine, t: Term) -> Step:
 
 
 def _junction_step(m: Machine, t: Term) -> Step:
-    steps, join = (
-        [compile_step(m, each) for each in t.parts],
-        run_in_sequence if t.kind == "\\land" else _run_alternatives,
-    )
+    steps = [compile_step(m, each) for each in t.parts]
+    join = run_in_sequence if t.kind == "\\land" else _run_alternatives
     return lambda frame, assigned: join([(each, frame) for each in steps], assigned)
 
 
 def _quantifier_step(m: Machine, t: Term) -> Step:
-    listed_frames, lazy_frames, body = binder_frames(m, t), binder_frames(m, t, True), compile_step(m, t.parts[-1])
+    listed_frames = binder_frames(m, t)
+    lazy_frames = binder_frames(m, t, True)
+    body = compile_step(m, t.parts[-1])
 
     def for_all(frames: Sequence[Frame], depth: int, assigned: State) -> Iterator[State]:
         try:
@@ -268,7 +268,8 @@ def _unchanged_step(m: Machine, t: Term) -> Step:
 
 
 def _box_step(m: Machine, t: Term) -> Step:
-    action, stutter = compile_step(m, t.parts[0]), _unchanged_step(m, t)
+    action = compile_step(m, t.parts[0])
+    stutter = _unchanged_step(m, t)
     return lambda frame, assigned: _run_alternatives([(action, frame), (stutter, frame)], assigned)
 
 
@@ -368,7 +369,8 @@ def _composition_step(m: Machine, t: Term) -> Step:
 
 
 def _has_step(m: Machine, action: Step, frame: Frame, assigned: State, enabling: Context | None) -> bool:
-    saved, reads = (m.after, m.is_initial, m.enabling), m.reads | NOW
+    saved = (m.after, m.is_initial, m.enabling)
+    reads = m.reads | NOW
     m.is_initial, m.enabling = False, enabling
     try:
         return next(iter(action(frame, assigned)), None) is not None
@@ -382,11 +384,9 @@ def _has_step(m: Machine, action: Step, frame: Frame, assigned: State, enabling:
 
 
 def _compile_enabled(m: Machine, t: Term, loose: bool) -> Code:
-    action, substitutes, has_mapped = (
-        compile_step(m, t.parts[0]),
-        t.scope.context.substitutes,
-        t.scope.context.has_instance_variables,
-    )
+    action = compile_step(m, t.parts[0])
+    substitutes = t.scope.context.substitutes
+    has_mapped = t.scope.context.has_instance_variables
 
     def run(frame: Frame) -> bool:
         if substitutes and (not has_mapped or _has_variable_argument(m, t, frame)):

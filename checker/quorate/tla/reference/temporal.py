@@ -89,7 +89,8 @@ def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> l
     if (form := form_of(m, t, frame)) is Form.LIVENESS and whole.kind == "\\land":
         return [part for each in whole.parts for part in conjuncts(m, each, inner, witnesses)]
     if form is Form.LIVENESS and whole.kind == "forall":
-        body, frames = whole.parts[-1], binder_frames(m, whole)(inner)
+        body = whole.parts[-1]
+        frames = binder_frames(m, whole)(inner)
         return [part for each in frames for part in conjuncts(m, body, each, witnesses + bound_values(body, each))]
     return [Conjunct(form is Form.LIVENESS, t, frame, witnesses)]
 

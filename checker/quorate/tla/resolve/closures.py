@@ -147,7 +147,9 @@ class Closure:
 
     def variables(self, mapped: Mapping[Definition, str], *, primed: bool) -> set[str]:
         """Return the variables that it mentions, or only the `primed` ones. A recursion may prime all its arguments."""
-        names, seen, todo = set[str](), set[object](), [(self, primed)]
+        names = set[str]()
+        seen = set[object]()
+        todo = [(self, primed)]
         while todo:
             closure, needs_prime = todo.pop()
             op, data = closure.op, closure.expr.data
@@ -167,7 +169,8 @@ class Closure:
                 todo += ((each, needs_prime and not closure.primes) for each in closure.parts)
                 needs_prime &= not any(each.primes for each in closure.parts)
                 key = definition, needs_prime, *body.arguments()
-                todo += [(body, needs_prime)] * (key not in seen)
+                if key not in seen:
+                    todo.append((body, needs_prime))
                 seen.add(key)
             else:
                 todo += ((each, needs_prime) for each in closure.parts)

@@ -157,7 +157,8 @@ class ConstantEvaluator:
             case Op.RECORD:
                 return make_function(dict(zip(data, map(value, parts), strict=True)))
             case Op.EXCEPT:
-                table, key = entries(_require_kind(value(parts[0]), _TABLE)), value(parts[1])
+                table = entries(_require_kind(value(parts[0]), _TABLE))
+                key = value(parts[1])
                 _require_unmixed_kinds([key, *table])
                 return make_function(
                     {**table, key: value(closure.bind(closure_of_value(table[key])))} if key in table else table
@@ -214,7 +215,8 @@ class ConstantEvaluator:
 
         A choice gets more work, which a spec would repeat in each state.
         """
-        before, is_choice = self._work, definition.body.op is Op.CHOOSE
+        before = self._work
+        is_choice = definition.body.op is Op.CHOOSE
         if is_choice and definition in self._failed:
             _fail()
         self._failed.add(definition)

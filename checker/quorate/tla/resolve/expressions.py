@@ -191,13 +191,18 @@ def _expression_facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, 
     parts = [_expression_facts(arg, path) for arg in expr.args]
     if isinstance(expr.data, Definition):
         parts.append(_definition_facts(expr.data, path))
-    level, recursions, settings, missing = _LEVELS.get(expr.op, Level.CONSTANT), _NONE, _NONE, _NONE
+    level = _LEVELS.get(expr.op, Level.CONSTANT)
+    recursions = _NONE
+    settings = _NONE
+    missing = _NONE
     primes = level is Level.ACTION or expr.op is Op.ENABLED
     primes_names = any(facts.primes_names or (primes and (facts.free or waiting)) for facts, waiting in parts)
     free = frozenset([expr.data]) if isinstance(expr.data, Binder) else _NONE
     for facts, waiting in parts:
         level, primes, free = max(level, facts.level), primes or facts.primes, free | facts.free
-        recursions, settings, missing = recursions | facts.recursions, settings | facts.settings, missing | waiting
+        recursions = recursions | facts.recursions
+        settings = settings | facts.settings
+        missing = missing | waiting
     level = Level.STATE if expr.op is Op.ENABLED else level
     asserts = expr.op is Op.ASSERT or any(facts.asserts for facts, _ in parts)
     branches = expr.op in _CHOICES or (expr.op not in _TESTS and any(facts.branches for facts, _ in parts))

@@ -28,7 +28,8 @@ class ShadowingCheck:
     """
 
     def __init__(self, modules: Modules, built_in: Mapping[str, Iterable[str]]) -> None:
-        self._modules, self._built_in = modules, {**built_in, "Naturals": ("Nat",)}
+        self._modules = modules
+        self._built_in = {**built_in, "Naturals": ("Nat",)}
         self._exports: dict[str, tuple[_Names, _Names]] = {}
 
     def check_modules(self) -> None:

@@ -130,7 +130,9 @@ class _ModuleCheck:
     """Reads one module of the user, and adds its warnings to those of the whole check."""
 
     def __init__(self, module: Module, check: _LevelCheck) -> None:
-        self._module, self._check, self._exports = module, check, _Exports()
+        self._module = module
+        self._check = check
+        self._exports = _Exports()
 
     def read_units(self) -> _Exports:
         exports, others = self._exports, dict[str, _Operator]()
@@ -175,7 +177,8 @@ class _ModuleCheck:
 
     def _read_operator(self, names: Sequence[Node], body: Node, visible: _Visible) -> _Operator:
         named = {name_of(name): _Parameter() for name in names}
-        parameters, inner = (*named.values(),), visible.new_child(_parameters_as_operators(named))
+        parameters = (*named.values(),)
+        inner = visible.new_child(_parameters_as_operators(named))
         self._check.limits |= dict.fromkeys(parameters, _TEMPORAL)
         if body.type == "instance":
             return _Operator(parameters=parameters, members=self._read_instance(body, inner))
@@ -238,7 +241,9 @@ class _ModuleCheck:
             prefix, last = children(node)
             steps = [*((children(step) or [step])[0] for step in children(prefix)), last]
         names: Mapping[str, _Operator] = visible
-        operator, outer, arguments = _UNKNOWN, tuple[_Parameter, ...](), list[Node]()
+        operator = _UNKNOWN
+        outer = tuple[_Parameter, ...]()
+        arguments = list[Node]()
         for step in steps:
             head, *step_arguments = children(step) if step.type in _CALLS else [step]
             operator = names.get(name_of(head)) or (_Operator() if name_of(head) in _STRICT else _UNKNOWN)
@@ -300,7 +305,8 @@ class _ModuleCheck:
         limits[parameter] = min(limit, limits.get(parameter, _TEMPORAL))
 
     def _warn(self, node: Node, message: str, hint: str) -> None:
-        message, span = f"{message}, so TLC refuses the module", self._module.span(node)
+        message = f"{message}, so TLC refuses the module"
+        span = self._module.span(node)
         self._check.warnings.append(Diagnostic("Q1120", message, span, hint, severity=Severity.WARNING))
 
 
@@ -312,9 +318,11 @@ def _is_allowed_step(operator: str, action: Node) -> bool:
 
 
 def _join(bounds: Iterable[_LevelBound]) -> _LevelBound:
-    level, parameters = Level.CONSTANT, frozenset[_Parameter]()
+    level = Level.CONSTANT
+    parameters = frozenset[_Parameter]()
     for bound in bounds:
-        level, parameters = max(level, bound.level), parameters | bound.parameters
+        level = max(level, bound.level)
+        parameters = parameters | bound.parameters
     return _LevelBound(level, parameters)
 
 

@@ -360,10 +360,12 @@ class Model(Reader):
         return scope
 
     def _read_statement(self, node: Node, scope: Scope, *, is_assumed: bool) -> None:
-        body, names = (children(node, "statement") or children(node))[-1], children(node, "name")
+        body = (children(node, "statement") or children(node))[-1]
+        names = children(node, "name")
         name = text_of(names[0]) if names else ""
         definition = Definition(name, (), lambda: self.read_expr(body, scope), scope.span(node))
-        self.assumptions += [definition] * is_assumed
+        if is_assumed:
+            self.assumptions.append(definition)
         if names:
             scope.fresh_names.setdefault(name, definition)
             self._statements.add(definition_key(definition, name))
@@ -376,7 +378,8 @@ class Model(Reader):
             )
             scope.include(inner, node, private=private)
         elif node.type in ("module_definition", "operator_definition", "function_definition"):
-            name, meaning = child(node, "name"), self._read_definition(node, scope)
+            name = child(node, "name")
+            meaning = self._read_definition(node, scope)
             self._check_redefinitions(scope, {name_of(name): meaning})
             _add_name(scope, name, meaning)
             scope.private |= {name_of(name)} if private else set()
@@ -402,7 +405,8 @@ class Model(Reader):
                     raise Unsupported(f"`{each.name}` defines `{name}`, too", meaning.span, "rename one of them")
 
     def _read_definition(self, node: Node, scope: Scope) -> Meaning:
-        name, body = name_of(child(node, "name")), child(node, "definition")
+        name = name_of(child(node, "name"))
+        body = child(node, "definition")
         names = [name_of(each) for each in children(node, "parameter")]
         span, local = scope.span(node), scope.parent is not None
         if node.type == "module_definition":
@@ -418,7 +422,8 @@ class Model(Reader):
             binders = {each: Binder(each) for each in names}
             inner = scope.child_scope(binders)
             is_list = body.type in ("conj_list", "disj_list")
-            parameters, read = (*binders.values(),), lambda: self.read_expr(body, inner)
+            parameters = (*binders.values(),)
+            read = lambda: self.read_expr(body, inner)
             return Definition(name, parameters, read, span, local, is_list=is_list, is_in_java=scope.module.is_in_java)
         return self._read_function(name, node, scope)
 
@@ -444,7 +449,8 @@ class Model(Reader):
     def _read_instance(self, node: Node, scope: Scope) -> Scope:
         name, *substitutions = children(node)
         given = {name_of(children(each)[0]): children(each)[-1] for each in substitutions}
-        module, bases = self.modules.by_name[text_of(name)], self.modules.bases
+        module = self.modules.by_name[text_of(name)]
+        bases = self.modules.bases
         around = scope.mapped.modules if scope.mapped else bases(self.modules.root)
         mapped = Instantiation(scope.mapped, around | bases(module))
 

@@ -130,7 +130,8 @@ class Reader(ABC):
             case "record_value":
                 return Expr(Op.APPLY, (self.read_expr(parts[0], scope), literal(text_of(parts[1]), span)), span)
             case "function_evaluation":
-                function, key = self.read_expr(parts[0], scope), self._read_key(parts[1:], scope)
+                function = self.read_expr(parts[0], scope)
+                key = self._read_key(parts[1:], scope)
                 if function.op is Op.CALL and isinstance(function.data, Definition) and function.data.at:
                     return Expr(Op.CALL, (key,), span, function.data.at)
                 return Expr(Op.APPLY, (function, key), span)
@@ -183,7 +184,8 @@ class Reader(ABC):
         return unsupported_expr(BadModule(message, span, "correct the call"))
 
     def _read_operation(self, node: Node, scope: Scope) -> Expr:
-        name, left = symbol_name(child(node, "symbol")), children(node, "lhs")
+        name = symbol_name(child(node, "symbol"))
+        left = children(node, "lhs")
         operands = [self.read_expr(each, scope) for each in (*left, *children(node, "rhs"))]
         expr = self.read_use(name, operands, scope, scope.span(node))
         if expr.op in (Op.AND, Op.OR, Op.PRODUCT) and left[0].type == node.type and operands[0].op is expr.op:
@@ -197,7 +199,8 @@ class Reader(ABC):
         path = [(children(each) or [each])[0] for each in children(prefix)]
         for part in [*path, last]:
             head, *given = children(part) if part.type in ("bound_op", "bound_nonfix_op") else [part]
-            name, arguments = name_of(head), [self.read_expr(each, scope) for each in given]
+            name = name_of(head)
+            arguments = [self.read_expr(each, scope) for each in given]
             if part is last and node.type == "prefixed_op":
                 expr = self.read_use(name, arguments, inside, span, is_copy=True)
                 is_plain = isinstance(expr.data, Definition) and expr.data.span and not expr.data.setting
@@ -267,7 +270,9 @@ class Reader(ABC):
         return Expr(op, (*sets, self.read_expr(body, inner)), span, binds=tuple(binders))
 
     def _read_bounds(self, nodes: Sequence[Node], scope: Scope) -> tuple[list[Binder], list[Expr], Scope]:
-        binders, sets, names = list[Binder](), list[Expr](), dict[str, Meaning]()
+        binders = list[Binder]()
+        sets = list[Expr]()
+        names = dict[str, Meaning]()
         for node in nodes:
             for pattern in children(node, "intro"):
                 binders.append(binder := _pattern_binder(pattern))
@@ -279,7 +284,8 @@ class Reader(ABC):
         """Return the domain of a function with this one parameter, and the scope of its body."""
         patterns = [each for node in bounds for each in children(node, "intro")]
         sets = [*map(_with_pattern_test, *self._read_bounds(bounds, scope)[:2])]
-        whole, inner = Expr(Op.BOUND, (), sets[0].span, key), scope.child_scope({})
+        whole = Expr(Op.BOUND, (), sets[0].span, key)
+        inner = scope.child_scope({})
         for position, pattern in enumerate(patterns, 1):
             inner.fresh_names |= _pattern_names(pattern, _tuple_item(whole, position) if len(sets) > 1 else whole)
         return whole.derive(Op.PRODUCT, *sets) if len(sets) > 1 else sets[0], inner
@@ -350,7 +356,8 @@ def _unknown_name_expr(name: str, scope: Scope, span: Span | None) -> Expr:
         return unsupported_expr(Unsupported(f"{what} is not supported", span, hint))
     visible, outer = list[str](), scope
     while outer.parent:
-        visible, outer = [*visible, *outer.fresh_names], outer.parent
+        visible = [*visible, *outer.fresh_names]
+        outer = outer.parent
     hint = did_you_mean(name, [*visible, *outer.fresh_names]) or "define it in the module"
     error = UnknownName(f"{what} is not defined, or is an unsupported operator of a library", span, hint)
     error.name, error.module = name, scope.module.name

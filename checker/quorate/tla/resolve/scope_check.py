@@ -340,7 +340,8 @@ class _ModuleCheck:
         name = _name_of_use(use)
         if (declaration := visible.get(name)) is not None:
             return declaration
-        text, place = text_of(use), next(_declarations_around(use, name), None)
+        text = text_of(use)
+        place = next(_declarations_around(use, name), None)
         if place is not None and place.type == "operator_definition" and place.start_byte <= use.start_byte:
             placeholders = ", ".join("_" for _ in children(place, "parameter"))
             announced = f"{text}({placeholders})" if placeholders and use.type == "identifier_ref" else text
@@ -362,7 +363,8 @@ class _ModuleCheck:
         """Keeps the first warning of the module about each subject, which by default is the message."""
         key = self._module.name, subject or message
         if key not in self._check.warnings:
-            message, span = f"{message}, so TLC refuses the module", self._module.span(node)
+            message = f"{message}, so TLC refuses the module"
+            span = self._module.span(node)
             self._check.warnings[key] = Diagnostic("Q1120", message, span, hint, severity=Severity.WARNING)
 
 

@@ -161,7 +161,9 @@ class ActionTranslator:
 
     def _apply_rule(self, rule: Callable[[Closure, _Block], _T], closure: Closure, block: _Block) -> _T:
         """Apply a rule to a formula. If a type would be recursive, it is applied again with `narrowing`."""
-        count, assigned, is_dead = len(block.statements), block.assigned, block.is_dead
+        count = len(block.statements)
+        assigned = block.assigned
+        is_dead = block.is_dead
         try:
             return rule(closure, block)
         except RecursiveRecord as error:
@@ -192,7 +194,9 @@ class ActionTranslator:
 
     def _add_conjunct(self, closure: Closure, block: _Block) -> Sequence[Closure]:
         """Add the statements for a formula that does not branch. Return the formulas that it leaves to do."""
-        formulas, parts, span = self._formulas, closure.parts, closure.expr.span
+        formulas = self._formulas
+        parts = closure.parts
+        span = closure.expr.span
         match closure.op:
             case Op.AND:
                 return parts
@@ -239,7 +243,9 @@ class ActionTranslator:
         )
 
     def _add_assignment(self, variable: str, closure: Closure, block: _Block) -> None:
-        formulas, span, source = self._formulas, closure.expr.span, self._check_reads(closure.parts[1], block)
+        formulas = self._formulas
+        span = closure.expr.span
+        source = self._check_reads(closure.parts[1], block)
         try:
             value = formulas.term(source) if closure.op is Op.EQUAL else formulas.set(source)
             if closure.op is not Op.EQUAL:

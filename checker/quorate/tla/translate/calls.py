@@ -173,7 +173,8 @@ class CallTranslator:
         undefined = {
             name: UNDEFINED for name in used if not self._argument_term(body.env[name]).type
         }  # TLC may not need these
-        body, used = Closure(body.expr, {**body.env, **undefined}), [name for name in used if name not in undefined]
+        body = Closure(body.expr, {**body.env, **undefined})
+        used = [name for name in used if name not in undefined]
         arguments = [self._argument_term(body.env[name]) for name in used]
         key = _cache_key(definition, body, used)
         operators = filter(_is_operator, body.env.values())

@@ -36,7 +36,8 @@ def _drop_unused_parameters(formulas: Formulas, case: Case) -> Case:
 
     One quantifier often serves several disjuncts.
     """
-    used, todo = {name for _, among in case.parameters for name in among.free}, [*case.conjuncts]
+    used = {name for _, among in case.parameters for name in among.free}
+    todo = [*case.conjuncts]
     for closure in todo:
         meanings = [closure.env.get(name) for name in closure.expr.facts.free]
         used.update(*(meaning.free for meaning in meanings if isinstance(meaning, Term)))

@@ -131,7 +131,8 @@ class FairnessMatcher:
 
         That of an instance is exact only if its variables stand for different variables.
         """
-        formula, span = conjunct.formula, conjunct.formula.expr.span
+        formula = conjunct.formula
+        span = conjunct.formula.expr.span
         names = [
             Closure(Expr(Op.CALL, (), span, variable), formula.env).variable_name()
             for variable in enabled_variables(formula)
@@ -155,7 +156,9 @@ class FairnessMatcher:
             return None
         given, others = unified
         outer, inner, choices = dict(bounds), dict(case.parameters), dict((*bounds, *case.parameters))
-        arguments, renamed, conditions = dict[Local, Local](), dict[Local, Term](), list[Term]()
+        arguments = dict[Local, Local]()
+        renamed = dict[Local, Term]()
+        conditions = list[Term]()
         for name, among in action.parameters:
             declared = Substitution({key: argument.term for key, argument in arguments.items()})(among)
             alike = [bound for bound in choices if is_same_term(declared, Substitution(renamed)(choices[bound]))]
@@ -185,7 +188,8 @@ class FairnessMatcher:
         for conjunct in _flatten_conjuncts(action.conjuncts):
             for other in others:
                 if self._unify(conjunct, other, tried := dict(given)):
-                    others, given = [unmatched for unmatched in others if unmatched is not other], tried
+                    others = [unmatched for unmatched in others if unmatched is not other]
+                    given = tried
                     break
             else:
                 return None

@@ -110,7 +110,9 @@ class Formulas(Context):
             self._operands, self._operator = outer, operator
 
     def _translate_operator(self, closure: Closure) -> Term:
-        ty, parts, data = self.ty, closure.parts, closure.expr.data
+        ty = self.ty
+        parts = closure.parts
+        data = closure.expr.data
         match closure.op:
             case Op.LITERAL:
                 return self.parameters.literal(data)
@@ -308,7 +310,8 @@ class Formulas(Context):
         """
         if not self.ty.cautious or name.type != INT or not any(operand.args for operand in test.args):
             return logic.quantifier(form, name, among, test)
-        result, combined = Local("so_far", BOOL), logic.conjunction if form is Form.FORALL else logic.disjunction
+        result = Local("so_far", BOOL)
+        combined = logic.conjunction if form is Form.FORALL else logic.disjunction
         return Term(Form.FOLD, BOOL, (among, combined([]), combined([result.term, test])), binds=(name, result))
 
     def _union_of_sets(self, outer: Term) -> Term:
@@ -319,7 +322,8 @@ class Formulas(Context):
                 result = sets.union(self.ty, result, logic.as_kind(subset, SetOf))
             return result
         if outer.form is Form.IMAGE and outer.args[-2] is TRUE:
-            bounds, inner = [*zip(outer.binds, outer.args, strict=False)], outer.args[-1]
+            bounds = [*zip(outer.binds, outer.args, strict=False)]
+            inner = outer.args[-1]
         else:
             bounds = [(sets.element_name("s", outer), outer)]
             inner = bounds[0][0].term

@@ -74,7 +74,8 @@ def function(ty: Types, key: Local, keys: Term, value: Term) -> Term:
 
 
 def _function_type(ty: Types, keys: Term, values: Type) -> Indexed:
-    domain, plain = sets.static_domain(keys), keys.without_names
+    domain = sets.static_domain(keys)
+    plain = keys.without_names
     if domain is None and plain.form is Form.RANGE and plain.args[0].literal == 1:
         return Seq(values)
     return ty.make_map(sets.item_type(keys), values, domain)

@@ -28,7 +28,8 @@ _ALLOWED_OPERATORS = frozenset({
 
 def find_candidates(model: Model) -> list[Definition]:
     """Return the constants that are sets of only strings or only numbers. No two of them share an element."""
-    values, names = ConstantEvaluator(model.order), Counter(setting.name for setting in model.settings)
+    values = ConstantEvaluator(model.order)
+    names = Counter(setting.name for setting in model.settings)
     candidates, taken = list[Definition](), set[Value]()
     for setting in model.settings:
         if (

@@ -148,7 +148,8 @@ def _type_condition(ty: Types, place: Term) -> Term:
         values = [boolean(v) if isinstance(v, bool) else logic.atom(ty, v) for v in ty.order.sorted(domain.values)]
 
         def is_exact(key: Term) -> Term:
-            has_key, listed = Term(Form.HAS_KEY, BOOL, (one, key)), sets.enumeration(ty, values)
+            has_key = Term(Form.HAS_KEY, BOOL, (one, key))
+            listed = sets.enumeration(ty, values)
             is_key = logic.test_by_member(
                 ty, key, lambda it: TRUE if ty.covers(domain, it.type) else sets.contains(ty, listed, it)
             )
@@ -164,7 +165,9 @@ class _Extremes:
     """Finds the `InitialStates.extremes` of a variable, and the `settings` on which they depend."""
 
     def __init__(self, formulas: Formulas, variable: str, unbounded: bool) -> None:
-        ty, self._formulas, self._parameters = formulas.ty, formulas, formulas.parameters
+        ty = formulas.ty
+        self._formulas = formulas
+        self._parameters = formulas.parameters
         parts = ty.all_members(ty.variable_type(variable))
         is_partial = any(isinstance(member, Map) and not ty.is_total(member) for member in parts)
         self._has_extents = is_partial or any(isinstance(member, Seq) for member in parts)
@@ -200,7 +203,8 @@ class _Extremes:
                     for end in self.find(parts[0].bind(closure_of_value(at)))
                 ]
             case Op.RECORDS | Op.PRODUCT:
-                columns, fields = [*map(self.find, parts)], among.expr.data
+                columns = [*map(self.find, parts)]
+                fields = among.expr.data
                 rows = islice(zip(*map(cycle, columns), strict=False), max(map(len, columns)))
                 return [make_function(dict(zip(fields, row, strict=True))) if fields else row for row in rows]
         values = self._evaluate(among, matters=False)
@@ -237,8 +241,10 @@ def _is_plain_call(closure: Closure) -> bool:
 
 def _solvable_membership(formulas: Formulas, place: Term, choices: Closure) -> Term:
     """Return `place \\in choices` in a form that is solved without trying all values of the place's type."""
-    ty, among = formulas.ty, formulas.parameters.unfold(choices)
-    member, parts = place.type[0] if len(place.type) == 1 else None, among.parts
+    ty = formulas.ty
+    among = formulas.parameters.unfold(choices)
+    member = place.type[0] if len(place.type) == 1 else None
+    parts = among.parts
     match among.op, member:
         case Op.FILTER, _ if parts[0].is_lazy_set():
             return logic.conjunction(
@@ -265,7 +271,8 @@ def _solvable_membership(formulas: Formulas, place: Term, choices: Closure) -> T
         case Op.FUNCTIONS, Map() if not any(isinstance(part, SetOf | Seq | Map) for part in ty.all_members(member.key)):
 
             def entry(key: Term) -> Term:
-                has_key, value = Term(Form.HAS_KEY, BOOL, (place, key)), functions.apply(ty, place, key)
+                has_key = Term(Form.HAS_KEY, BOOL, (place, key))
+                value = functions.apply(ty, place, key)
                 is_right = logic.conjunction([has_key, sets.contains(ty, formulas.set(parts[1]), value)])
                 return logic.conditional(
                     ty, sets.contains(ty, formulas.set(parts[0]), key), is_right, logic.negation(has_key)

@@ -34,7 +34,10 @@ class Parameters:
         for_proof: bool,
         identifiers: Collection[Definition] = (),
     ) -> None:
-        self._ty, self._model, self.values, self.for_proof = ty, model, ConstantEvaluator(model.order), for_proof
+        self._ty = ty
+        self._model = model
+        self.values = ConstantEvaluator(model.order)
+        self.for_proof = for_proof
         self.identifiers = identifiers
         self.fixed: dict[Definition, None] = {}
         self.inhabited: dict[Interval, None] = {}
@@ -181,7 +184,8 @@ class Parameters:
 
     def _setting_formula(self, setting: Definition) -> Term | None:
         """Return the formula that a setting is as configured, or None if none is needed."""
-        value, parameter = self._settings[setting], self.term(setting)
+        value = self._settings[setting]
+        parameter = self.term(setting)
         if value == ModelValue(setting.name):
             return named_assumption(f"{setting.name}_is_as_configured") if value in self._sort_of else None
         if parameter and parameter.form is Form.WHOLE and parameter.data.word == setting.name:

@@ -177,11 +177,13 @@ def _counter_traversals(ty: Types, counter: Local, is_done: Term, rest: Term) ->
     if is_same_term(rest, logic.arithmetic("-", start, one)) and sign in ("=", "<=", "<"):
         last = logic.arithmetic("-", end, one) if sign == "<" else end
         among = sets.interval(end if sign == "<" else logic.arithmetic("+", end, one), start)
-        order, reaches_last = _Order.DESCENDING, logic.comparison(">=", start, last)
+        order = _Order.DESCENDING
+        reaches_last = logic.comparison(">=", start, last)
     elif is_same_term(rest, logic.arithmetic("+", start, one)) and sign in ("=", ">=", ">"):
         last = logic.arithmetic("+", end, one) if sign == ">" else end
         among = sets.interval(start, end if sign == ">" else logic.arithmetic("-", end, one))
-        order, reaches_last = _Order.ASCENDING, logic.comparison("<=", start, last)
+        order = _Order.ASCENDING
+        reaches_last = logic.comparison("<=", start, last)
     else:
         return
     item = sets.element_name("i", among)
@@ -284,7 +286,8 @@ class _Recursion:
 
     def _fold_accumulating_step(self, parameter: Local, base: Term, step: Term) -> Term | None:
         """Return the fold for a step that is a call with the next result."""
-        position, result = self._routine.parameters.index(parameter), Local(parameter.word, parameter.type)
+        position = self._routine.parameters.index(parameter)
+        result = Local(parameter.word, parameter.type)
 
         def passed(term: Term) -> Term | None:
             match (term := unfold(term)).form, term.args:

@@ -59,9 +59,13 @@ def unfold(term: Term) -> Term:
         case Form.NAMED:
             return unfold(term.args[0])
         case Form.LET:
-            names, values, body = term.binds, term.args[:1], term.args[1]
+            names = term.binds
+            values = term.args[:1]
+            body = term.args[1]
         case Form.CALL if not term.data.is_recursive:
-            names, values, body = term.data.parameters, term.args, term.data.body
+            names = term.data.parameters
+            values = term.args
+            body = term.data.body
         case _:
             return term
     evaluated = {part.data for part in subterms(body, strict=True) if part.form is Form.LOCAL}
@@ -125,7 +129,9 @@ class _StepMatcher:
 
     def contribution(self, step: Term) -> Term | None:
         """Return the `c` for which the step is the result so far combined with `c`, or None."""
-        ty, operator, step = self._ty, self._operator, unfold(step)
+        ty = self._ty
+        operator = self._operator
+        step = unfold(step)
         match step.form, step.args:
             case Form.LOCAL, _ if step.data is self._result:
                 return self._neutral_element()

@@ -34,7 +34,8 @@ class _Schedule:
         """Return the statements with each assignment postponed until its new value is needed."""
         todo = [*statements]
         while todo:
-            needed, changed = variables_primed(todo[:1]), variables_written(todo[:1]) if todo[0].blocks else set()
+            needed = variables_primed(todo[:1])
+            changed = variables_written(todo[:1]) if todo[0].blocks else set()
             for variable, waiting in [*self._waiting.items()]:
                 if variable in needed or waiting.terms[0].reads & changed:
                     self._assign_or_name(variable, variables_read(todo))
@@ -67,7 +68,8 @@ class _Schedule:
 
     def _assign_or_name(self, variable: str, still_read: set[str]) -> None:
         """Emit the waiting assignment of a variable, or name its new value if the old one is still read."""
-        statement, value = self._waiting[variable], self._waiting_value(variable)
+        statement = self._waiting[variable]
+        value = self._waiting_value(variable)
         if variable not in still_read and not self._is_read_by_another(variable):
             del self._waiting[variable]
             stores = self._store_clauses(self._variable_term(variable), value, statement)

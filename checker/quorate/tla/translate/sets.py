@@ -262,7 +262,8 @@ def fold(
 
     `words` name the two arguments.
     """
-    item, result = element_name(words[0], among), Local(words[1], first.type)
+    item = element_name(words[0], among)
+    result = Local(words[1], first.type)
     if not item.type or not first.type:
         return logic.if_empty(among, first) if first.type else UNDEFINED
     for _ in range(_MAX_WIDENINGS):

@@ -69,7 +69,9 @@ class NormalForm:
 
     def clauses(self, formula: Closure, positive: bool = True) -> list[Clause]:
         """Return the clauses of a formula, or of its negation unless it is `positive`. Raises a Refusal."""
-        parts, op, span = formula.parts, formula.op, formula.expr.span
+        parts = formula.parts
+        op = formula.op
+        span = formula.expr.span
         if formula.level < Level.TEMPORAL:
             return self._non_temporal_clauses(formula, positive)
         if (following := formula.unfold_once()) is not None:
@@ -103,7 +105,8 @@ class NormalForm:
                 follows = formula.expr.derive(Op.IMPLIES, args[0], formula.expr.derive(Op.EVENTUALLY, args[1]))
                 return self.clauses(formula.derive(Op.ALWAYS, follows), positive)
             case Op.WEAK_FAIRNESS | Op.STRONG_FAIRNESS:
-                derive, modes = formula.expr.derive, [Op.ALWAYS, Op.EVENTUALLY]
+                derive = formula.expr.derive
+                modes = [Op.ALWAYS, Op.EVENTUALLY]
                 outer, inner = modes if op is Op.STRONG_FAIRNESS else modes[::-1]
                 enabled = derive(outer, derive(inner, Expr(Op.ENABLED, args, span, formula.expr.data)))
                 whole = formula.derive(Op.IMPLIES, enabled, derive(Op.ALWAYS, derive(Op.EVENTUALLY, *args)))
@@ -123,7 +126,8 @@ class NormalForm:
         return [Clause((), (Literal(Mode.NOW, term if positive else logic.negation(term), None, needs_step),), span)]
 
     def _quantifier_clauses(self, formula: Closure, positive: bool) -> list[Clause]:
-        is_universal, among = (formula.op is Op.FORALL) == positive, formula.parts[0]
+        is_universal = (formula.op is Op.FORALL) == positive
+        among = formula.parts[0]
         if among.level is not Level.CONSTANT:
             raise Unsupported("this set depends on the state", among.expr.span, "quantify over a constant set")
         if is_universal and not self._expands:

@@ -151,7 +151,8 @@ class Term:
             case Form.RECUR:
                 self.open, self.cost = self.open | {self.data}, self.cost + _HIGH_COST
             case Form.CALL:
-                of_arguments, called = (self.free, self.open), self.data.body
+                of_arguments = (self.free, self.open)
+                called = self.data.body
                 self._include_part(called, self.data.parameters, _LOOP_COST_FACTOR if self.data.is_recursive else 1)
                 self.free = of_arguments[0] | called.free.difference(self.data.parameters)
                 self.open = of_arguments[1] | (called.open - {self.data})

@@ -94,7 +94,9 @@ class Translation:
 
     def translated_formulas(self) -> list[Closure]:
         """Return the formulas of the module that the translation covers."""
-        model, config, behaviour = self.model, self.model.config, self.model.behaviour()
+        model = self.model
+        config = self.model.config
+        behaviour = self.model.behaviour()
         words = (*config.invariants, *config.properties, *config.constraints, *config.action_constraints)
         named = [model.formula_named(word) for word in words if word.text not in self.left_out]
         assumed = behaviour.others if self.fairness or self.has_temporal_assumptions else []
@@ -142,7 +144,9 @@ class _Pass:
     """One pass over the whole model, which fills a translation and can widen its types."""
 
     def __init__(self, result: Translation, choices: TranslationOptions) -> None:
-        self._result, self._choices, self._model = result, choices, result.model
+        self._result = result
+        self._choices = choices
+        self._model = result.model
         self._variables = frozenset(self._model.variables)
         self._new_formulas = partial(Formulas, result.ty, result.parameters, self._variables, choices.max_action_depth)
         self._formulas = self._new_formulas(is_strict=choices.is_strict)
@@ -288,7 +292,8 @@ class _Pass:
         parameters = self._result.parameters
         for body in (assumption.body for assumption in self._model.assumptions):
             for part in (Closure(expr, {}) for expr in (body.args if body.op is Op.AND else [body])):
-                fixed, helpers = parameters.fixed.copy(), self._result.ty.helpers.copy()
+                fixed = parameters.fixed.copy()
+                helpers = self._result.ty.helpers.copy()
                 with suppress(Refusal):
                     if any(parameters.term(setting) for setting in part.settings) and not part.expr.facts.recursions:
                         term = self._formulas.formula(part)

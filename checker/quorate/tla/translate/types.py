@@ -177,7 +177,10 @@ class Types:
     """
 
     def __init__(self, order: Order, *, cautious: bool, for_proof: bool) -> None:
-        self.order, self.cautious, self.for_proof, self.changed = order, cautious, for_proof, False
+        self.order = order
+        self.cautious = cautious
+        self.for_proof = for_proof
+        self.changed = False
         self.sorts: dict[str, frozenset[Value]] = {}
         self.helpers: dict[Hashable, Any] = {}
         self.refusals: list[Unsupported] = []

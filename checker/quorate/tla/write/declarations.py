@@ -48,7 +48,8 @@ class Declarations:
         unbounded: bool,
         for_proof: bool,
     ) -> None:
-        self._for_proof, self.infinite_types = for_proof, set[str]()
+        self._for_proof = for_proof
+        self.infinite_types = set[str]()
         self._ty, self._names, self._ranges, self._interval, self._unbounded = ty, names, ranges, interval, unbounded
         self._declared: dict[Hashable, str] = {}
         self.docs: list[tuple[Doc, Span | None]] = []

@@ -42,7 +42,9 @@ class Definitions:
     """Writes definitions and their uses. `docs` has each after those that it uses, with its place and measure."""
 
     def __init__(self, expressions: Printer) -> None:
-        self._expressions, self._scope, self._types = expressions, expressions.scope, expressions.types
+        self._expressions = expressions
+        self._scope = expressions.scope
+        self._types = expressions.types
         self.docs: list[tuple[Doc, Span | None, Doc | None]] = []
         self._names: dict[Hashable, str] = {}
         self._routines: dict[Hashable, Routine] = {}
@@ -164,7 +166,8 @@ class Definitions:
         self._names[routine] = self._names[key]
 
     def _choose_name(self, routine: Routine) -> str:
-        names, word = self._expressions.fresh_names, routine.word.removeprefix("\\")
+        names = self._expressions.fresh_names
+        word = routine.word.removeprefix("\\")
         return names.value(routine, word) if routine.span else names.invent(word)
 
     def _parameter_type(self, type_: Type, hint: str) -> str:

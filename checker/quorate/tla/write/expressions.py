@@ -72,7 +72,9 @@ class ExpressionWriter:
     def __init__(self, ty: Types, names: Names, ranges: Ranges, style: Style) -> None:
         self._has_unique_choices, self._finds_ties = style.has_unique_choices, style.finds_ties
         self._for_proof = style.for_proof
-        self.ty, self.fresh_names, self.scope = ty, names, Scope(names)
+        self.ty = ty
+        self.fresh_names = names
+        self.scope = Scope(names)
         self.types = Declarations(ty, names, ranges, self._interval_text, style.unbounded, style.for_proof)
         self.definitions = Definitions(self)
         self.constants: dict[Constant, Type] = {}
@@ -189,7 +191,9 @@ class ExpressionWriter:
         if not is_partial or self.scope.is_step or not (entry := common_changed_entry(cases)):
             return None
         assert isinstance(member, Map)
-        whole, key, values = self.standalone_code(entry[0]), self.item_code(entry[1], member.key), member.value
+        whole = self.standalone_code(entry[0])
+        key = self.item_code(entry[1], member.key)
+        values = member.value
 
         def value(case: Term) -> Doc:
             match case.form, case.args:
@@ -293,10 +297,8 @@ class ExpressionWriter:
                 return Code(Group("-", self.code(args[1], INT).as_operand(P.ATOM)), P.PREFIX)
             case Form.ARITHMETIC | Form.COMPARE:
                 precedence_of_sign = P.COMPARE if term.form is Form.COMPARE else P.SUM if data in "+-" else P.PRODUCT
-                left, right = (
-                    self.code(args[0], INT).as_operand(max(precedence_of_sign, P.SUM)),
-                    self.code(args[1], INT).as_operand(P(precedence_of_sign + 1)),
-                )
+                left = self.code(args[0], INT).as_operand(max(precedence_of_sign, P.SUM))
+                right = self.code(args[1], INT).as_operand(P(precedence_of_sign + 1))
                 return Code(Group(left, f" {data}", Mark.GAP, right), precedence_of_sign)
             case Form.CHOOSE if data is Choice.WRITTEN and self._finds_ties and term.type != INT:
                 with self.scope.block():
@@ -327,9 +329,11 @@ class ExpressionWriter:
         both, (first, *others) = term.data, term.args
         right: Doc
         if term.form is Form.IS:
-            left, is_optional = self.standalone_code(first), self.ty.sentinel(first.type)
+            left = self.standalone_code(first)
+            is_optional = self.ty.sentinel(first.type)
             if both == is_optional or (is_optional and len(first.type) == 2):
-                sign, right = "==" if both == is_optional else "!=", "none"
+                sign = "==" if both == is_optional else "!="
+                right = "none"
             else:
                 sign, right = "is", self.types.case_name(both, first.type)
         elif term.form is Form.IN:
@@ -365,7 +369,8 @@ class ExpressionWriter:
         while form in (Form.FORALL, Form.EXISTS) and term.args[1].form is form and not self.scope.is_step:
             term = term.args[1]
             bindings.append(self.binding(term.binds[0], term.args[0]))
-        head, body = Group(f"{word} ", comma_list(bindings)), term.args[-1]
+        head = Group(f"{word} ", comma_list(bindings))
+        body = term.args[-1]
         if form is Form.FOLD:
             head = Group(head, f" from {self.scope.bind(term.binds[1])} = ", first)
         if form in (Form.EXTREME, Form.CHOOSE):
@@ -375,7 +380,8 @@ class ExpressionWriter:
 
     def _write_set_form(self, term: Term, wanted: Type) -> Code | None:
         """Write a form about sets. Returns None for any other form."""
-        args, item = term.args, wanted[0].item if isinstance(wanted[0], SetOf) else ()
+        args = term.args
+        item = wanted[0].item if isinstance(wanted[0], SetOf) else ()
         match term.form:
             case Form.WHOLE:
                 return Code(self.types.text(item))
@@ -547,7 +553,8 @@ class ExpressionWriter:
             )
         if not isinstance(member, Map):
             return self.code(conversions.convert_member(self.ty, term, member), (member,))
-        is_total, wide = self.ty.is_total(member), Local(key.word, member.key)
+        is_total = self.ty.is_total(member)
+        wide = Local(key.word, member.key)
         if is_total and sets.static_domain(keys) != member.domain:
             return self.code(conversions.convert_to_domain(self.ty, term, member), (member,))
         if is_total:

@@ -38,7 +38,9 @@ class Names:
     """Gives out the unique names of a spec. `authors` has the words of the modules, which invented names avoid."""
 
     def __init__(self, authors: Collection[str]) -> None:
-        self._authors, self._global, self._bound = authors, set(_RESERVED), set[str]()
+        self._authors = authors
+        self._global = set(_RESERVED)
+        self._bound = set[str]()
         self._by_key: dict[Hashable, str] = {}
         self.sorts: list[str] = []
 

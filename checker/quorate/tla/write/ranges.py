@@ -43,7 +43,9 @@ class Ranges:
     """
 
     def __init__(self, ty: Types, states: Iterable[State], constants: Iterable[int], slack: int) -> None:
-        self._ty, self._slack, self._growth = ty, slack, dict[Hashable, int]()
+        self._ty = ty
+        self._slack = slack
+        self._growth = dict[Hashable, int]()
         self._seen: dict[Hashable, tuple[int, int]] = {}
         self._tight: set[Hashable] = set()
         self._signed: set[Hashable] = set()
@@ -57,7 +59,8 @@ class Ranges:
         low, high = self._seen.get(slot) or ((0, min(self._default_range[1], 4)) if is_length else self._default_range)
         if slot in self._tight and not self._slack and slot not in self._growth:
             return 0 if is_length else low, high
-        factor, is_negative = 2**self._slack, low < 0 or (self._slack > 1 and not is_length)
+        factor = 2**self._slack
+        is_negative = low < 0 or (self._slack > 1 and not is_length)
         high = max(high, 0)
         return (min(low, 0) * 3 // 2 - 1) * factor if is_negative else 0, (high + 1 + high // 2) * factor
 

@@ -64,7 +64,8 @@ def write_spec(translation: Translation, ranges: Ranges, style: Style) -> Writte
 
 class _Writer:
     def __init__(self, translation: Translation, ranges: Ranges, style: Style) -> None:
-        self._translation, self._model = translation, translation.model
+        self._translation = translation
+        self._model = translation.model
         texts = [
             *{
                 module.text.code: module.text
@@ -193,7 +194,8 @@ class _Writer:
 
     def _write_variables(self, types: Mapping[str, str]) -> None:
         for name, span in self._model.variables.items():
-            value, type_ = self._translation.start.values.get(name), self._translation.ty.variable_type(name)
+            value = self._translation.start.values.get(name)
+            type_ = self._translation.ty.variable_type(name)
             head = f"state {self._names.value(('variable', name), name)}: {types[name]} ="
             self._add(Group(head, Mark.GAP, self._expressions.code(value, type_).doc if value else "any"), span)
 
@@ -281,7 +283,8 @@ class _Writer:
             case Verb.IF, _:
                 self._write_if(statement, depth)
             case Verb.EITHER, _:
-                choice, last = self._scope.bind(Local("choice", INT)), len(statement.blocks)
+                choice = self._scope.bind(Local("choice", INT))
+                last = len(statement.blocks)
                 self._add(f"pick {choice} in 1..{last}", span, depth)
                 for number, block in enumerate(statement.blocks, 1):
                     self._add(
@@ -345,8 +348,10 @@ class _Writer:
 
     def _write_fairness(self, fairness: Fairness, actions: Sequence[str], alone: set[int]) -> None:
         """Write a fairness condition. `alone` has the actions that already have a line such as `fair Send`."""
-        word, first = "strongly fair" if fairness.is_strong else "fair", fairness.patterns[0]
-        parameters, bounds = self._translation.actions[first.action][0].parameters, dict(fairness.bounds)
+        word = "strongly fair" if fairness.is_strong else "fair"
+        first = fairness.patterns[0]
+        parameters = self._translation.actions[first.action][0].parameters
+        bounds = dict(fairness.bounds)
         if not fairness.is_exact:
             self._add(_WEAKER_FAIRNESS_COMMENT)
         pairs = zip(first.arguments, parameters, strict=True)

@@ -111,10 +111,8 @@ class Relations:
 
         Otherwise it would only state a fact about each element, in a form that is hard to prove.
         """
-        conserved, basis = (
-            ConservedFormSearch(self._columns, self._constants, self._rows(()), _ROWS),
-            list[dict[Term, int]](),
-        )
+        conserved = ConservedFormSearch(self._columns, self._constants, self._rows(()), _ROWS)
+        basis = list[dict[Term, int]]()
         finer = conserved.forms_with_one_of(self._finer, (x for x in self._plain if x in self._numbers))
         forms = chain(conserved.minimal_forms(self._plain, 5, self._tick), finer)
         found = islice(filter(self._needs_lemma, forms), _MAX_EQUATIONS)

@@ -219,10 +219,8 @@ class ClauseGrammar:
                 earlier = sum(each in self.operators.messages for each in types)
                 more, most = MESSAGE + earlier * (0 if type_ in types else SECOND_MESSAGE), MAX_MESSAGES
             else:
-                more, most = (
-                    VARIABLE + earlier * REPEATED,
-                    MAX_QUORUMS if isinstance(type_, ty.Quorum) or type_ in self.operators.quorums else MAX_OF_TYPE,
-                )
+                more = VARIABLE + earlier * REPEATED
+                most = MAX_QUORUMS if isinstance(type_, ty.Quorum) or type_ in self.operators.quorums else MAX_OF_TYPE
             if earlier < most and cost + more <= MAX_TEMPLATE:
                 yield from self._templates((*types, type_), cost + more, rest[i:])
 

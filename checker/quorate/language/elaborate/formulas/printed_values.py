@@ -85,10 +85,8 @@ def _value_of_listed_key(
     """The value of a listed key. The tests form a balanced tree, so that a long map is not deeply nested."""
     if not (half := len(keys) // 2):
         return values[0]
-    first, second = (
-        _value_of_listed_key(ex, key, keys[:half], values[:half]),
-        _value_of_listed_key(ex, key, keys[half:], values[half:]),
-    )
+    first = _value_of_listed_key(ex, key, keys[:half], values[:half])
+    second = _value_of_listed_key(ex, key, keys[half:], values[half:])
     return ir.If(_is_listed_key_formula(key, keys[:half]), first, second, type=first.type, span=key.span)
 
 

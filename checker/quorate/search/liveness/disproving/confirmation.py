@@ -55,10 +55,8 @@ class RunClassifier:
         """Return the classifier for a spec that `split_liveness` has made from the `declared` one."""
         steps = FairSteps.for_instance(graph, decl)
         bounds = bounds_of(steps.interpreter, graph, unbounded_orders(declared))
-        longer, unbounded_search = (
-            LongerOrders(bounds, options.budget, progress),
-            UnboundedRunSearch(bounds, options.budget, progress),
-        )
+        longer = LongerOrders(bounds, options.budget, progress)
+        unbounded_search = UnboundedRunSearch(bounds, options.budget, progress)
         exact = scope.bounds_only_stop_steps(steps.interpreter.spec, decl)
         command = command_line("check", declared, decl.name, options.arguments)
         return RunClassifier(steps, bounds, longer, unbounded_search, exact, command)

@@ -54,7 +54,8 @@ class LargerInstances:
 
         Any open run is left with the search in `unbounded`.
         """
-        over_approx, spans = self.over_approx, {clause.span for clause in property_.clauses}
+        over_approx = self.over_approx
+        spans = {clause.span for clause in property_.clauses}
         for larger in _larger_bounds(over_approx, self.unbounded.bounds):
             decl = over_approx.with_bounds(property_.name, larger)
             with over_approx.optional_search(self.states, decl) as runs_of:

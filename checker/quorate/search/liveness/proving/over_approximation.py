@@ -92,7 +92,9 @@ class OverApproximation:
 
     def _clause_holds(self, system: _System, steps: FairSteps, runs: FairRuns, query: RunQuery) -> bool:
         """Return whether a clause holds in a system. If a run violates it, record that run."""
-        property_, clause, spec = query.property_, query.clause, steps.interpreter.spec
+        property_ = query.property_
+        clause = query.clause
+        spec = steps.interpreter.spec
         assert clause is not None
         if (violation := runs.find(query)) is None:
             return not scope.is_stopped_by_bound(runs, clause)

@@ -117,7 +117,8 @@ class Function:
     def loop(self, over: Word) -> Iterator[LocalVariable]:
         """Repeat a block for each item of a stored value, and yield the item."""
         at = self.new_local(f"ITEMS({over})", "const Value *")
-        end, again = self.new_local(f"{at} + LENGTH({over})", "const Value *"), self.new_label()
+        end = self.new_local(f"{at} + LENGTH({over})", "const Value *")
+        again = self.new_label()
         self.add(f"{again}: UNUSED;")
         with self.block() as done:
             self.jump(done, f"{at} == {end}")

@@ -99,7 +99,8 @@ class FormulaWriter(ValueWriter):
             case Code.IN if atoms := self._listed_atoms(formula.parts[1]):
                 return self._atom_membership_test(formula, self.value(formula.parts[0], env), atoms)
         words = self.operands(formula, env)
-        first, general = words[0], f"{operation_call(formula, words)} == TRUE_VALUE"
+        first = words[0]
+        general = f"{operation_call(formula, words)} == TRUE_VALUE"
         match formula.code:
             case Code.EQUAL | Code.SAME:
                 return self.equality_test(formula, first, words[1])

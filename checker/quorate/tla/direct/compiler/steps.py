@@ -100,7 +100,8 @@ class StepWriter(FormulaWriter):
                 inner = {**names, parts[0].register: self.value(parts[1], env)}
                 self._write_statements([_PendingStatement(parts[2], inner), *rest], state, aim)
             case Code.ASSIGN:
-                word, target = self.value(parts[1], env), parts[0].register
+                word = self.value(parts[1], env)
+                target = parts[0].register
                 if target in state:
                     f.jump(blocked, f"!({self.equality_test(term, state[target], word)})")
                 self._write_statements(rest, {target: word, **state}, aim)

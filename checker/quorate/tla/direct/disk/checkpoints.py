@@ -72,7 +72,9 @@ class Checkpoints:
         self._level_starts = [0]  # the number of the first state of each level
         self._snapshot: _LevelSnapshot | None = None
         self._failure: Exception | None = None
-        self._clock, self._snapshot_time, self._commit_time = Stopwatch(), -_SHORT_LEVELS, 0.0
+        self._clock = Stopwatch()
+        self._snapshot_time = -_SHORT_LEVELS
+        self._commit_time = 0.0
         self.saved: Manifest | None = None
 
     def observe(self, search: Search) -> None:
@@ -191,7 +193,8 @@ class Checkpoints:
 
         With too few, a search on disk would start again.
         """
-        largest, buffer = MIN_CAPACITY // 2, ctypes.create_string_buffer(2 * MAX_CAPACITY)
+        largest = MIN_CAPACITY // 2
+        buffer = ctypes.create_string_buffer(2 * MAX_CAPACITY)
         settings = Settings(1, self._stops, memory=_MEMORY_OF_WALKS)
         with (
             self._time_limit(_SECONDS_OF_WALKS),
@@ -218,7 +221,8 @@ class Checkpoints:
             self._runtime.set_stopped(False)
 
     def _random_walk_states(self, walker: Search) -> Iterator[bytes]:
-        chance, starts = Random(0), [each.packed for each in self._search.samples()] or [self._search.state(0)]
+        chance = Random(0)
+        starts = [each.packed for each in self._search.samples()] or [self._search.state(0)]
         for state in chance.choices(starts, k=_WALKS):
             for _ in range(_LONGEST_WALK):
                 yield state

@@ -63,7 +63,9 @@ class FlatEvaluator:
 
     def __init__(self, model: FlatModel, evaluator: Evaluator, memory: int) -> None:
         self._model, self._evaluator, self._memory = model, evaluator, memory
-        self._changed, self._users, self._is_stopped = threading.Condition(), 0, False
+        self._changed = threading.Condition()
+        self._users = 0
+        self._is_stopped = False
         self._reload()
         self.library = Library(evaluator.c, "sized_kernel")
 
@@ -98,7 +100,9 @@ class FlatEvaluator:
         return not self._is_loaded or bool(4 * self._evaluator.c.module_bytes() > 3 * self._memory)
 
     def _reload(self) -> None:
-        model, evaluator, self._is_loaded = self._model, self._evaluator, False
+        model = self._model
+        evaluator = self._evaluator
+        self._is_loaded = False
         try:
             evaluator.open(self._memory)
             evaluator.load(model.image)

@@ -118,7 +118,9 @@ class DiskSearch:
 
         With `End.MEMORY`, it continues on disk.
         """
-        end, stops, wait = End.MEMORY if is_brief and end is End.STATES else end, list[Cause](), on_wait.get()
+        end = End.MEMORY if is_brief and end is End.STATES else end
+        stops = list[Cause]()
+        wait = on_wait.get()
         try:
             checkpoints.raise_if_failed()
             is_cut = end in (End.MEMORY, End.TIME, End.INTERRUPTED)
@@ -165,7 +167,9 @@ class DiskSearch:
 
     def _restore_checkpoint(self, shards: Shards, stored: Manifest, depth: int | None) -> Manifest:
         """Check that a checkpoint belongs to this search, restore it, and return its manifest."""
-        was, now, directory = stored.identity, self._identity(), self._storage.directory
+        was = stored.identity
+        now = self._identity()
+        directory = self._storage.directory
         if (was.program, was.instance) != (now.program, now.instance):
             raise resume_error(directory, _CHANGED)
         if _TLC_ORDER in now.options and _TLC_ORDER not in was.options:
@@ -226,7 +230,8 @@ class DiskSearch:
 
         def key_of(row: Row) -> bytes:
             """The words that the files compare. A state that does not fit is in none of them."""
-            flat, packed = ctypes.create_string_buffer(2 * capacity), runtime.pack(row)
+            flat = ctypes.create_string_buffer(2 * capacity)
+            packed = runtime.pack(row)
             fits = runtime.run_query(lambda: runtime.write_flat(packed, flat) or -1) > 0
             whole = flat.raw if fits else bytes(2 * capacity)
             return bytes(capacity) + whole[capacity:] if runtime.has_view else whole[:capacity]

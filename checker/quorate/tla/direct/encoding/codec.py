@@ -79,7 +79,8 @@ class Codec:
         if word < FIRST_STORED:
             return word - ZERO if word >= FIRST_NUMBER else word > FALSE
         if word not in self._values:
-            form, items = _Form(self._c.module_header(word)[0] & 7), self.items(word)
+            form = _Form(self._c.module_header(word)[0] & 7)
+            items = self.items(word)
             self._values[word] = self._decode_stored(form, items)
             self._sizes[word] = 1 + sum(self._sizes.get(each, 1) for each in items) if form < _Form.TEXT else 1
             self._depths[word] = 1 + max((self._depths.get(each, 0) for each in items if form < _Form.TEXT), default=0)

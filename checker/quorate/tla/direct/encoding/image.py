@@ -122,7 +122,8 @@ class Evaluator:
 
     def node_flags(self) -> Iterator[tuple[int, int]]:
         """Yield the number and the flags of each node that has any."""
-        number, count = -1, self.image.sizes.nodes if self.image else 0
+        number = -1
+        count = self.image.sizes.nodes if self.image else 0
         while number + 1 < count and (number := self.c.module_next_remark(number + 1)) < count:
             yield number, self.c.module_remarks(number)
 

@@ -45,7 +45,9 @@ class Program:
         self._costs: dict[Node, int] = {}
         self.nodes = [self._executable_form(root)]
         self.parts: dict[Node, list[Node]] = {}
-        self.numbers, self._shared, self._repeated = {self.nodes[0]: 0}, set[Node](), set[Node]()
+        self.numbers = {self.nodes[0]: 0}
+        self._shared = set[Node]()
+        self._repeated = set[Node]()
         for n in self.nodes:
             self._add_parts(n)
         self._allocate_registers(variables)
@@ -127,7 +129,10 @@ class Program:
         self._changing = self._next_register = 1 + len(self._registers)
 
     def _encode_node(self, n: Node, word_of: Callable[[Value], int]) -> None:
-        is_statement, register, keys, cost = n.code in STATEMENTS, 0, list[int](), 0
+        is_statement = n.code in STATEMENTS
+        register = 0
+        keys = list[int]()
+        cost = 0
         if n.code in REGISTERS:
             register = self._registers[n.code, n.detail]
         elif n.code is Code.KEEP:
@@ -135,9 +140,11 @@ class Program:
         elif is_statement or n.code is Code.LIST:
             pass
         elif not n.reads:
-            register, self._next_register = self._next_register, self._next_register + 1
+            register = self._next_register
+            self._next_register = self._next_register + 1
         elif self._needs_memo(n):
-            keys, cost = [*map(self._registers.__getitem__, registers_in(n.reads))], self._cost(n)
+            keys = [*map(self._registers.__getitem__, registers_in(n.reads))]
+            cost = self._cost(n)
             self._memos += 1
         function = self.functions.setdefault(_FUNCTION_NAMES[n.code], len(self.functions))
         is_literal, parts = n.code is Code.LITERAL, self.parts[n]

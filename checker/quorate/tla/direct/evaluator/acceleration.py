@@ -105,7 +105,8 @@ class _CompileJob:
         self._image, self._atoms, self._share_left, self._earlier_seconds = image, atoms, share_left, earlier
         self._clock, self._is_running = Stopwatch(), threading.Lock()  # an interrupt can leave an `Event` locked
         self._is_running.acquire()
-        self._has_ended, self._installing = False, threading.Lock()
+        self._has_ended = False
+        self._installing = threading.Lock()
 
     def cancel(self) -> None:
         """Make `run` stop its compiler, and return soon. From now on it installs nothing."""

@@ -125,7 +125,8 @@ class Runtime:
         remarks: FlaggedPlaces,
     ) -> None:
         self._c, self._lowering, self._budget = library, lowering, budget
-        self.has_view, self._flagged = kernel is Kernel.VIEW, remarks
+        self.has_view = kernel is Kernel.VIEW
+        self._flagged = remarks
         self.atoms: list[Atom] = [*lowering.model_values, *order.words]
         self._codec = Codec(library, self.atoms, order, self._require_word)
         self._state_words = 64 if kernel is Kernel.WALKS else 4  # as in sizes.h
@@ -146,7 +147,8 @@ class Runtime:
 
     def _wrap_printer(self, printer: Printer, order: Order) -> object:
         """Return the function for C. Any worker can call it, and values can be freed between two calls."""
-        codec, lock = Codec(self._c, self.atoms, order, self._require_word), threading.Lock()
+        codec = Codec(self._c, self.atoms, order, self._require_word)
+        lock = threading.Lock()
 
         def print_words(number: int, *words: int) -> bool:
             with lock:
@@ -203,7 +205,8 @@ class Runtime:
     def set_permutations(self, atoms: Sequence[Atom], group: Sequence[Permutation]) -> None:
         """Sets the permutations of the loaded model, which make its views canonical. Each has the images of `atoms`."""
         words = [*map(self._codec.word_of, atoms)]
-        row, self.permutations = array("I", range(1 + max(len(self._lowering.model_values), *words, 0))), array("I")
+        row = array("I", range(1 + max(len(self._lowering.model_values), *words, 0)))
+        self.permutations = array("I")
         for images in group:
             for word, image in zip(words, images, strict=True):
                 row[word] = self._codec.word_of(image)
@@ -347,7 +350,8 @@ class Runtime:
         Those that a constraint cuts are included.
         """
         words = array("I", map(self._codec.word_of, values)).tobytes()
-        link, steps = self.run_query(lambda: self._c.module_steps(words, True)), []
+        link = self.run_query(lambda: self._c.module_steps(words, True))
+        steps = []
         while items := self._codec.items(link):
             label, arguments, link, *values = items
             shown = map(self._codec.value_of, self._codec.items(arguments))
@@ -371,7 +375,8 @@ class Runtime:
         state = array("I", words).tobytes()
 
         def steps(*, are_interpreted: bool) -> tuple[list[tuple[int, ...]], bool]:
-            link, taken = self.run_query(lambda: self._c.module_steps(state, are_interpreted)), []
+            link = self.run_query(lambda: self._c.module_steps(state, are_interpreted))
+            taken = []
             while items := self._codec.items(link):
                 label, _, link, *values = items
                 taken.append((label, *values))

@@ -19,7 +19,8 @@ def extend_group(
     elements = dict.fromkeys(todo := [*group])
     for element in todo:
         for product in (tuple(images[atom] for atom in element) for images in mappings):
-            todo += [product] * (product not in elements)
+            if product not in elements:
+                todo.append(product)
             elements[product] = None
         if len(elements) > max_size:
             return None

@@ -26,7 +26,8 @@ class Automaton:
     """The tableau of some formulas. The number of its state is in `variable`, which is 0 at first."""
 
     def __init__(self, graph: Graph, formulas: Sequence[Formula]) -> None:
-        self._graph, self.variable = graph, graph.variable(Automaton)
+        self._graph = graph
+        self.variable = graph.variable(Automaton)
         self._seen = dict.fromkeys(formulas)  # gives sets of formulas an order that does not depend on hashes
         self._states: dict[_Obligations, int] = {frozenset(formulas): 0}
         self._moves: dict[tuple[int, int], list[tuple[Atom, ...]]] = {}
@@ -35,7 +36,8 @@ class Automaton:
             for atoms, target in self._transitions(tuple(filter(source.__contains__, self._seen)), frozenset()):
                 if (count := count + 1) > _MAX_TRANSITIONS:
                     raise TooLarge("a temporal formula has too many cases", None, "check its parts separately")
-                todo += [target] * (target not in self._states)
+                if target not in self._states:
+                    todo.append(target)
                 key = self._states[source], self._states.setdefault(target, len(self._states))
                 self._moves.setdefault(key, []).append(atoms)
 

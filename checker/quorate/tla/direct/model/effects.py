@@ -55,7 +55,8 @@ class EffectLowering:
 
     def lower(self, g: Graph, e: Expr, env: Mapping[Binder, object], lower_part: Callable[[Expr], Node]) -> Node:
         """Return the node for a call of an operator. Raises a Refusal."""
-        use, parts = EffectUse(e.data.effect, e.span), [*map(lower_part, e.args)]
+        use = EffectUse(e.data.effect, e.span)
+        parts = [*map(lower_part, e.args)]
         closure = _constant_closure(e.args[0], env) if e.args else None
         first = closure and self._constants.value(closure)
         match use.effect:

@@ -57,7 +57,8 @@ class LazySets:
 
     def _evaluate_operands_first(self, described: Node, result: Node) -> Node:
         """Return a node for `result` that is undefined if an operand of the set is."""
-        g, operands = self._graph, [x for x in dict.fromkeys(self._operands(described)) if x.parts]
+        g = self._graph
+        operands = [x for x in dict.fromkeys(self._operands(described)) if x.parts]
         constants = [each for each in operands if not each.reads]
         for each in [x for x in operands if x.reads] + [g.node(Code.TUPLE, *constants)] * bool(constants):
             result = g.node(Code.LET, *g.fresh_names(1, result.reads), each, result)

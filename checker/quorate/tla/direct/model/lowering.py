@@ -63,7 +63,9 @@ class Lowering:
     """
 
     def __init__(self, model_values: Sequence[ModelValue], effects: EffectLowering | None = None) -> None:
-        self.graph, self.model_values, self._effects = Graph(), model_values, effects
+        self.graph = Graph()
+        self.model_values = model_values
+        self._effects = effects
         self.lazy_sets = LazySets(self.graph)
         self.statements = Statements(self.graph)
         self.implications: dict[Node, Span | None] = {}
@@ -202,7 +204,8 @@ class Lowering:
                 return g.node(Code.LET, parts[0], key, entry)
             case Code.CHOOSE if key.code is Code.LITERAL:  # a tie matters only if the entries at this key differ
                 outer, g.span = g.span, function.span
-                chosen, g.span = g.node(Code.CHOOSE, *parts[:2], key, parts[-1]), outer
+                chosen = g.node(Code.CHOOSE, *parts[:2], key, parts[-1])
+                g.span = outer
                 return g.node(Code.APPLY, chosen, key)
             case Code.OPAQUE:
                 return self._inline_application(parts[0], key)
@@ -260,9 +263,11 @@ class Lowering:
             (old,) = self.fresh_names_for(e, env, 1)
             whole, key = (self.lower(each, env) for each in e.args[:2])
             return g.node(Code.EXCEPT, old, whole, key, self.lower(e.args[2], {**env, e.binds[0]: old}))
-        bounds, body = [*zip(e.binds, e.args, strict=False)], e.args[-1]
+        bounds = [*zip(e.binds, e.args, strict=False)]
+        body = e.args[-1]
         for inner in inner_quantifiers(e):
-            bounds, body = [*bounds, (inner.binds[0], inner.args[0])], inner.args[-1]
+            bounds = [*bounds, (inner.binds[0], inner.args[0])]
+            body = inner.args[-1]
         names = self.fresh_names_for(e, env, len(bounds))
         result = self.lower(body, {**env, **{binder: name for (binder, _), name in zip(bounds, names, strict=True)}})
         sets = [self.lower_domain(binder, among, env) for binder, among in bounds]
@@ -308,7 +313,9 @@ class Lowering:
         return self._expanded[key]
 
     def _expand_call(self, operator: Operator, arguments: Sequence[Binding]) -> Node:
-        g, definition, env = self.graph, operator.definition, self.body_env(operator, arguments)
+        g = self.graph
+        definition = operator.definition
+        env = self.body_env(operator, arguments)
         if self._effects and (drawn := self._effects.drawn_value(definition)) is not None:
             return g.literal(drawn)
         if definition.at and definition.facts.recursions:
@@ -387,7 +394,9 @@ class Lowering:
 
     def _variables_read_by(self, operators: Iterable[Operator]) -> int:
         """Return the variables that these operators, or any that they call, can read."""
-        g, reads, instance_variables = self.graph, 0, self._enabled_instance.variables if self._enabled_instance else []
+        g = self.graph
+        reads = 0
+        instance_variables = self._enabled_instance.variables if self._enabled_instance else []
         for each in walk_reachable([each.definition for each in operators]):
             if isinstance(each, Definition):
                 reads |= g.variable(each).reads if each in instance_variables else 0
@@ -400,7 +409,8 @@ class Lowering:
     # --- ENABLED ------------------------------------------------------------------------------------
 
     def _lower_enabled(self, e: Expr, env: Env) -> Node:
-        outer, instance = self._enabled_instance, e.data if e.data and e.data.substitutes else None
+        outer = self._enabled_instance
+        instance = e.data if e.data and e.data.substitutes else None
         passed = [env[name] for name in e.facts.free]
         takes_state = self.reads(passed) & ~NAMES or self._variables_read_by(_operators_in(passed))
         if (outer and outer is not instance) or (

@@ -147,7 +147,8 @@ class System:
         """
         if not self.has_level:
             return None
-        bounds, config = LevelBounds(self.graph, self.variables[-1]), self.model.config
+        bounds = LevelBounds(self.graph, self.variables[-1])
+        config = self.model.config
         observers = [*(each.formula for each in self.claims), *self.view]
         limits = [(each.name, each.formula) for each in self.constraints]
         if has_deadlock:
@@ -233,7 +234,8 @@ class System:
         return Claim(word.text, word.text, ClaimLevel.IN_STATES, node, formula.expr.span)
 
     def _property_claims(self, word: Word) -> Iterator[Claim]:
-        formula, parts = self.model.formula_named(word), dict[ClaimLevel, list[Node]]()
+        formula = self.model.formula_named(word)
+        parts = dict[ClaimLevel, list[Node]]()
         for level, part in self._conjuncts_by_level(self.lowering.lower_closure(formula)):
             parts.setdefault(level, []).append(part)
         is_shared = len(parts) > 1 or any(each.text == word.text for each in self.model.config.invariants)

@@ -64,7 +64,8 @@ def stuttering_value(n: Node) -> bool | None:
         case Code.NOT:
             return None if (inner := stuttering_value(n.parts[0])) is None else not inner
         case Code.AND | Code.OR:
-            values, decisive = {*map(stuttering_value, n.parts)}, n.code is Code.OR
+            values = {*map(stuttering_value, n.parts)}
+            decisive = n.code is Code.OR
             return decisive if decisive in values else None if None in values else not decisive
         case Code.FORALL | Code.EXISTS if stuttering_value(n.parts[2]) is (n.code is Code.FORALL):
             return n.code is Code.FORALL
@@ -145,7 +146,8 @@ def conjuncts(formula: Formula) -> tuple[Formula, ...]:
 
 def _junction(parts: Iterable[Formula], is_conjunction: bool) -> Formula:
     """Return a flattened conjunction or disjunction. It reads no more `parts` after a constant that decides it."""
-    kind, flat = AllOf if is_conjunction else AnyOf, dict[Formula, None]()
+    kind = AllOf if is_conjunction else AnyOf
+    flat = dict[Formula, None]()
     for part in parts:
         if part == (_FALSE if is_conjunction else _TRUE):
             return part

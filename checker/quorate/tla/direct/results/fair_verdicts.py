@@ -44,7 +44,9 @@ class LivenessCheck(NamedTuple):
 
         The runtime has `Kernel.FAIR`. `stored` is a complete search in it.
         """
-        system, claims, ignored = self.system, self.undecided_claims(verdict), self._ignored_reductions(verdict)
+        system = self.system
+        claims = self.undecided_claims(verdict)
+        ignored = self._ignored_reductions(verdict)
         results = {each: undecided_result(each) for each in claims}
         progress = stage_progress(self.progress, f"fair runs without {ignored}" if ignored else "fair runs")
         try:

@@ -34,13 +34,16 @@ class Postconditions:
     """Those of a configuration that are not `left_out`. Their `results` are open until `evaluate`. Raises a Refusal."""
 
     def __init__(self, module: LoadedModule, host: Host, left_out: Sequence[str]) -> None:
-        self._model, self._reference, self._host = module.model, module.reference, host
+        self._model = module.model
+        self._reference = module.reference
+        self._host = host
         self.results = [
             self._undecided_result(word) for word in self._model.config.postcondition if word.text not in left_out
         ]
 
     def _undecided_result(self, word: Word) -> PropertyResult:
-        formula, config = self._model.formula_named(word), self._model.config
+        formula = self._model.formula_named(word)
+        config = self._model.config
         if formula.level:
             message = f"the postcondition `{word.text}` reads a variable"
             raise BadConfiguration(message, word.span, "list it under `INVARIANT` or `PROPERTY`")
@@ -108,7 +111,9 @@ class Postconditions:
 
     def _try_steps(self, state: State) -> tuple[set[LogLine], bool]:
         """Return the lines that the steps from a state read, and whether one of them changes it."""
-        reference, config, lines = self._reference, self._model.config, set[LogLine]()
+        reference = self._reference
+        config = self._model.config
+        lines = set[LogLine]()
         level = {} if (current_level := state.get(LEVEL)) is None else {LEVEL: int(current_level) + 1}  # type: ignore[arg-type]
         self._host.lines_read = lines
         try:

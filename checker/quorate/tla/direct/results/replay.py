@@ -37,7 +37,8 @@ def no_initial_state_error(model: Model) -> Undefined:
 
 def error_result(error: Undefined, trace: Trace) -> PropertyResult:
     status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else Status.VIOLATED
-    at, kind = span_place(error.span) if error.span else None, "undefined"
+    at = span_place(error.span) if error.span else None
+    kind = "undefined"
     return PropertyResult(ERROR_NAMES[kind], kind, status, at, trace, (), error.message, error.code_of_result)
 
 
@@ -123,7 +124,8 @@ class Replay(ClaimEvaluator):
             return self._error_result(error, lasso.states)
         if reason is None:
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
-        trace, note = self.traces.trace(lasso.states, lasso.loop_from), self.traces.untaken_steps_note(lasso)
+        trace = self.traces.trace(lasso.states, lasso.loop_from)
+        note = self.traces.untaken_steps_note(lasso)
         clause = self.traces.clause(reason, is_of_step=False)
         result = replace(undecided_result(claim), status=Status.VIOLATED, trace=trace, clauses=(clause,), message=note)
         return self._add_key_steps(result, lasso.states, claim.origin)
@@ -181,7 +183,9 @@ class Replay(ClaimEvaluator):
 
         Raises an error in that state, and returns the result for a constraint that is undefined after one more step.
         """
-        system, last, before = self._system, run[-1], run[-2] if len(run) > 1 else None
+        system = self._system
+        last = run[-1]
+        before = run[-2] if len(run) > 1 else None
         for claim in system.safety_claims:
             if claim.level is not ClaimLevel.INITIALLY or before is None:
                 self.violation_at_end(claim, run)

@@ -67,7 +67,8 @@ class Sampler:
 
         With a view or with symmetry, the search has evaluated the invariants in another state than the last one.
         """
-        before, claimed = run[0] if len(run) > 1 else None, Counter(each.origin for each in claims)
+        before = run[0] if len(run) > 1 else None
+        claimed = Counter(each.origin for each in claims)
         if self._replay.is_within_constraints(run[-1], before) and not search.results.has_state(search.pack(run[-1])):
             raise Difference("the search has missed a state of the module")
         for claim in claims:

@@ -42,7 +42,8 @@ class TraceBuilder(TraceFormatter):
 
     def __init__(self, system: System, runtime: Runtime) -> None:
         super().__init__(system)
-        self._runtime, self._labels = runtime, [*system.actions.labels]
+        self._runtime = runtime
+        self._labels = [*system.actions.labels]
 
     def trace(self, run: Sequence[Row], loop_from: int | None = None) -> Trace:
         return self.trace_with_steps(run, self.steps_of(run), loop_from)

@@ -68,7 +68,8 @@ def variable_spread(system: System, runtime: Runtime, search: Search) -> Spread 
 
     The variable without which the fewest states differ comes first.
     """
-    names, count = [*system.model.variables], min(_MAX_STATES, search.counts().states)
+    names = [*system.model.variables]
+    count = min(_MAX_STATES, search.counts().states)
     rows = [(*runtime.variable_words(search.state(number))[: len(names)],) for number in range(count)]
     variables = (
         VariableSpread(name, len({row[at] for row in rows}), len({row[:at] + row[at + 1 :] for row in rows}))

@@ -119,7 +119,10 @@ class FairRunSearch:
     """
 
     def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim], stored: Search | None) -> None:
-        self._system, self._runtime, self._graph, self._stored = system, runtime, system.graph, stored
+        self._system = system
+        self._runtime = runtime
+        self._graph = system.graph
+        self._stored = stored
         self._clock, self.extra_states = Stopwatch(), 0
         self.violations: dict[Claim, Lasso] = {}
         self.behaviour: Lasso | None = None
@@ -206,12 +209,11 @@ class FairRunSearch:
     def _batch_model(self, batch: _Batch) -> tuple[Roots, list[Node]]:
         """Return the roots and the variables for a batch, with an automaton if it needs one."""
         g, system, fairness = self._graph, self._system, [*batch.fairness]
-        roots, variables = (
-            with_goals(system, system.roots(), [Goal(ClaimLevel.IN_STATES, each) for each in batch.goals]),
-            [*system.variables],
-        )
+        roots = with_goals(system, system.roots(), [Goal(ClaimLevel.IN_STATES, each) for each in batch.goals])
+        variables = [*system.variables]
         if batch.others:
-            automaton, stutters = Automaton(g, batch.others), g.unchanged(g.node(Code.TUPLE, *variables))
+            automaton = Automaton(g, batch.others)
+            stutters = g.unchanged(g.node(Code.TUPLE, *variables))
             keeps = system.lowering.statements.sequence(g.node(Code.KEEP, each) for each in variables)
             roots = roots._replace(
                 initial=g.node(Code.ALL, g.node(Code.ASSIGN, automaton.variable, g.literal(0)), roots.initial),
@@ -230,7 +232,8 @@ class FairRunSearch:
 
     def _definedness_goals(self, batch: _Batch) -> Iterator[Goal]:
         """Yield goals that are never found, but evaluate each part of the formulas."""
-        g, atoms = self._graph, [*_atoms_in(AllOf((*batch.fairness, *batch.others)))]
+        g = self._graph
+        atoms = [*_atoms_in(AllOf((*batch.fairness, *batch.others)))]
         for each in (*map(Atom, batch.goals), *(Atom(test, True) for test in batch.allowed), *atoms):
             occasion = ClaimLevel.IN_STATES if each.on_stuttering is None else ClaimLevel.IN_STEPS
             yield Goal(occasion, g.conjunction([each.test, g.false]))
@@ -277,7 +280,8 @@ def _case_of(g: Graph, formulas: Sequence[Formula]) -> _Case:
                 stays.append(test)
             case _:
                 return replace(case, others=tuple(others))
-    begin, avoid = (g.conjunction(now),) * bool(now), g.negation(g.conjunction(stays)) if stays else None
+    begin = (g.conjunction(now),) * bool(now)
+    avoid = g.negation(g.conjunction(stays)) if stays else None
     return replace(case, is_initial=not is_later, begin=begin, avoid=avoid)
 
 

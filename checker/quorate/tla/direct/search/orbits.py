@@ -172,7 +172,8 @@ class Orbits:
         group = [(*atoms,)]
         if len(atoms) < 2 or self._may_distinguish(atoms):
             return atoms, group
-        swaps, generators = [*_list_swaps(atoms), *_list_parallel_swaps(atoms, constants)], list[Permutation]()
+        swaps = [*_list_swaps(atoms), *_list_parallel_swaps(atoms, constants)]
+        generators = list[Permutation]()
         for each in self._runtime.select_symmetries(atoms, swaps, [*constants.values()]) if swaps else ():
             if each not in group:
                 generators.append(each)
@@ -183,7 +184,9 @@ class Orbits:
 
     def _find_constants(self) -> dict[Node, int]:
         """Return the words of the largest constants. One that the search has not needed yet counts by its parts."""
-        runtime, words, todo = self._runtime, dict[Node, int](), [self._runtime.nodes[0]]
+        runtime = self._runtime
+        words = dict[Node, int]()
+        todo = [self._runtime.nodes[0]]
         while todo:
             if (n := todo.pop()) in words or n in self._operations:
                 continue

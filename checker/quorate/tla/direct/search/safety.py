@@ -101,7 +101,8 @@ class FinishedSearch:
 
     @staticmethod
     def from_memory(runtime: Runtime, search: Search, end: End) -> FinishedSearch:
-        seconds, trace = search.counts().seconds, partial(runtime.run_to, search)
+        seconds = search.counts().seconds
+        trace = partial(runtime.run_to, search)
         return FinishedSearch(search, end, runtime.unpack, runtime.pack, seconds, trace=trace)
 
     def run_to(self, finding: int) -> list[Row] | None:

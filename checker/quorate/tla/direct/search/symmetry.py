@@ -84,7 +84,9 @@ class Symmetry:
 
         One without a value counts by its parts.
         """
-        constants, seen, todo = list[Value](), set[Node](), [*roots]
+        constants = list[Value]()
+        seen = set[Node]()
+        todo = [*roots]
         while todo:
             if (n := todo.pop()) in seen:
                 continue

@@ -64,11 +64,15 @@ class ModuleWalks(NoveltyWalks):
         goals: Sequence[Goal],
         deadlock: Stop,
     ) -> None:
-        self.runtime, self.model, self.searches, self.starts = runtime, runtime.c_library, searches, starts
+        self.runtime = runtime
+        self.model = runtime.c_library
+        self.searches = searches
+        self.starts = starts
         self._system, self._goals = system, goals
         self._stops = {DEADLOCK: deadlock, ERROR: Stop.ALONE} | {n: each.stop for n, each in enumerate(goals)}
         self._features = Features(starts[0][: len(system.model.variables)], system.model.order)
-        self.subjects, self.actions = [*self._stops], len(system.actions.labels)
+        self.subjects = [*self._stops]
+        self.actions = len(system.actions.labels)
         self.roles = [*map(len, self._features.roles)]
         self.bounds = [Constraint(each.name) for each in system.constraints]
         self.load()
@@ -113,7 +117,8 @@ class ModuleWalks(NoveltyWalks):
 
     @cached_property
     def facts(self) -> ModelFacts:
-        read, variables = all_reads(each.test for each in self._goals), self._system.variables
+        read = all_reads(each.test for each in self._goals)
+        variables = self._system.variables
         pairs = zip(self._features.parts, self._features.fields, strict=True)
         watched = frozenset(field for part, field in pairs if variables[part.variable].reads & read)
         return ModelFacts({leaf.field: leaf.aspect for leaf in self.leaves()}, watched, [False] * self.actions)
@@ -127,7 +132,8 @@ class ModuleHunter(Hunter):
 
     def __init__(self, walker: ModuleWalks, plan: Hunt, options: Options, progress: OnProgress) -> None:
         super().__init__(plan, options, progress)
-        self.walker, self.starts = walker, walker.starts if len(walker.starts) <= MAX_STARTS else None
+        self.walker = walker
+        self.starts = walker.starts if len(walker.starts) <= MAX_STARTS else None
         self.taken = self.discovered = (0,) * walker.actions
         self._has_ended = False
 

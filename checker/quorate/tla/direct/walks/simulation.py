@@ -26,7 +26,10 @@ class Simulation:
     def __init__(self, stepper: Stepper, options: Options, progress: OnProgress, *, has_deadlock: bool) -> None:
         self._stepper, self._options, self._progress, self._has_deadlock = stepper, options, progress, has_deadlock
         self.runs: dict[int, list[Row]] = {}
-        self.walks, self._depth, self._seen, self._clock = 0, 0, set[Row](), Stopwatch()
+        self.walks = 0
+        self._depth = 0
+        self._seen = set[Row]()
+        self._clock = Stopwatch()
         self._expanded = set[Row]()
         labels = len(stepper.system.actions.labels)
         self._taken, self._discovered = [0] * labels, [0] * labels

@@ -47,9 +47,7 @@ def state_graph(
             edges.append(Edge(at, numbers[step.values], traces.step(step), (*sorted(broken),)))
         if progress is not None:
             progress(Progress(len(states), len(edges), depths[at], 0, 0.0))
-    shown, unexplored = (
-        traces.trace_with_steps(states, ()),
-        frozenset(at for at, state_depth in enumerate(depths) if state_depth == depth),
-    )
+    shown = traces.trace_with_steps(states, ())
+    unexplored = frozenset(at for at, state_depth in enumerate(depths) if state_depth == depth)
     parts = shown.variables, shown.states, (*depths,), initial, (*edges,), (*((*sorted(each),) for each in violated),)
     return StateGraph(system.model.modules.root.name, instance, *parts, unexplored)

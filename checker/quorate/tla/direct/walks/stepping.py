@@ -92,7 +92,9 @@ class Stepper:
 
         The run has at least one step, and none that a constraint cuts.
         """
-        system, runtime, g = self.system, self._runtime, self.system.graph
+        system = self.system
+        runtime = self._runtime
+        g = self.system.graph
         roots = system.roots()
         goal = Goal(ClaimLevel.IN_STEPS, g.conjunction([*roots.step_constraints, g.primed(condition)]), Stop.ALONE)
         stops = [Stop.IGNORED, Stop.NEVER, goal.stop]

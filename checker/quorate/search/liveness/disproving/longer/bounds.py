@@ -230,11 +230,9 @@ def bounds_of(interpreter: Interpreter, spec: ir.Spec, without_end: frozenset[st
     `spec` is its spec without limits, and `without_end` has its unbounded orders.
     """
     instance = interpreter.instance
-    sizes, given, kinds = (
-        instance.valuations[0].domains.sizes,
-        dict(instance.decl.limits),
-        {a.kind for a in spec.actions},
-    )
+    sizes = instance.valuations[0].domains.sizes
+    given = dict(instance.decl.limits)
+    kinds = {a.kind for a in spec.actions}
     unbounded = sorted(without_end)
     types = counted_types(spec, (spec.actions, spec.variables, spec.initially))
     counted = tuple(name for name in unbounded if ty.Order(name) in types)

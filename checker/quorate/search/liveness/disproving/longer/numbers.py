@@ -59,7 +59,9 @@ class NumberMeasures:
     """
 
     def __init__(self, spec: ir.Spec, world: Valuation, growing: Iterable[str]) -> None:
-        self._spec, self._valuation, self._growing = spec, world, {*growing, _OTHER}
+        self._spec = spec
+        self._valuation = world
+        self._growing = {*growing, _OTHER}
         self._types = {v.name: v.type for v in spec.variables} | {c.name: c.type for c in spec.constants}
         self._names: dict[int, _Term] = {}
         self.compared: set[float] = {0}
@@ -200,7 +202,8 @@ class NumberMeasures:
                     else _Term(max(a.slack, 1) * max(b.slack, 1))
                 )
             case ir.Size(whole) | ir.QueueLength(whole):
-                items, parts = self._term(whole), [*ty.types_in(whole.type, self._spec)]
+                items = self._term(whole)
+                parts = [*ty.types_in(whole.type, self._spec)]
                 if isinstance(whole, ir.Read):
                     return self._size_term(whole.type)
                 terms = [items, *(term for (record, _), term in self._fields.items() if record in parts)]
@@ -319,7 +322,8 @@ class NumberMeasures:
             return _Term(0, _OTHER)
         if isinstance(type_, ty.Quorum):
             return _Term(max(map(len, self._valuation.domains.families[type_.name]), default=0))
-        item, domains = type_.item if isinstance(type_, ty.Set) else type_, self._valuation.domains
+        item = type_.item if isinstance(type_, ty.Set) else type_
+        domains = self._valuation.domains
         if isinstance(item, ty.Int) or most == inf:
             return _Term(2 * most + 1)
 

@@ -25,10 +25,8 @@ class FormulaReach:
         self._spec, self._orders = spec, orders
         self._has_numbers = any(name in orders for name in unbounded_types(spec))
         conditions = (a.fairness.where for a in spec.actions if a.fairness is not None)
-        self._formulas, self._conditions = (
-            list(formulas),
-            [condition for condition in conditions if condition is not None],
-        )
+        self._formulas = list(formulas)
+        self._conditions = [condition for condition in conditions if condition is not None]
         self._definitions = {definition.name: definition.body for definition in spec.definitions}
         self._defined: dict[int, float] = {}
 

@@ -89,7 +89,8 @@ def unconfirmed_run(
 
 def _larger_bounds(bounds: Bounds, approx: ApproximateRun, base_bounds: dict[str, int]) -> dict[str, int]:
     """Return the `base_bounds`, and others with headroom for one element in each step of the approximate run."""
-    steps, given = len(approx.run.steps), instance_type_bounds(bounds.spec, bounds.instance.instance.decl)
+    steps = len(approx.run.steps)
+    given = instance_type_bounds(bounds.spec, bounds.instance.instance.decl)
     larger = base_bounds | {bound.name: bound.most + steps for bound in given}
     limits = {"timeouts": bounds.limits.get("timeouts"), "messages": "messages" in bounds.names and bounds.messages}
     return larger | {name: max(limit, steps) for name, limit in limits.items() if limit} or bounds.doubled_bounds
@@ -102,7 +103,9 @@ class _Replay:
     """
 
     def __init__(self, view: ClauseView, wider: ApproximateRun) -> None:
-        self._system, self._approx, self._states = view.system, wider, wider.run.states
+        self._system = view.system
+        self._approx = wider
+        self._states = wider.run.states
         self._valuation = view.target.valuation
         theirs = {variable.name: number for number, variable in enumerate(wider.instance.spec.variables)}
         self._shared = [
@@ -151,9 +154,11 @@ class _Replay:
 
         The copies of an action lead to the same states, but serve other fairness conditions. So its own copy is first.
         """
-        bounds, wanted = self._system.bounds, self._approx.run.steps[number]
+        bounds = self._system.bounds
+        wanted = self._approx.run.steps[number]
         theirs = self._approx.instance.spec.actions
-        name, copy = theirs[wanted.action].qualified, _copy_number(theirs, wanted.action)
+        name = theirs[wanted.action].qualified
+        copy = _copy_number(theirs, wanted.action)
         actions = [
             n for n, decl in enumerate(bounds.spec.actions) if decl.qualified == name and not bounds.forbids_action(n)
         ]

@@ -166,7 +166,8 @@ class _LoopTrial(LoopRuns):
 
     def classify_closed(self, run: RepeatedRun) -> Classification:
         """Classify a run that stops or comes back to a state. It must be fair with enough unused elements."""
-        bounds, loop = self.bounds, self.require_fair_loop(run, _loop_start(run), None)
+        bounds = self.bounds
+        loop = self.require_fair_loop(run, _loop_start(run), None)
         longer = self.with_headroom(run, bounds.orders)
         if longer is not None and not longer.is_closed:
             raise CannotFollow
@@ -199,12 +200,14 @@ class _LoopTrial(LoopRuns):
 
     def classify_periodic(self, short: RepeatedRun, guess: Period) -> Classification | None:
         """Classify a run that stays periodic for so many rounds that it does so forever. Otherwise return None."""
-        rounds, tops = int(guess.rounds), short.view.abstract_state(short.states[-1]).tops
+        rounds = int(guess.rounds)
+        tops = short.view.abstract_state(short.states[-1]).tops
         sizes = [top + rounds * by + int(guess.headroom) + SPARE + 1 for top, by in zip(tops, guess.shift, strict=True)]
         run = self.unroll_loop(len(short.rounds) - 1 + rounds, [*map(max, sizes, self.source.system.sizes)])
         if run.obstacle or run.is_closed:
             return None
-        long_period, used = find_period(run), [*enumerate(run.view.abstract_state(run.states[-1]).tops)]
+        long_period = find_period(run)
+        used = [*enumerate(run.view.abstract_state(run.states[-1]).tops)]
         used += (element for step in run.steps for element in run.system.facts.fact_of_choices(step).elements)
         if (
             long_period is None
@@ -246,7 +249,8 @@ class _LoopTrial(LoopRuns):
         whole = {name: size for name, size in bounds.orders.items() if name in bounds.whole_orders}
         if bounds.counted or not short.system.start.is_uniform or not whole.keys().isdisjoint(short.moving_orders):
             return None
-        run, start = self.with_headroom(short, whole) if whole else short, None
+        run = self.with_headroom(short, whole) if whole else short
+        start = None
         if run is None or run.moving_orders != short.moving_orders:
             return None
         try:
@@ -299,10 +303,12 @@ class _LoopTrial(LoopRuns):
 
     def classify_uncertain(self, run: RepeatedRun) -> OpenRun:
         """Classify as open a run that is fair so far, but is not shown to go on forever."""
-        rounds, counted = len(run.rounds) - 1, self.counted_rounds(run)
+        rounds = len(run.rounds) - 1
+        counted = self.counted_rounds(run)
         if rounds < MIN_ROUNDS:
             return self.open_as_untried(run.obstacle, run)
-        guess, cycle = find_period(run), max(3, self.cycle_of_remainders(run))
+        guess = find_period(run)
+        cycle = max(3, self.cycle_of_remainders(run))
         is_regular = (guess is not None or not (self.adapts or self.has_growing_numbers(run))) and cycle < rounds
         if not (is_regular and self.is_fair_lately(run, cycle)):
             # Many rounds show a strongly fair step that is neglected, and few show a weakly fair one that begins late.
@@ -349,7 +355,8 @@ class _LoopTrial(LoopRuns):
     def suggested_bounds(self, run: RepeatedRun) -> dict[str, int]:
         """Return bounds with headroom for twice the run, and for all that a guard may count."""
         counts = (0, number_measures(run).max_compared, self.counted_rounds(run))
-        bounds, least = self.bounds, int(max(candidate for candidate in counts if candidate < _MAX_ADVISED)) + SPARE
+        bounds = self.bounds
+        least = int(max(candidate for candidate in counts if candidate < _MAX_ADVISED)) + SPARE
         tops = dict(zip(bounds.counters, run.tops, strict=True))
         sizes = {n: max(min(2 * tops[n], _MAX_ADVISED), 2 * bounds.counters[n], least) + 1 for n in run.moving_orders}
         limits = {name: max(2 * count, least) for name, count in bounds.exceeded_limits(run.steps).items()}
@@ -385,7 +392,8 @@ class _LoopTrial(LoopRuns):
         system = run.system
 
         def is_due(group: Group) -> bool:
-            elements, action = system.group_parameters(group).elements, system.bounds.spec.actions[group[0]]
+            elements = system.group_parameters(group).elements
+            action = system.bounds.spec.actions[group[0]]
             if front is None or all(at < front[order] for order, at in elements):
                 return True
             has_table = any(system.start.is_table(parameter.type) for parameter in action.fair_parameters)

@@ -109,7 +109,8 @@ def ignores_the_end(run: RepeatedRun, order: str, rounds: int = _ROUNDS) -> bool
 
 def ignores_earlier_ends(run: RepeatedRun, order: str, rounds: int) -> bool:
     """Return whether the spec also ignores the end of each shorter order that fits the instance and the stem."""
-    tops, start = _greatest_elements(run, order), run.rounds[0]
+    tops = _greatest_elements(run, order)
+    start = run.rounds[0]
     lasts = range(max(run.system.bounds.orders[order] - 1, tops[start]), tops[run.rounds[rounds]])
     try:
         return all(_ignores_end_at(run, order, last, start) for last in lasts)
@@ -153,7 +154,10 @@ class _ShortLongComparison:
     """Pairs of a state with a short order and its counterpart in the system of a run."""
 
     def __init__(self, short: ClauseView, run: RepeatedRun, order: str) -> None:
-        self._short, self._long, self._order, self._attempt = short, run.view, order, run.attempt
+        self._short = short
+        self._long = run.view
+        self._order = order
+        self._attempt = run.attempt
         self._counterparts = Counterparts(short.system.interpreter, run.system)
 
     def reachable_pairs(self, starts: Collection[tuple[State, State]]) -> set[tuple[State, State]]:

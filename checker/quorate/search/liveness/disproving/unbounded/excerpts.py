@@ -32,7 +32,9 @@ class RunExcerpt:
     """
 
     def __init__(self, run: RepeatedRun, start: int, end: int) -> None:
-        self.view, self.run, self.start = run.view, Run(run.states[0], tuple(run.steps[:end])), start
+        self.view = run.view
+        self.run = Run(run.states[0], tuple(run.steps[:end]))
+        self.start = start
         self.is_lasso = run.is_closed and run.states[start] == run.states[end]
         bounds = run.system.bounds
         first, last = (run.view.abstract_state(run.states[run.rounds[at]]) for at in (len(run.rounds) // 2, -1))
@@ -48,7 +50,8 @@ class RunExcerpt:
         small = ClauseView(self.view.system.with_sizes(self.sizes.values()), self.view.target)
         again = replay_whole_run(self.run, small.system.interpreter)
         if again is not None and (not self.is_lasso or again.states[self.start] == again.states[-1]):
-            longer, goal = Counterparts(small.system.interpreter, self.view.system), self.view.violation.goal
+            longer = Counterparts(small.system.interpreter, self.view.system)
+            goal = self.view.violation.goal
             pairs = zip(again.states, self.run.states, strict=True)
             if all(longer.agree(state, real) and small.violation.goal(state) == goal(real) for state, real in pairs):
                 self.view, self.run = small, again

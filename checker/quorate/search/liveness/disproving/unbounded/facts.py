@@ -98,7 +98,8 @@ class FactReader:
             case ty.Map(key, item) if self.mentions(key):
                 return self._map_reader(key, item)
             case ty.Seq(index, item) if self.mentions(index):
-                length, entry = self.reader(index), self._entry_reader(index, item)
+                length = self.reader(index)
+                entry = self._entry_reader(index, item)
                 return lambda value: [
                     *length(len(value)),
                     *(entry(*numbered_item) for numbered_item in enumerate(value, start=1)),
@@ -129,7 +130,8 @@ class FactReader:
 
     def _map_reader(self, key: ty.Type, item: ty.Type) -> Reader:
         """Return a reader for the value at the last key, and the entries that differ from it."""
-        keys, entry = self.domains.values(key, self.domains.spec.span), self._entry_reader(key, item)
+        keys = self.domains.values(key, self.domains.spec.span)
+        entry = self._entry_reader(key, item)
         usual = self.reader(item)
         return lambda value: [
             *usual(value[-1]),
@@ -141,7 +143,8 @@ class FactReader:
 
         If a set of elements has the last one, the reader gives the elements that it lacks instead.
         """
-        member, ordered = self._single_fact_reader(item, Placement.STORED), self.domains.set_sorter(item)
+        member = self._single_fact_reader(item, Placement.STORED)
+        ordered = self.domains.set_sorter(item)
         if not isinstance(item, ty.Order):
             return lambda value: [member(member_value) for member_value in ordered(value)]
         every = range(self.domains.size(item))

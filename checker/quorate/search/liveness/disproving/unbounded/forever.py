@@ -68,7 +68,8 @@ class Period:
 
     def first_round(self, run: RepeatedRun) -> tuple[int, int]:
         """Return the first and last state of the first periodic round in which the goal is pending."""
-        start, violation = max(run.rounds[0], self.start), run.view.violation
+        start = max(run.rounds[0], self.start)
+        violation = run.view.violation
         while violation.premise is None and start > self.start and violation.assumed(run.states[start - 1]):
             start -= 1
         return start, start + self.length
@@ -134,7 +135,9 @@ def _required_rounds_and_headroom(
     One round changes facts about the elements of `window` rounds.
     """
     system, target = run.system, run.view.target
-    spec, start, orders = _without_idle_handlers(run), system.start, system.bounds.orders
+    spec = _without_idle_handlers(run)
+    start = system.start
+    orders = system.bounds.orders
     if system.bounds.counted or not start.is_uniform:
         return math.inf, math.inf
     assumed = (clause for p in spec.properties if p.kind == "assume" for clause in p.clauses)  # they can end an order
@@ -152,7 +155,8 @@ def _required_rounds_and_headroom(
         return FormulaReach(spec, formulas, names).distance(beside)
 
     moves = 0 if set(moving) <= orders.keys() else numbers.moves
-    unused, resting = distance(orders, 1), {name: size for name, size in orders.items() if name not in moving}
+    unused = distance(orders, 1)
+    resting = {name: size for name, size in orders.items() if name not in moving}
     if resting:  # their facts are finitely many, as in a loop of the instance
         unused = min(unused, max(distance(orders.keys() & moving, 1), headroom(spec, resting) or math.inf))
     return distance(moving, window + moves) + 2 * window, unused + moves

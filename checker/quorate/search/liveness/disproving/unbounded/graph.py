@@ -63,7 +63,9 @@ class AbstractGraph:
     """The graph for one target, as far as it is explored. Timeouts and messages can exceed their limits."""
 
     def __init__(self, view: ClauseView) -> None:
-        self.view, self.system, self.bounds = view, view.system, view.system.bounds
+        self.view = view
+        self.system = view.system
+        self.bounds = view.system.bounds
         self.nodes: list[Node] = []
         self._alike: dict[MergeKey, list[Node]] = {}
         self._inside: deque[Node] = deque()
@@ -95,7 +97,8 @@ class AbstractGraph:
         The target of the edge need not show that group.
         """
         after = edge.step.taken.state
-        here, there = self.view.abstract_state(node.state), self.view.abstract_state(after)
+        here = self.view.abstract_state(node.state)
+        there = self.view.abstract_state(after)
         if here.marks == there.marks or after == edge.target.state:
             return False
 
@@ -131,7 +134,8 @@ class AbstractGraph:
         used = (0,) * len(self.bounds.limits)
         node = Node(stem.start, self.view.key(stem.start, None), self._extent(stem.start, used), used, False, None)
         for step in stem.steps:
-            used, key = self._counts_after(node, step) or used, self.view.key(step.state, node.key)
+            used = self._counts_after(node, step) or used
+            key = self.view.key(step.state, node.key)
             node = Node(step.state, key, self._extent(step.state, used), used, False, (node, FairStep(step, None)))
         return node
 
@@ -156,7 +160,8 @@ class AbstractGraph:
 
         None if a limit of 0 excludes it, or it chooses a spare element.
         """
-        limits, label = self.limits[step.action], (step.action, *[(b.uid, value) for b, value in step.choices])
+        limits = self.limits[step.action]
+        label = (step.action, *[(b.uid, value) for b, value in step.choices])
         if label not in self._is_spare:
             chosen = self.system.facts.fact_of_choices(step).elements
             self._is_spare[label] = any(at >= self.system.sizes[order] - SPARE for order, at in chosen)
@@ -175,7 +180,8 @@ class AbstractGraph:
         None if the search does not go there.
         """
         parent = None if reached is None else reached[0]
-        key, outline = self.view.key(state, None if parent is None else parent.key), self.view.abstract_state(state)
+        key = self.view.key(state, None if parent is None else parent.key)
+        outline = self.view.abstract_state(state)
         if not key.pending and self.view.violation.premise is None:
             return None
         extent = self._extent(state, used)

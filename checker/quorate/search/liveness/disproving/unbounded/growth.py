@@ -60,10 +60,8 @@ def recurrent_start(run: RepeatedRun) -> int | None:
     """
     system, moving = run.system, run.moving_orders
     sizes = (cast(int, inf) if name in moving else n for name, n in zip(system.facts.orders, system.sizes, strict=True))
-    unbounded_instance, counters = (
-        system.bounds.interpreter_without_limits(sizes).instance,
-        _Counters(system.facts.domains, moving),
-    )
+    unbounded_instance = system.bounds.interpreter_without_limits(sizes).instance
+    counters = _Counters(system.facts.domains, moving)
     actions = [step.action for step in run.steps]
     for start in reversed(run.rounds[(len(run.rounds) - 1) // 2 : -1]):
         if actions[max(0, 2 * start - len(actions)) : start] != actions[start:] and start != run.rounds[-2]:
@@ -92,7 +90,8 @@ def _is_recurrent(
     gaps = zip(_value_gaps(counters.values(run.states[start])), strides, strict=True)
     widened_gaps = (gap + unknowns.polynomial_for(number) * stride for number, (gap, stride) in enumerate(gaps))
     first = state = unknowns.record_value(counters.with_values(run.states[start], [*accumulate(widened_gaps)]))
-    symbolic, steps = FairSteps(_RecordingInterpreter(unbounded_instance, unknowns)), list[EnabledStep]()
+    symbolic = FairSteps(_RecordingInterpreter(unbounded_instance, unknowns))
+    steps = list[EnabledStep]()
     for before, step in zip(run.states[start:], run.steps[start:], strict=False):
         place = [fair_step.taken for fair_step in run.system.steps_of_action(before, step.action)].index(step)
         choices = [
@@ -135,11 +134,9 @@ class _Counters:
     """Reads and replaces the values of some orders and unbounded types in states."""
 
     def __init__(self, domains: Domains, names: Collection[str]) -> None:
-        self._variables, self._names, self._by_parts = (
-            domains.spec.variables,
-            names,
-            ValueResizer(domains, domains).map_parts,
-        )
+        self._variables = domains.spec.variables
+        self._names = names
+        self._by_parts = ValueResizer(domains, domains).map_parts
 
     def values(self, state: State) -> list[Value]:
         """Return the distinct values, in ascending order."""

@@ -68,7 +68,8 @@ def _fair_loops(graph: AbstractGraph, component: dict[Node, list[ShiftEdge]], gr
     Each edge becomes a state of a `FairGraph`, since steps between the same nodes can lead to different real states.
     """
     view, nodes = graph.view, list(component)
-    place, edges = {node: n for n, node in enumerate(nodes)}, list[ShiftEdge]()
+    place = {node: n for n, node in enumerate(nodes)}
+    edges = list[ShiftEdge]()
     names = [
         {g: view.name(g, view.abstract_state(n.state)) for g in graph.system.enabled(n.state).groups} for n in nodes
     ]

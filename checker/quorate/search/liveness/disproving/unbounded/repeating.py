@@ -62,10 +62,12 @@ class LoopRuns:
 
         Its orders have at least these sizes. It begins no round after it has used its `share` of the remaining work.
         """
-        meter, sizes = self.attempt.meter, self.bounds.with_huge_numbers(sizes)
+        meter = self.attempt.meter
+        sizes = self.bounds.with_huge_numbers(sizes)
         end = meter.spent + share * meter.left
         while True:
-            view, run = ClauseView(self.system_of(tuple(sizes)), self.source.target), None
+            view = ClauseView(self.system_of(tuple(sizes)), self.source.target)
+            run = None
             try:
                 run = self.latest = RepeatedRun(view, self.candidate.start, self.source, self.attempt)
                 self.add_rounds(run, rounds, end)

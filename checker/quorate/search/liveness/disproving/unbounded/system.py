@@ -31,7 +31,9 @@ class UnboundedSystem(FairSteps):
     together."""
 
     def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0, meter: Meter | None = None) -> None:
-        self.bounds, self.sizes, self.detail = bounds, tuple(sizes), detail
+        self.bounds = bounds
+        self.sizes = tuple(sizes)
+        self.detail = detail
         self._meter = meter or Meter(sys.maxsize)
         super().__init__(MeteredInterpreter(bounds.interpreter_without_limits(self.sizes), self._meter))
         self.facts = FactReader(self.interpreter.instance.valuations[0].domains, tuple(bounds.counters))
@@ -140,7 +142,8 @@ class UnboundedSystem(FairSteps):
 
     def fixed_elements(self, valuation: int, binders: Iterable[ir.Binder], names: Env) -> frozenset[Element]:
         """Return the elements that constants and the names of a clause denote."""
-        constants, spec = self.interpreter.instance.valuations[valuation].constants, self.bounds.spec
+        constants = self.interpreter.instance.valuations[valuation].constants
+        spec = self.bounds.spec
         declared = (c for c in spec.constants if c.origin is not ir.Origin.BOUND)
         values = [(c.type, constants[c.name]) for c in declared if not self.start.is_table(c.type)]
         values += [(binder.type, names[binder.uid]) for binder in binders]

@@ -51,7 +51,10 @@ class RepeatedRun:
 
         Raises CannotFollow, OrderTooShort and `OBSTACLES`.
         """
-        self.view, self.system, self._source, self.attempt = view, view.system, source, attempt
+        self.view = view
+        self.system = view.system
+        self._source = source
+        self.attempt = attempt
         self.steps: list[EnabledStep] = []
         self.obstacle, self.has_guessed = "", False
         self._node, stem = start.stem()
@@ -112,7 +115,8 @@ class RepeatedRun:
     @property
     def spec(self) -> ir.Spec:
         """The spec with only the fair actions and those that the run takes."""
-        spec, taken = self.system.bounds.spec, {step.action for step in self.steps}
+        spec = self.system.bounds.spec
+        taken = {step.action for step in self.steps}
         return replace(spec, actions=tuple(a for number, a in enumerate(spec.actions) if a.fairness or number in taken))
 
     def _matches_node(self, state: State, before: MergeKey | None, node: Node) -> bool:
@@ -123,7 +127,8 @@ class RepeatedRun:
 
     def _steps_for(self, edge: ShiftEdge) -> list[FairStep]:
         """Return the steps of the action of an edge, with those of the same fairness group first."""
-        wanted, here = edge.step.group, self.view.abstract_state(self.states[-1])
+        wanted = edge.step.group
+        here = self.view.abstract_state(self.states[-1])
         name = wanted and self._source.name(wanted, self._source.abstract_state(self._node.state))
         steps = self.system.steps_of_action(self.states[-1], edge.step.taken.action)
         return sorted(steps, key=lambda step: (step.group and self.view.name(step.group, here)) != name)
@@ -183,7 +188,8 @@ class RepeatedRun:
 
         They have its choices, apart from elements, which may shift.
         """
-        wanted, label = self._source.system.facts.fact_of_choices(edge.step.taken), label_of(edge.step.taken)
+        wanted = self._source.system.facts.fact_of_choices(edge.step.taken)
+        label = label_of(edge.step.taken)
         steps = [s for s in self._steps_for(edge) if self.system.facts.fact_of_choices(s.taken).shape == wanted.shape]
         like = [step for step in steps if self._matches_node(step.taken.state, self._node.key, edge.target)]
         same = [step for step in steps if label_of(step.taken) == label]
@@ -230,7 +236,8 @@ class RepeatedRun:
 
         A later state in which no counter is smaller counts too.
         """
-        states, tops = [self.states[-1]], self.view.abstract_state(self.states[-1]).tops
+        states = [self.states[-1]]
+        tops = self.view.abstract_state(self.states[-1]).tops
         for state in states:  # the list grows
             self.attempt.count_state()
             if any(after is None or self._successors(after, actions) for after in self._successors(state, actions)):

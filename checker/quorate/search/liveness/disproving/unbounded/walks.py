@@ -72,7 +72,8 @@ class _FairWalker:
                 ):
                     return
                 edge = self._choose_edge(node, edges, waiting)
-            node, waiting = edge.target, [group for group in waiting if group != edge.step.group]
+            node = edge.target
+            waiting = [group for group in waiting if group != edge.step.group]
 
     def _approaches_goal(self, node: Node, target: Node) -> bool:
         """Return whether a step reaches the goal, or leads to where a fair step does."""

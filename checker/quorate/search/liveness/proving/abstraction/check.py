@@ -79,7 +79,9 @@ class _AbstractionAttempts:
     """Tries the abstractions of the system for one clause."""
 
     def __init__(self, system: ClauseSystem, meter: Meter) -> None:
-        self._system, self._meter, self._lines = system, meter, Lines()
+        self._system = system
+        self._meter = meter
+        self._lines = Lines()
         self._tracking_limits = {
             _LATEST if system.slow else _FEW
         }  # those that can help; slow steps wait for the latest
@@ -88,7 +90,8 @@ class _AbstractionAttempts:
 
     def try_all(self) -> bool:
         """Try each useful abstraction within its share of the work, and return whether one proves the clause."""
-        meter, costs = self._meter, dict[tuple[frozenset[int], _TrackingLimit], int]()
+        meter = self._meter
+        costs = dict[tuple[frozenset[int], _TrackingLimit], int]()
         shared, brief = int(_SHARED * meter.limit), int(_BRIEF * meter.limit)
         for precision, tracking in self._useful_abstractions():
             if costs.get(key := (precision.clocks, tracking), 0) < brief // 2:  # a greater gap at least doubles it
@@ -110,10 +113,8 @@ class _AbstractionAttempts:
                     yield Precision(gap), tracking
 
     def _proves_clause(self, precision: Precision, tracking: _TrackingLimit) -> bool:
-        network, growth = (
-            Network(self._system.spec, tracking.max_messages, latest=tracking.latest),
-            Growth(tracking.items),
-        )
+        network = Network(self._system.spec, tracking.max_messages, latest=tracking.latest)
+        growth = Growth(tracking.items)
         valuations = range(len(self._system.instance.valuations))
         try:
             return not any(

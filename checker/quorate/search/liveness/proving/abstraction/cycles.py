@@ -56,7 +56,10 @@ class _Component:
     """A strongly connected component, to which the rules of this module are applied."""
 
     def __init__(self, graph: Graph, part: _Part) -> None:
-        self._graph, self._part, self._system, self._network = graph, part, graph.system, graph.network
+        self._graph = graph
+        self._part = part
+        self._system = graph.system
+        self._network = graph.network
         self._edges = [(node, edge) for node, edges in part.items() for edge in edges]
         self._empties = any(edge.effect.emptied for _, edge in self._edges)
         self._rising, self._falling = set[Hashable](), set[Hashable]()
@@ -136,7 +139,8 @@ class _Component:
 
         They are not among the steps of the graph.
         """
-        idle, graph = defaultdict[Shape, set[_Distances]](set), self._graph
+        idle = defaultdict[Shape, set[_Distances]](set)
+        graph = self._graph
         for node in {(x.scene, x.may_set, *map(x.places.get, self._fixed)): x for x in self._part}.values():
             for message, receipts in (
                 graph.receipts(node.scene, messages) for _, messages in graph.may_sets.split_bits(node.may_set)
@@ -186,7 +190,8 @@ class _Component:
 
     def _is_never_received(self, node: Node, edge: Edge, message: Item) -> bool:
         """Return whether a message must arrive if it enters the may-set again and again, but is never received."""
-        far, is_reliable = self._distances(node, edge.move.zone, *message.points), self._is_reliable(message.shape.name)
+        far = self._distances(node, edge.move.zone, *message.points)
+        is_reliable = self._is_reliable(message.shape.name)
         if not is_reliable and (self._network.kind_of(message.shape).queues or not _is_bounded(far)):
             return False
         receipts = (

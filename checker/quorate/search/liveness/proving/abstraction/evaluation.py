@@ -111,7 +111,8 @@ class CaseEvaluator(Evaluator):
                 parts = [*map(compile_expr, items)]
                 return lambda s, e: self.set_of([part(s, e) for part in parts])
             case ir.Binary("in", item, whole) if self._has_numbers(item.type):
-                value, values = compile_expr(item), self.compile_set(whole)
+                value = compile_expr(item)
+                values = self.compile_set(whole)
                 return lambda s, e: _is_in(value(s, e), values(s, e))
             case (
                 ir.Length(whole)
@@ -155,7 +156,8 @@ class CaseEvaluator(Evaluator):
         whole, *others = children(expr)
         name = ir.Binder("whole", whole.type, None, expr.span)
         usual = super()._compile(rebuild(expr, [build.use(name), *others])) if isinstance(whole.type, t.Seq) else refuse
-        collection, method = self._compile(whole), _METHODS[type(expr)]
+        collection = self._compile(whole)
+        method = _METHODS[type(expr)]
         arguments = [
             cutoff_as_error(self._compile(operand)) for operand in others
         ]  # the end of an order must not hide a bad key
@@ -190,7 +192,8 @@ class CaseEvaluator(Evaluator):
         return counted
 
     def _compile_subsets(self, expr: ir.Subsets) -> Eval:
-        whole, subsets = self._compile(expr.operand), super()._compile_subsets(expr)
+        whole = self._compile(expr.operand)
+        subsets = super()._compile_subsets(expr)
 
         def counted(s: StateValues, e: Env) -> Value:
             self._cases.meter.spend(5 << len(whole(s, e)))
@@ -208,7 +211,8 @@ class CaseEvaluator(Evaluator):
             return reduce(lambda others, item: others | [item], items, ListSet(()))
 
     def choices(self, binder: ir.Binder) -> Callable[[StateValues, Env], Sequence[Value]]:
-        listed, spend = self._compile_sorted_members(binder.domain) or super().choices(binder), self._cases.meter.spend
+        listed = self._compile_sorted_members(binder.domain) or super().choices(binder)
+        spend = self._cases.meter.spend
 
         def counted(s: StateValues, e: Env) -> Sequence[Value]:
             values = listed(s, e)
@@ -221,7 +225,8 @@ class CaseEvaluator(Evaluator):
         """Compile a function that lists the members of a set in order, if it can be a `ListSet`. Otherwise None."""
         match domain:
             case ir.Node(type=t.Set(item)) if self._has_numbers(item) and not isinstance(domain, ir.Interval):
-                members, key = self.compile(domain), self.domains.sort_key(item)
+                members = self.compile(domain)
+                key = self.domains.sort_key(item)
                 return lambda s, e: sorted(members(s, e), key=key)
             case _:
                 return None

@@ -74,7 +74,10 @@ class ForgottenCollection(Opaque):
     """
 
     def __init__(self, contents: Contents, cases: Cases, length: Number | int | None) -> None:
-        self._contents, self._cases, self._length, self._version = contents, cases, length, object()
+        self._contents = contents
+        self._cases = cases
+        self._length = length
+        self._version = object()
 
     def check_type(self, declared: t.Type) -> None:
         if declared != self._contents.type:

@@ -70,7 +70,8 @@ class Node:
     @cached_property
     def places(self) -> dict[Hashable, Point]:
         """The numbers of the state. The place of a tracked message has its position among those of its shape."""
-        places, earlier = dict[Hashable, Point](), Counter[Shape]()
+        places = dict[Hashable, Point]()
+        earlier = Counter[Shape]()
         for item in filter(None, (self.scene.variables, self.names, *self.tracked)):
             owner = None if item is self.scene.variables else (item.shape, earlier[item.shape])
             places.update(((owner, place), x) for place, x in zip(item.shape.places, item.points, strict=True))
@@ -93,7 +94,10 @@ class Graph:
     """
 
     def __init__(self, system: ClauseSystem, world: int, layouts: Layouts, network: Network, growth: Growth) -> None:
-        self.system, self.network, self._layouts, self.meter = system, network, layouts, layouts.cases.meter
+        self.system = system
+        self.network = network
+        self._layouts = layouts
+        self.meter = layouts.cases.meter
         self.may_sets = MaySets(network.drained, self.meter)
         self.nodes: dict[Hashable, Node] = {}
         self._stepper = Stepper(system.instance, world, layouts, network, growth)
@@ -149,7 +153,8 @@ class Graph:
             for steps, tracked, _ in self._tracked_step_options(node) if node.tried == 0 else ():
                 for zone, effect in steps.cases:
                     self._add_step(node, steps.action, zone, effect, tracked, None)
-        scene, new = node.scene, node.may_set & ~node.tried & ~node.scene.idle
+        scene = node.scene
+        new = node.may_set & ~node.tried & ~node.scene.idle
         node.tried |= new
         for bit, pooled in self.may_sets.split_bits(new):
             message, receipts = self.receipts(scene, pooled)

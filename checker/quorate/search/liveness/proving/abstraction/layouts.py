@@ -82,7 +82,9 @@ class Layout:
     def __init__(
         self, ordered: Sequence[_OrderedUnknown], stale: Sequence[_StaleUnknown], gap: int, from_zero: Collection[int]
     ) -> None:
-        self.zone, self._gap, self._from_zero = Zone(), gap, from_zero
+        self.zone = Zone()
+        self._gap = gap
+        self._from_zero = from_zero
         self._points = defaultdict[int, list[Point]](list)
         self._regions: dict[int, list[Region]] = {}
         for line, distance, is_exact in ordered:
@@ -117,7 +119,10 @@ class Move:
     """One case of the layout after a step. `points` has, for each of its unknowns, the same number in `zone`."""
 
     def __init__(self, zone: Zone, layout: Layout, points: Sequence[Point], holes: Sequence[Point]) -> None:
-        self.zone, self.layout, self._points, self._holes = zone, layout, points, tuple(holes)
+        self.zone = zone
+        self.layout = layout
+        self._points = points
+        self._holes = tuple(holes)
         self._regions: dict[int, list[tuple[Region, Point, Point | None]]] = {}
 
     def rename_items(self, items: Iterable[Item]) -> Iterator[Item]:
@@ -200,7 +205,9 @@ class Layouts:
         cases.meter.spend(5 * len(holes))
         newest = dict(self._sorted(clocks))
         is_stale = [line in newest and cases.is_at_most(point.plus(gap), newest[line]) for line, point in holes]
-        ordered, points, renamed = list[_OrderedUnknown](), [ZERO], {}
+        ordered = list[_OrderedUnknown]()
+        points = [ZERO]
+        renamed = {}
         for line, point in self._sorted(hole for hole, stale in zip(holes, is_stale, strict=True) if not stale):
             is_first = not ordered or ordered[-1].line != line
             distance, is_exact = 0, False

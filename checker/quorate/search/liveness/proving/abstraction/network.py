@@ -78,7 +78,9 @@ class Network:
         self.drains = _is_acyclic(self._answers)
 
     def _kind(self, name: str, store: ir.VariableDecl) -> MessageKind:
-        spec, network, handlers = self._spec, self._spec.network_of(name), self._handlers[name]
+        spec = self._spec
+        network = self._spec.network_of(name)
+        handlers = self._handlers[name]
         takes_all = bool(handlers) and all(handler.fairness and _accepts_all(spec, handler) for handler in handlers)
         losses = {
             action.qualified

@@ -112,12 +112,14 @@ def _value_stripper(domains: Domains, type_: t.Type, growth: Growth | None) -> S
     if isinstance(type_, t.Record | t.Message):
         return tuple_stripper(domains, *(field_type for _, field_type in t.fields(spec, type_)), growth=growth)
     if (grows := can_grow(spec, type_)) and growth and (type_ in growth.forgotten or isinstance(type_, t.Map)):
-        contents, is_counted = Contents(domains, type_), isinstance(type_, t.Seq)
+        contents = Contents(domains, type_)
+        is_counted = isinstance(type_, t.Seq)
         return lambda value, points: _ForgottenShape(
             contents, _make_hole(length_of(value), points) if is_counted else None
         )
     item = t.component_types(type_)[-1]
-    inner, key = _value_stripper(domains, item, None if isinstance(type_, t.Set) else growth), domains.sort_key(item)
+    inner = _value_stripper(domains, item, None if isinstance(type_, t.Set) else growth)
+    key = domains.sort_key(item)
 
     def each_of(values: Value, points: list[Point]) -> tuple[Hashable, ...]:
         if grows and (growth is None or isinstance(values, ForgottenCollection) or len(values) > growth.max_items):

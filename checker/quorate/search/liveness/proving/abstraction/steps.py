@@ -70,7 +70,10 @@ class Stepper:
 
     def __init__(self, instance: Instance, world: int, layouts: Layouts, network: Network, growth: Growth) -> None:
         self._spec = spec = instance.spec
-        self._valuation, self._layouts, self._cases, self._network = world, layouts, layouts.cases, network
+        self._valuation = world
+        self._layouts = layouts
+        self._cases = layouts.cases
+        self._network = network
         self._domains = domains = UnboundedDomains.from_domains(instance.valuations[world].domains)
         self._evaluator = evaluator = CaseEvaluator(domains, state_readers(instance), layouts.cases)
         plain = tuple(replace(v, type=t.Bool()) if v.holds_messages else v for v in spec.variables)
@@ -87,7 +90,8 @@ class Stepper:
         }
         self._addressed = {message.name for message in spec.messages if message.receiver}
         self._groups = [tuple_stripper(domains, *(b.type for b in action.fair_parameters)) for action in spec.actions]
-        self._leaders, self._real_ends = fairness_representatives(spec), {*map(EndOf, node_orders(spec))}
+        self._leaders = fairness_representatives(spec)
+        self._real_ends = {*map(EndOf, node_orders(spec))}
         self._compiled: dict[int, Eval] = {}
 
     def _entry_count(self, type_: t.Type) -> int:
@@ -173,7 +177,9 @@ class Stepper:
             is_addressed = nodes and action.message in self._addressed
             return [env for env in bindings if not is_addressed or env[nodes[0].uid] == message.shape.value[-1]]
 
-        results, due, busy = list[tuple[Zone, Effect]](), list[set[Item]](), True
+        results = list[tuple[Zone, Effect]]()
+        due = list[set[Item]]()
+        busy = True
         is_excluded = action.qualified in self._spec.liveness[0].excluded
         for part, envs in cases.run_all_cases(zone, choices):
             due.append(set())
@@ -205,7 +211,8 @@ class Stepper:
                 kinds = {message.shape.name for message in sent}
                 is_certain = changes or (not emptied and not self._network.consumed.isdisjoint(kinds ^ taken))
                 only_adds = not (changes or emptied) and self._network.lasting.issuperset(kinds | taken)
-                new, group = self.variables(after) if changes else variables, self._group(number, state, names)
+                new = self.variables(after) if changes else variables
+                group = self._group(number, state, names)
                 effects.append(Effect(new, tuple(sent), frozenset(emptied), group, changes, is_certain, only_adds))
         return effects
 

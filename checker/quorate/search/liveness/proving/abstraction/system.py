@@ -117,7 +117,8 @@ class ClauseSystem:
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl) -> None:
         (property_,) = spec.liveness
         (self.clause,), self.assumed = property_.clauses, property_.assumed
-        actions, leaders = dict(enumerate(spec.actions)), fairness_representatives(spec)
+        actions = dict(enumerate(spec.actions))
+        leaders = fairness_representatives(spec)
         self.slow = frozenset(i for i, a in actions.items() if is_slow(a))
         self.awaited = (
             frozenset(i for i, a in actions.items() if a.fairness and not is_recurrence_action(a)) - self.slow

@@ -80,7 +80,9 @@ class Cases:
     """
 
     def __init__(self, meter: Meter, doubted: Callable[[int, int], None]) -> None:
-        self.zone, self.meter, self._on_split = Zone(), meter, doubted
+        self.zone = Zone()
+        self.meter = meter
+        self._on_split = doubted
         self._given: list[bool] = []
         self._answers: list[bool] = []
         self.guesses: dict[Hashable, Any] = {}  # what the current case has chosen for other unknown values
@@ -90,7 +92,8 @@ class Cases:
 
         The function must not call this method.
         """
-        results, todo = [], list[tuple[list[bool], int]]([([], -1)])
+        results = []
+        todo = list[tuple[list[bool], int]]([([], -1)])
         while todo:
             self.meter.spend(10)
             answers, changed = todo.pop()
@@ -208,7 +211,8 @@ class Number(Opaque):
     def __index__(self) -> int:
         """Return the exact value, if there are finitely many cases."""
         zone, minus = self._cases.zone, Point(self.minus)
-        least, greatest = -zone.max_difference(minus, self.point), zone.max_difference(self.point, minus)
+        least = -zone.max_difference(minus, self.point)
+        greatest = zone.max_difference(self.point, minus)
         return refuse() if greatest - least == inf else next(i for i in count(int(least)) if self <= i)
 
     __radd__ = __add__
