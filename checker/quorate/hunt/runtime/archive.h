@@ -33,7 +33,7 @@ typedef struct {
 
 #define NONE UINT32_MAX /* in place of the number of an entry or a feature */
 #define LEVELS 24       /* of a pool; runs with more costly steps share the last one */
-#define MAX_PENALISED 16 /* costly steps that count for the step penalty, so that its shift fits into a word */
+#define MOST_PENALISED 16 /* costly steps that count for the step penalty, so that its shift fits into a word */
 
 /* The features of a view, by the costly steps of their states. Costly ones are far more numerous, and would crowd out
  * the others. A feature that becomes cheaper also stays on its former level. */
@@ -134,7 +134,7 @@ static uint32_t any_feature(Archive *a, const Pool *pool, bool recent)
 /* The lower it is, the better the feature is as the start of a walk. */
 HOT double commonness(const Feature *feature, uint32_t step_penalty)
 {
-    uint32_t shift = step_penalty * (feature->cost.costly < MAX_PENALISED ? feature->cost.costly : MAX_PENALISED);
+    uint32_t shift = step_penalty * (feature->cost.costly < MOST_PENALISED ? feature->cost.costly : MOST_PENALISED);
     return (feature->starts + 1.0) * (feature->starts + 1.0) * feature->visits * (double)(UINT64_C(1) << shift);
 }
 

@@ -9,16 +9,16 @@
 #include "liveness/leads.h"
 
 #define WORK_FACTOR 20       /* the states that walks compute, for each step of the novelty search */
-#define MIN_IDLE 20000     /* work without a new state, after which a round can end early */
+#define LEAST_IDLE 20000     /* work without a new state, after which a round can end early */
 #define MEMORY_SHARE 3       /* the walks leave room for growing vectors, and for the search for fair runs */
 #define AGAIN_PERCENT 30     /* of the walks, which begin where an earlier one has passed */
 #define LOSING_PERCENT 60    /* of the walks, before which messages are lost */
 #define FAULT_PERCENT 50     /* of the walks in a round for leads alone, before which a fault happens */
-#define MAX_RANDOM_STEPS 24 /* before a walk, to make a goal pending */
+#define MOST_RANDOM_STEPS 24 /* before a walk, to make a goal pending */
 #define SHORT_WALK 250       /* steps; some walks are longer, because a protocol can take long to settle */
 #define LONG_WALK 4000
 #define SHORTENING_WORK 4000000
-#define MAX_FAILURES 5 /* attempts in a row that find no shorter run */
+#define MOST_FAILURES 5 /* attempts in a row that find no shorter run */
 
 /* A fair run: its states, the place at which its loop begins, and the target that it violates. See `forget_lasso`.
  * A lead has `passes` in place of a loop. */
@@ -113,10 +113,10 @@ static void go_to_rare_state(Round *r)
 static void take_random_steps(Round *r)
 {
     Novelty *n = &r->subgraph.novelty;
-    uint32_t least = chance(&n->archive.walk, 50) ? 0 : below(&n->archive.walk, MAX_RANDOM_STEPS / 3);
+    uint32_t least = chance(&n->archive.walk, 50) ? 0 : below(&n->archive.walk, MOST_RANDOM_STEPS / 3);
     draw_group(n);
     draw_odds(n);
-    for (uint32_t i = 0; i < MAX_RANDOM_STEPS && (i < least || pending_target(r) == NONE) && random_step(n); i++) step_on(r);
+    for (uint32_t i = 0; i < MOST_RANDOM_STEPS && (i < least || pending_target(r) == NONE) && random_step(n); i++) step_on(r);
 }
 
 /* Lose all messages in transit, or some of each kind. */
@@ -220,7 +220,7 @@ static void shorten(Round *r, uint32_t target)
 {
     Subgraph *s = &r->subgraph;
     uint64_t most = s->work + SHORTENING_WORK;
-    for (uint32_t failures = 0; failures < MAX_FAILURES && may_work(r, most, MEMORY_SHARE - 1);) {
+    for (uint32_t failures = 0; failures < MOST_FAILURES && may_work(r, most, MEMORY_SHARE - 1);) {
         uint32_t before = s->graph.loop_from;
         read_stem(r);
         vary_stem(r, s->graph.path[0], target, most);
@@ -262,8 +262,7 @@ static void collect_leads(Round *r)
     }
 }
 
-/* Exclude the loop of the last fair run. With `thinning`, also half of the others, so that the next run is less like
- * it. */
+/* Exclude the loop of the last fair run. With `thinning`, also half of the others, so that the next run is less like it. */
 static void bar_loops(Subgraph *s, bool thinning)
 {
     const FairGraph *g = &s->graph;
@@ -308,15 +307,14 @@ static int seek_lassos(Walk *walk)
         uint64_t before = s->growth;
         take_fair_walk(r);
         if (s->growth > before) last_new = s->work;
-        idle = s->work > 2 * last_new + MIN_IDLE;
+        idle = s->work > 2 * last_new + LEAST_IDLE;
     }
     bool has_lasso = collect_lassos(r);
     if (r->leads) collect_leads(r);
     return has_lasso ? STOPPED_FOUND : idle ? COMPLETE : STOPPED_STEPS;
 }
 
-/* `lassos` are zeroed, and so are the `leads`, unless NULL. Those that get states are results, however the round ends.
- * */
+/* `lassos` are zeroed, and so are the `leads`, unless NULL. Those that get states are results, however the round ends. */
 int fair_lassos(const Task *task, Counts *counts, const Strategy *strategy, const HuntedProperty *hunted, Lasso *lassos,
                 uint32_t most, Lasso *leads)
 {

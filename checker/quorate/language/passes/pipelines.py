@@ -3,8 +3,9 @@
 The result is a spec again, so all engines share these passes. Three kinds of work come before or after them:
 
 * `load` makes maps with large key types sparse (`sparse_maps/`).
-* A proof loads the spec again on the set of all sent messages, with total maps (`for_proof`, `transit_reads`), unless it
-  needs the messages in transit. Its steps may then require some constraints and bounds (`spec_for_every_size`).
+* A proof loads the spec again on the set of all sent messages, with total maps (`for_proof`, `transit_reads`),
+  unless it needs the messages in transit. Its steps may then require some constraints and bounds
+  (`spec_for_every_size`).
 * The check of liveness splits the result of `prepare_for_fair_graphs` by its clauses (`observers`, `recurrences`,
   `slow_steps`). The limits come last, because the search for livelocks beyond them needs each part without them.
 """

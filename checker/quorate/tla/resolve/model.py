@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import NamedTuple, TypeAlias
 
 from tree_sitter import Node
@@ -423,7 +424,7 @@ class Model(Reader):
             inner = scope.child_scope(binders)
             is_list = body.type in ("conj_list", "disj_list")
             parameters = (*binders.values(),)
-            read = lambda: self.read_expr(body, inner)
+            read = partial(self.read_expr, body, inner)
             return Definition(name, parameters, read, span, local, is_list=is_list, is_in_java=scope.module.is_in_java)
         return self._read_function(name, node, scope)
 

@@ -1,6 +1,6 @@
 /* Random changes to the states of a block.
  *
- * They give the mutated states of strength.py, the variants of variants.py, and the constants of worlds.py.
+ * They give the mutated states of strength.py, the variants of variants.py, and the constants of valuations.py.
  */
 #ifndef CHANGES_H
 #define CHANGES_H

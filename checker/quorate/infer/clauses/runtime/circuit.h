@@ -13,7 +13,7 @@
 
 #define LANES 256 /* states of a block */
 #define LANE_WORDS (LANES / 64)
-#define MAX_KEYS 6     /* of a table */
+#define MOST_KEYS 6     /* of a table */
 #define MOST_REGISTERS 64 /* the holes of an atom, then the variables of its quantifiers */
 #define LOOP_SLOTS 512    /* of the cache of a block */
 #define EACH_LANE for (int i = 0; i < LANES; i++)
@@ -35,7 +35,7 @@ enum { OF_VARIABLE, OF_CONSTANT, FIXED };
 typedef struct {
     int32_t owner;
     int32_t values; /* their domain */
-    int32_t keys, domain[MAX_KEYS];
+    int32_t keys, domain[MOST_KEYS];
 } Table;
 
 /* The result of a loop, for one choice of the registers that it reads. Many atoms and clauses share their loops. */

@@ -1,9 +1,7 @@
 /* The cheapest empty cubes that a given state satisfies, as minimal hitting sets.
  *
- * Such a cube is a subset of a row of that state, and has a literal that is false in each row of the samples. The
- * search
- * branches on the literals that are false in the nearest known row that satisfies the cube so far. If no known row
- * does,
+ * Such a cube is a subset of a row of that state, and has a literal that is false in each row of the samples. The search
+ * branches on the literals that are false in the nearest known row that satisfies the cube so far. If no known row does,
  * the samples are searched for one. So only few of their rows are ever computed.
  *
  * This is an implicit hitting set problem (Moreno-Centeno and Karp, 2013). The branching follows MMCS (Murakami and
@@ -15,11 +13,11 @@
 
 #include "templates.h"
 
-#define MAX_COST 160     /* of a cube; it must fit into a byte */
-#define MAX_OTHERS 4     /* states that guide one search */
+#define MOST_COST 160     /* of a cube; it must fit into a byte */
+#define MOST_OTHERS 4     /* states that guide one search */
 #define MOST_CHOICES 1024 /* of the variables in another state; with more, every cube counts as satisfied in it */
-#define MAX_FACTS 4096   /* of one family; more are not kept */
-#define OTHER_WORDS (MAX_OTHERS * MOST_CHOICES / 64)
+#define MOST_FACTS 4096   /* of one family; more are not kept */
+#define OTHER_WORDS (MOST_OTHERS * MOST_CHOICES / 64)
 
 /* The number of known rows among which the nearest is chosen, by the cost that is left for more literals. A nearer row
  * gives fewer branches. That is worth a longer comparison only if each branch can still have many literals. */
@@ -34,8 +32,8 @@
 
 typedef struct {
     Cube cube;
-    int32_t cost, family[MAX_LITERALS];
-    uint8_t variable[MAX_LITERALS][MAX_HOLES];
+    int32_t cost, family[MOST_LITERALS];
+    uint8_t variable[MOST_LITERALS][MOST_HOLES];
 } Result;
 
 /* Whether an atom is true, and the cost of saying so. The cost is 0 while it is unknown. */
@@ -43,13 +41,11 @@ typedef struct {
     uint8_t cost, sign;
 } Fact;
 
-/* The first lane of `state` is the state to exclude, and up to 63 others are its variants. A literal costs its cost,
- * the
- * extra cost of its family, and `unstable` for each variant in which it is false for the same choice of the variables.
- * A
+/* The first lane of `state` is the state to exclude, and up to 63 others are its variants. A literal costs its cost, the
+ * extra cost of its family, and `unstable` for each variant in which it is false for the same choice of the variables. A
  * cube costs the sum of these, and `penalty` for each of the `others` that does not satisfy it for any choice. */
 typedef struct {
-    const Block *state, *others[MAX_OTHERS];
+    const Block *state, *others[MOST_OTHERS];
     const uint8_t *extra_costs;
     Fact **facts; /* for each family: NULL, or one for each choice of its holes */
     Result *results;
@@ -72,10 +68,10 @@ typedef struct {
     Progress *progress;
     Cube cube;
     int32_t bound, cheapest;
-    size_t first_word[MAX_OTHERS + 1]; /* of each other state in a truth */
-    int32_t costs[2 * MAX_ATOMS];
-    size_t words_within[MAX_COST + 1];
-    uint64_t within[MAX_COST + 1][ROW_WORDS]; /* the literals up to each cost */
+    size_t first_word[MOST_OTHERS + 1]; /* of each other state in a truth */
+    int32_t costs[2 * MOST_ATOMS];
+    size_t words_within[MOST_COST + 1];
+    uint64_t within[MOST_COST + 1][ROW_WORDS]; /* the literals up to each cost */
 } Search;
 
 static bool is_over(const Search *s)
@@ -84,8 +80,7 @@ static bool is_over(const Search *s)
            || s->query->result_count == s->query->result_capacity;
 }
 
-/* --- other states --------------------------------------------------------------------------------------------------
- * */
+/* --- other states -------------------------------------------------------------------------------------------------- */
 
 static size_t choices_in(const Template *t, const Block *block)
 {
@@ -99,7 +94,7 @@ static void fill_truth(Search *s, int32_t literal, const Block *other, uint64_t 
     const Template *t = s->template;
     const Atom *atom = &t->atoms[literal / 2];
     Evaluation e = {.circuit = s->samples->circuit, .block = other};
-    int32_t choice[MAX_VARIABLES] = {0}, weight[MAX_VARIABLES], own = 1, place = 0;
+    int32_t choice[MOST_VARIABLES] = {0}, weight[MOST_VARIABLES], own = 1, place = 0;
     for (int32_t v = 0; v < t->variables; v++) {
         weight[v] = atom->uses >> v & 1 ? own : 0;
         if (weight[v]) own *= other->size[t->domain[v]];
@@ -152,8 +147,7 @@ static int32_t added_cost(Search *s, int32_t literal, const uint64_t *before, ui
     return cost;
 }
 
-/* --- the search ----------------------------------------------------------------------------------------------------
- * */
+/* --- the search ---------------------------------------------------------------------------------------------------- */
 
 static void report_if_minimal(Search *s, int32_t cost)
 {
@@ -165,7 +159,7 @@ static void report_if_minimal(Search *s, int32_t cost)
         if (fewer.count && is_empty(s->samples, s->template, &fewer)) return;
         const Atom *atom = &s->template->atoms[cube->literal[l] / 2];
         result.family[l] = atom->family;
-        memcpy(result.variable[l], atom->variable, MAX_HOLES);
+        memcpy(result.variable[l], atom->variable, MOST_HOLES);
     }
     if (!is_over(s)) s->query->results[s->query->result_count++] = result;
 }
@@ -208,7 +202,7 @@ static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, co
         return;
     size_t words = s->words_within[left], known = known_words(t);
     for (size_t i = 0; i < words; i++) allowed[i] = permitted[i] & s->within[left][i];
-    bool deeper = cube->count + 1 < MAX_LITERALS;
+    bool deeper = cube->count + 1 < MOST_LITERALS;
     nearest_difference(s, witnesses, allowed, words,
                        !deeper || left < SHALLOW_BELOW ? SHALLOW_ROWS : left < MEDIUM_BELOW ? MEDIUM_ROWS : KNOWN_ROWS,
                        branches);
@@ -244,20 +238,20 @@ static Fact fact_of(Search *s, const Atom *atom, const int32_t *choice)
         size_t size = (size_t)q->state->size[family->domain[h]];
         place = place * size + (size_t)choice[atom->variable[h]], count *= size;
     }
-    if (!q->facts[atom->family] && count <= MAX_FACTS) q->facts[atom->family] = calloc(count, sizeof(Fact));
+    if (!q->facts[atom->family] && count <= MOST_FACTS) q->facts[atom->family] = calloc(count, sizeof(Fact));
     Fact spare = {0}, *fact = q->facts[atom->family] ? &q->facts[atom->family][place] : &spare;
     if (fact->cost) return *fact;
     Evaluation e = {.circuit = s->samples->circuit, .block = q->state};
     bind(s->samples, &e, atom, choice);
-    *fact = (Fact){MAX_COST, 0};
+    *fact = (Fact){MOST_COST, 0};
     if (value_in_lane(&e, family->guard)) {
         fact->sign = (uint8_t)value_in_lane(&e, family->gate);
         int32_t cost = family->cost[fact->sign] + q->extra_costs[atom->family];
-        if (cost < MAX_COST && q->state->count > 1) {
+        if (cost < MOST_COST && q->state->count > 1) {
             uint64_t lost = ~where_true(&e, family->literal[fact->sign]).word[0] & all_lanes(q->state).word[0];
             cost += q->unstable * __builtin_popcountll(lost);
         }
-        fact->cost = (uint8_t)(cost < MAX_COST ? cost : MAX_COST);
+        fact->cost = (uint8_t)(cost < MOST_COST ? cost : MOST_COST);
     }
     charge(s->samples, &e);
     return *fact;
@@ -270,7 +264,7 @@ static int32_t sort_literals(Search *s, const int32_t *choice)
     int32_t atoms = 0, a = 0, most = s->bound < s->query->max_literal_cost ? s->bound : s->query->max_literal_cost;
     for (int32_t cost = 0; cost <= s->bound; cost++) memset(s->within[cost], 0, ((size_t)t->listed + 31) / 32 * 8);
     memset(s->words_within, 0, sizeof s->words_within);
-    s->cheapest = MAX_COST;
+    s->cheapest = MOST_COST;
     for (; a < t->listed && least_cost(&s->samples->families[t->atoms[a].family]) <= most; a++) {
         int32_t rest = t->atoms[a].needs + 1 == 1 << t->variables ? 0 : least_cost(s->samples->families);
         if (least_cost(&s->samples->families[t->atoms[a].family]) + rest > s->bound) {
@@ -295,8 +289,7 @@ static int32_t sort_literals(Search *s, const int32_t *choice)
     return atoms;
 }
 
-/* Search the rows in which the variables of each domain ascend. Others give the same cubes, or those of fewer
- * variables. */
+/* Search the rows in which the variables of each domain ascend. Others give the same cubes, or those of fewer variables. */
 static void search_rows(Search *s, int32_t *choice, int32_t v)
 {
     Template *t = s->template;
@@ -314,9 +307,8 @@ static void search_rows(Search *s, int32_t *choice, int32_t v)
     extend(s, s->bound, 0, (1u << t->variables) - 1, s->within[s->bound], everywhere);
 }
 
-/* Add to the results the minimal empty cubes that the state satisfies, that need all variables of the template, and
- * cost at
- * most `bound`, which is less than MAX_COST. */
+/* Add to the results the minimal empty cubes that the state satisfies, that need all variables of the template, and cost at
+ * most `bound`, which is less than MOST_COST. */
 void search(Samples *samples, Template *t, Query *query, Progress *p, int32_t bound)
 {
     Search *s = resized(samples, NULL, sizeof *s);
@@ -327,7 +319,7 @@ void search(Samples *samples, Template *t, Query *query, Progress *p, int32_t bo
         size_t count = choices_in(t, query->others[o]);
         s->first_word[o + 1] = s->first_word[o] + (count <= MOST_CHOICES ? (count + 63) / 64 : 0);
     }
-    search_rows(s, (int32_t[MAX_VARIABLES]){0}, 0);
+    search_rows(s, (int32_t[MOST_VARIABLES]){0}, 0);
     free(s);
 }
 

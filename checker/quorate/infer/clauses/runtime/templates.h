@@ -1,9 +1,7 @@
 /* Templates, and the test of cubes in the sampled states.
  *
- * A template is a list of variables. Its atoms are the families with a variable in each hole. Literal 2a says that atom
- * a
- * is defined and false, and 2a + 1 that it is defined and true. A cube is a conjunction of literals. If no sampled
- * state
+ * A template is a list of variables. Its atoms are the families with a variable in each hole. Literal 2a says that atom a
+ * is defined and false, and 2a + 1 that it is defined and true. A cube is a conjunction of literals. If no sampled state
  * satisfies it for any choice of the variables, it is empty, and its negation is a candidate clause.
  */
 #ifndef TEMPLATES_H
@@ -11,11 +9,11 @@
 
 #include "circuit.h"
 
-#define MAX_VARIABLES 8
-#define MAX_HOLES 8
-#define MAX_LITERALS 8 /* of a cube */
-#define MAX_ATOMS 2048 /* of a template */
-#define ROW_WORDS (2 * MAX_ATOMS / 64)
+#define MOST_VARIABLES 8
+#define MOST_HOLES 8
+#define MOST_LITERALS 8 /* of a cube */
+#define MOST_ATOMS 2048 /* of a template */
+#define ROW_WORDS (2 * MOST_ATOMS / 64)
 #define KNOWN_ROWS 1024 /* more refute more cubes without the samples, but make each test slower */
 #define KNOWN_WORDS (KNOWN_ROWS / 64)
 #define ATOM_WORK 24    /* an estimate of the fixed work to evaluate an atom in a block */
@@ -30,25 +28,24 @@ typedef struct {
     int32_t guard, gate, literal[2]; /* gates; those of the literals include the guard */
     int32_t cost[2], twins;
     int32_t compared; /* a bit for each hole that is by itself a side of a comparison */
-    int32_t holes, domain[MAX_HOLES];
+    int32_t holes, domain[MOST_HOLES];
 } Family;
 
-/* A variable that is only compared once says nothing. So an atom `needs` those that it `uses` in another way, or twice.
- * */
+/* A variable that is only compared once says nothing. So an atom `needs` those that it `uses` in another way, or twice. */
 typedef struct {
     int32_t family;
-    uint8_t variable[MAX_HOLES], uses, needs;
+    uint8_t variable[MOST_HOLES], uses, needs;
 } Atom;
 
 typedef struct {
     int32_t count;
-    int32_t literal[MAX_LITERALS];
+    int32_t literal[MOST_LITERALS];
 } Cube;
 
 /* A row has a bit for each literal: its truth in one state for one choice of the variables. The template keeps the rows
  * that have refuted cubes, and the same bits by columns. */
 typedef struct {
-    int32_t variables, domain[MAX_VARIABLES];
+    int32_t variables, domain[MOST_VARIABLES];
     int32_t listed, atom_count; /* rows have only the first `atom_count` of the atoms, as long as these are enough */
     Atom *atoms;
     size_t words, refutations;
@@ -94,8 +91,7 @@ static void charge(Samples *s, Evaluation *e)
     e->work = 0;
 }
 
-/* --- atoms ---------------------------------------------------------------------------------------------------------
- * */
+/* --- atoms --------------------------------------------------------------------------------------------------------- */
 
 static int32_t least_cost(const Family *f) { return f->cost[0] < f->cost[1] ? f->cost[0] : f->cost[1]; }
 
@@ -114,15 +110,15 @@ static void add_atoms(Template *t, const Family *family, Atom atom, int32_t hole
     }
     int order = memcmp(atom.variable, atom.variable + hole / 2, (size_t)hole / 2);
     if ((family->twins == ORDERED && !order) || (family->twins == SYMMETRIC && order >= 0)) return;
-    if (t->listed < MAX_ATOMS) t->atoms[t->listed++] = atom;
+    if (t->listed < MOST_ATOMS) t->atoms[t->listed++] = atom;
 }
 
 /* Families are in ascending order of cost, so atoms are, too. */
 static bool has_atoms(Samples *s, Template *t)
 {
     if (t->atoms) return true;
-    if (!(t->atoms = resized(s, NULL, MAX_ATOMS * sizeof *t->atoms))) return false;
-    for (int32_t f = 0; f < s->family_count && t->listed < MAX_ATOMS; f++) add_atoms(t, &s->families[f], (Atom){.family = f}, 0);
+    if (!(t->atoms = resized(s, NULL, MOST_ATOMS * sizeof *t->atoms))) return false;
+    for (int32_t f = 0; f < s->family_count && t->listed < MOST_ATOMS; f++) add_atoms(t, &s->families[f], (Atom){.family = f}, 0);
     t->atoms = resized(s, t->atoms, (size_t)t->listed * sizeof *t->atoms);
     s->work += (uint64_t)s->family_count;
     return true;
@@ -175,8 +171,7 @@ static void fill_row(Samples *s, const Template *t, Evaluation *e, const int32_t
     }
 }
 
-/* --- witnesses of cubes --------------------------------------------------------------------------------------------
- * */
+/* --- witnesses of cubes -------------------------------------------------------------------------------------------- */
 
 /* The search for a state of one block, and a choice of the variables, that satisfy a cube. */
 typedef struct {
@@ -184,9 +179,9 @@ typedef struct {
     const Template *template;
     const Cube *cube;
     Evaluation e;
-    int32_t order[MAX_VARIABLES], variables; /* those that the cube uses */
-    int32_t due[MAX_LITERALS];               /* the number of variables after which a literal can be evaluated */
-    int32_t choice[MAX_VARIABLES];
+    int32_t order[MOST_VARIABLES], variables; /* those that the cube uses */
+    int32_t due[MOST_LITERALS];               /* the number of variables after which a literal can be evaluated */
+    int32_t choice[MOST_VARIABLES];
     Lanes *all; /* NULL, or it collects the states of all witnesses */
 } Witness;
 
@@ -194,7 +189,7 @@ static Witness witness_of(Samples *s, const Template *t, const Cube *cube)
 {
     Witness w = {.samples = s, .template = t, .cube = cube, .e.circuit = s->circuit};
     for (uint32_t chosen = 0, done = 0; done + 1 < 1u << cube->count;) {
-        int32_t next = 0, fewest = MAX_VARIABLES + 1;
+        int32_t next = 0, fewest = MOST_VARIABLES + 1;
         for (int32_t l = 0; l < cube->count; l++) {
             int32_t more = __builtin_popcount(t->atoms[cube->literal[l] / 2].uses & ~chosen);
             if (!(done >> l & 1) && more < fewest) next = l, fewest = more;
@@ -241,8 +236,7 @@ static bool is_in_block(Witness *w, Block *block)
     return complete(w, 0, all_lanes(block));
 }
 
-/* --- known rows ----------------------------------------------------------------------------------------------------
- * */
+/* --- known rows ---------------------------------------------------------------------------------------------------- */
 
 static size_t known_words(const Template *t) { return t->refutations < KNOWN_ROWS ? (t->refutations + 63) / 64 : KNOWN_WORDS; }
 

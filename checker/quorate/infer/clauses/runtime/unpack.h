@@ -5,7 +5,7 @@
 #include "circuit.h"
 #include "values.h"
 
-#define MAX_SLOTS 127
+#define MOST_SLOTS 127
 #define FIRST_LARGE 112
 
 /* See `Form` in blocks.py. */
@@ -13,8 +13,7 @@ enum { IGNORED, SCALAR, OPTION, RECORD, MAP, SEQUENCE, BIT_SET, SLOTS_OF_BITS, S
 
 /* A shape. Its parts are `parts[child]` and those after it. `codes` is 0 if it is wide. `count` is the number of its
  * fields, keys or possible items, and `head` the width of the length of a list.
- * COPIES are in `count` lists of `bits` each. An `entry` has a message of `payload` bits, then the tag `low` of its
- * kind. */
+ * COPIES are in `count` lists of `bits` each. An `entry` has a message of `payload` bits, then the tag `low` of its kind. */
 typedef struct {
     uint64_t codes;
     int32_t form, table, domain, child, count, bits, head, low, entry, payload;
@@ -62,7 +61,7 @@ static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at
 static void fill_slot(Unpacker *u, const Part *set, int32_t slot, const uint64_t *row, size_t at, size_t cell)
 {
     int32_t *size = &u->block->size[set->domain];
-    if (slot >= MAX_SLOTS) return;
+    if (slot >= MOST_SLOTS) return;
     if (slot >= *size) *size = slot + 1;
     cell = cell * (size_t)*size + (size_t)slot;
     put_cell(u, set, cell, 1);
@@ -72,7 +71,7 @@ static void fill_slot(Unpacker *u, const Part *set, int32_t slot, const uint64_t
 static void unpack_copies(Unpacker *u, const Part *bag, const uint64_t *row, size_t at)
 {
     for (int32_t list = 0, slot = 0; list < bag->count; list++, at += (size_t)bag->bits)
-        for (size_t k = 0, length = load(row, at, bag->head); k < length && slot < MAX_SLOTS; k++) {
+        for (size_t k = 0, length = load(row, at, bag->head); k < length && slot < MOST_SLOTS; k++) {
             size_t start = at + (size_t)bag->head + k * (size_t)bag->entry;
             if (load(row, start + (size_t)bag->payload, bag->entry - bag->payload) != (uint64_t)bag->low) continue;
             put_cell(u, &u->packing->parts[bag->child + 1], (size_t)slot, (int64_t)k);

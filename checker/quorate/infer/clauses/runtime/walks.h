@@ -9,7 +9,7 @@
 #include "walker.h"
 
 #define COUNTERS (1 << 18) /* shared by all views; with fewer, more rare values collide with common ones */
-#define MAX_CANDIDATES 12 /* states of which the rarest is continued; more make the sample deeper, but less varied */
+#define MOST_CANDIDATES 12 /* states of which the rarest is continued; more make the sample deeper, but less varied */
 #define RESTART_ONE_IN 4   /* of the walks begin in a start state, so that the sample has shallow states too */
 #define KEEP_ONE_IN 6      /* of the states of a walk are kept, because neighbours refute nearly the same clauses */
 #define IDLE_WALKS 400     /* without a new state, after which the instance counts as exhausted */
@@ -88,7 +88,7 @@ static const uint64_t *origin(Sampler *s)
     const Sampling *task = s->task;
     const uint64_t *best = task->starts + below(s, (uint32_t)task->start_count) * s->words;
     double most = -1;
-    for (uint32_t candidates = task->count && below(s, RESTART_ONE_IN) ? 1 + below(s, MAX_CANDIDATES) : 0; candidates;
+    for (uint32_t candidates = task->count && below(s, RESTART_ONE_IN) ? 1 + below(s, MOST_CANDIDATES) : 0; candidates;
          candidates--) {
         const uint64_t *state = task->states + below(s, (uint32_t)task->count) * s->words;
         double rare = rarity(s, state);
@@ -111,8 +111,7 @@ static bool attempt(Sampler *s, uint32_t action)
     return taken;
 }
 
-/* Take a step, if there is one. A costly step is taken only with the odds 1 to `costly_odds`, or if there is no other.
- * */
+/* Take a step, if there is one. A costly step is taken only with the odds 1 to `costly_odds`, or if there is no other. */
 static bool step(Sampler *s, uint32_t costly_odds)
 {
     uint32_t actions = s->task->model->actions, put_off = actions;
@@ -157,8 +156,7 @@ static void walk(Sampler *s)
     keep(s);
 }
 
-/* Add states to the sample until it has `wanted`, or no new ones are found. The result is false if there is no memory.
- * */
+/* Add states to the sample until it has `wanted`, or no new ones are found. The result is false if there is no memory. */
 bool sample(Sampling *task)
 {
     size_t words = task->model->words, actions = task->model->actions, slots = 2;

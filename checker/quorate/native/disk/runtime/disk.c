@@ -7,7 +7,7 @@
 #include "merge.h"
 #include "sort.h"
 
-#define MAX_AT_ONCE 256 /* states that are expanded between two looks at the limits */
+#define MOST_AT_ONCE 256 /* states that are expanded between two looks at the limits */
 
 uint64_t disk_view_at(Job *job)
 {
@@ -51,8 +51,7 @@ void disk_begin(Job *job, Search *search)
     if (search->stopped) fail(job, search->outcome == STOPPED_CAPACITY ? LISTS_TOO_SHORT : ENOMEM, 0);
 }
 
-/* Add states that another search has found. They get the link of an initial state, which says nothing about a parent.
- * */
+/* Add states that another search has found. They get the link of an initial state, which says nothing about a parent. */
 void disk_adopt(Job *job, Search *search, const uint8_t *states, uint64_t count)
 {
     search->options.starts = states;
@@ -60,8 +59,7 @@ void disk_adopt(Job *job, Search *search, const uint8_t *states, uint64_t count)
     disk_begin(job, search);
 }
 
-/* Expand the rows [first, end). If the table becomes full, their steps are not counted, and they must be expanded
- * again.
+/* Expand the rows [first, end). If the table becomes full, their steps are not counted, and they must be expanded again.
  * Their successors and findings can stay: these are sets and minima. */
 static bool expand_rows(Reader *r, Worker *w, uint64_t first, uint64_t end)
 {
@@ -77,8 +75,7 @@ static bool expand_rows(Reader *r, Worker *w, uint64_t first, uint64_t end)
     return false;
 }
 
-/* Expand rows from `first` on, until `end`, until the table is full, or for `duration` milliseconds. Returns the
- * position
+/* Expand rows from `first` on, until `end`, until the table is full, or for `duration` milliseconds. Returns the position
  * of the first row that is not expanded, which is after `first`. */
 uint64_t disk_expand(Job *job, Search *search, const File *file, uint64_t first, uint64_t end, uint64_t duration)
 {
@@ -86,7 +83,7 @@ uint64_t disk_expand(Job *job, Search *search, const File *file, uint64_t first,
     uint64_t at = first;
     double until = now() + 1e-3 * (double)duration;
     search->active = 1;
-    for (uint64_t count = 1; at < end; count = count < MAX_AT_ONCE ? 2 * count : count) {
+    for (uint64_t count = 1; at < end; count = count < MOST_AT_ONCE ? 2 * count : count) {
         if (count > end - at) count = end - at;
         if (!expand_rows(&reader, search->workers, at, at + count)) break;
         at += count;

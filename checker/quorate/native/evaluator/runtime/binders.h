@@ -1,7 +1,6 @@
 /* The operations that bind names: calls and loops.
  *
- * A loop puts each item of its first operand into the register `a`. If a bound cuts the body for one item, the loop
- * goes
+ * A loop puts each item of its first operand into the register `a`. If a bound cuts the body for one item, the loop goes
  * on, so that the bound does not hide an undefined operation at another item.
  */
 #ifndef BINDERS_H
@@ -118,7 +117,7 @@ OPERATION(extreme)
     return failure ? failure : winners == 1 ? best : UNDEFINED;
 }
 
-#define MAX_REACHED (1 << 14) /* the time for a closure is quadratic */
+#define MOST_REACHED (1 << 14) /* the time for a closure is quadratic */
 
 /* The least set with the items, and with the set that the body gives for each of its elements. */
 OPERATION(closure)
@@ -138,7 +137,7 @@ OPERATION(closure)
             while (known < heap.top && *known != *item) known++;
             work += (uint64_t)(known - first) / 4;
             if (known == heap.top) add(*item);
-            if (heap.top - first > MAX_REACHED) return discard(first, give_up(LARGE_VALUE));
+            if (heap.top - first > MOST_REACHED) return discard(first, give_up(LARGE_VALUE));
         }
     }
     return failure ? discard(first, failure) : finish(first, AS_SET);

@@ -1,7 +1,6 @@
 /* Values, and the heap that stores each compound value once. So two values of one type are equal if their numbers are.
  *
- * A value is an integer, the position of an element, NONE_VALUE, or the number of a list of values. Records, maps and
- * sequences
+ * A value is an integer, the position of an element, NONE_VALUE, or the number of a list of values. Records, maps and sequences
  * are lists in the interpreter's order. Sets and bags are sorted by the numbers of their items, and a bag repeats them.
  * A queue is a list of pairs: the number of a kind, and a message.
  */
@@ -21,7 +20,7 @@ enum { UNDEFINED = INT32_MIN, CUT, NONE_VALUE = CUT + 64 };
 /* Why the evaluator has given up. From then on its results mean nothing, and it reports none. As in library.py. */
 typedef enum { NO_TROUBLE, SEARCH_STOPPED, TOO_MUCH_WORK, NO_MEMORY, LARGE_INTEGER, LARGE_VALUE, DEEP_CALLS } Trouble;
 
-#define MAX_ITEMS (1 << 21) /* of all lists that are being built */
+#define MOST_ITEMS (1 << 21) /* of all lists that are being built */
 #define FIRST_SLOTS 4096
 
 static Trouble trouble;
@@ -62,7 +61,7 @@ static bool open_heap(uint64_t bytes)
     }
     heap.mask = FIRST_SLOTS - 1;
     heap.slots = calloc(FIRST_SLOTS, sizeof *heap.slots);
-    heap.top = heap.stack = malloc(MAX_ITEMS * sizeof(Value));
+    heap.top = heap.stack = malloc(MOST_ITEMS * sizeof(Value));
     return heap.words && heap.slots && heap.stack;
 }
 
@@ -130,15 +129,14 @@ static __attribute__((noinline)) Value list_of(const Value *items, int32_t count
     return (Value)list;
 }
 
-/* --- building a list: remember `heap.top`, add items, and finish it --------------------------------------------------
- * */
+/* --- building a list: remember `heap.top`, add items, and finish it -------------------------------------------------- */
 
 typedef enum { AS_LIST, AS_BAG, AS_SET } Collecting;
 
 /* The last place of the stack is never part of a list; see `finish`. */
 HOT void add(Value item)
 {
-    if (heap.top < heap.stack + MAX_ITEMS) *heap.top++ = item;
+    if (heap.top < heap.stack + MOST_ITEMS) *heap.top++ = item;
 }
 
 static void add_all(Value list)
@@ -168,7 +166,7 @@ static void sort_values(Value *values, int32_t count)
 
 static __attribute__((noinline)) Value finish(Value *first, Collecting how)
 {
-    if (heap.top == heap.stack + MAX_ITEMS) return discard(first, give_up(LARGE_VALUE));
+    if (heap.top == heap.stack + MOST_ITEMS) return discard(first, give_up(LARGE_VALUE));
     int32_t count = (int32_t)(heap.top - first), distinct = 0;
     if (how != AS_LIST) sort_values(first, count);
     for (int32_t i = 0; how == AS_SET && i < count; i++)
@@ -176,8 +174,7 @@ static __attribute__((noinline)) Value finish(Value *first, Collecting how)
     return discard(first, list_of(first, how == AS_SET ? distinct : count));
 }
 
-/* --- searching a list ------------------------------------------------------------------------------------------------
- * */
+/* --- searching a list ------------------------------------------------------------------------------------------------ */
 
 static bool contains(Value sorted, Value item)
 {

@@ -19,7 +19,7 @@ typedef struct {
 typedef Value Operation(const Node *n, Value *r);
 
 #define MOST_OPERATIONS 128
-#define MAX_STACK_BYTES (2 << 20) /* Python also calls the model from its main thread */
+#define MOST_STACK_BYTES (2 << 20) /* Python also calls the model from its main thread */
 
 static const int32_t *all_code;
 static Operation *operations[MOST_OPERATIONS];
@@ -58,15 +58,14 @@ HOT bool has_stack(void)
 
 #define OPERAND(i) evaluate(n->operands[i], r)
 
-/* --- the cache of results --------------------------------------------------------------------------------------------
- * */
+/* --- the cache of results -------------------------------------------------------------------------------------------- */
 
-#define MAX_INPUTS 14 /* as in code.py */
+#define MOST_INPUTS 14 /* as in code.py */
 #define RESULTS (1 << 15)
 
 /* The key is a positive number for the computation, then its inputs. A collision of hashes only replaces an entry. */
 typedef struct {
-    Value key[1 + MAX_INPUTS], value;
+    Value key[1 + MOST_INPUTS], value;
 } Result;
 
 static Result results[RESULTS] __attribute__((aligned(64)));
@@ -87,7 +86,7 @@ HOT Value remember(Result *result, const Value *key, int32_t count, Value value)
 /* The first operand, which depends only on the registers that are the other operands. */
 OPERATION(cached)
 {
-    Value key[1 + MAX_INPUTS];
+    Value key[1 + MOST_INPUTS];
     key[0] = n->operands[0];
     for (int32_t i = 1; i < n->count; i++) key[i] = r[~n->operands[i]];
     Result *result = result_for(key, n->count);

@@ -1,5 +1,4 @@
-/* The operations that bind no names. Each evaluates its operands in the interpreter's order, up to the first failure.
- * */
+/* The operations that bind no names. Each evaluates its operands in the interpreter's order, up to the first failure. */
 #ifndef OPERATIONS_H
 #define OPERATIONS_H
 
@@ -15,8 +14,7 @@
     OPERATION(name) { TRY(x, OPERAND(0)); TRY(y, OPERAND(1)); return name##_body(n, x, y); } \
     HOT Value name##_body(const Node *n UNUSED, Value x, Value y)
 
-/* --- logic -----------------------------------------------------------------------------------------------------------
- * */
+/* --- logic ----------------------------------------------------------------------------------------------------------- */
 
 UNARY(not) { return !x; }
 UNARY(unwrap) { return x == NONE_VALUE ? UNDEFINED : x; }
@@ -42,8 +40,7 @@ OPERATION(uncut)
     return is_failure(value) ? UNDEFINED : value;
 }
 
-/* --- numbers ---------------------------------------------------------------------------------------------------------
- * */
+/* --- numbers --------------------------------------------------------------------------------------------------------- */
 
 HOT Value integer(int64_t exact)
 {
@@ -64,8 +61,7 @@ BINARY(remainder) { return y > 0 ? x % y + (x % y < 0 ? y : 0) : UNDEFINED; }
 UNARY(next) { return x + 1 < n->a ? x + 1 : n->b; } /* a: the size of the order; b: the failure at its end */
 UNARY(previous) { return x > 0 ? x - 1 : UNDEFINED; }
 
-/* --- records, maps and sequences -------------------------------------------------------------------------------------
- * */
+/* --- records, maps and sequences ------------------------------------------------------------------------------------- */
 
 /* The operands, collected as `a` says. */
 OPERATION(literal)
@@ -114,8 +110,7 @@ OPERATION(with_at)
     return finish(first, AS_LIST);
 }
 
-/* --- sets ------------------------------------------------------------------------------------------------------------
- * */
+/* --- sets ------------------------------------------------------------------------------------------------------------ */
 
 BINARY(member) { return contains(y, x); }
 
@@ -140,7 +135,7 @@ BINARY(select)
 BINARY(interval)
 {
     Value *first = heap.top;
-    if ((int64_t)y - x >= MAX_ITEMS) return give_up(LARGE_VALUE);
+    if ((int64_t)y - x >= MOST_ITEMS) return give_up(LARGE_VALUE);
     for (int64_t i = x; i <= y; i++) add((Value)i);
     return finish(first, AS_LIST);
 }

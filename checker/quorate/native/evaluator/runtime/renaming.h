@@ -24,7 +24,7 @@ static Value number_of_names(const Renaming *names)
 
 static Value image(const Type *type, Value value, const Renaming *to, Value names);
 
-static Value build_permuted_value(const Type *type, Value value, const Renaming *to, Value names)
+static Value new_image(const Type *type, Value value, const Renaming *to, Value names)
 {
     if (type->kind == QUORUM) {
         TRY(members, image(type_at(type->parts[0]), items_of(type->a)[value], to, names));
@@ -49,7 +49,7 @@ static Value image(const Type *type, Value value, const Renaming *to, Value name
     if (type->kind == ELEMENT) return to->of[type->a][value];
     Value key[] = {position_of(type), IMAGE, value, names};
     Result *result = result_for(key, 4);
-    return same_values(result->key, key, 4) ? result->value : remember(result, key, 4, build_permuted_value(type, value, to, names));
+    return same_values(result->key, key, 4) ? result->value : remember(result, key, 4, new_image(type, value, to, names));
 }
 
 /* Without memory for the image, the value stays as it is. The search then ends. */

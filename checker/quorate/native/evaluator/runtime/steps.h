@@ -20,7 +20,7 @@ static struct {
 HOT uintptr_t enter(void)
 {
     uintptr_t outer = stack_end;
-    if (!outer) stack_end = (uintptr_t)__builtin_frame_address(0) - MAX_STACK_BYTES;
+    if (!outer) stack_end = (uintptr_t)__builtin_frame_address(0) - MOST_STACK_BYTES;
     return outer;
 }
 
@@ -30,8 +30,7 @@ HOT void leave(Worker *w, uintptr_t outer)
     if (trouble) overflow(w);
 }
 
-/* --- goals -----------------------------------------------------------------------------------------------------------
- * */
+/* --- goals ----------------------------------------------------------------------------------------------------------- */
 
 typedef enum { OF_STATE, OF_STEP, OF_CUT_STEP } Occasion;
 
@@ -104,8 +103,7 @@ static inline bool view_of(Worker *w, const State *s, State *out)
 }
 #endif
 
-/* --- statements ------------------------------------------------------------------------------------------------------
- * */
+/* --- statements ------------------------------------------------------------------------------------------------------ */
 
 static __attribute__((noinline)) Value end_step_with(Value failure)
 {
@@ -182,8 +180,7 @@ OPERATION(emit)
     return 0;
 }
 
-/* --- actions ---------------------------------------------------------------------------------------------------------
- * */
+/* --- actions --------------------------------------------------------------------------------------------------------- */
 
 static void take_actions(Worker *w, const State *s, bool faults)
 {

@@ -1,7 +1,6 @@
 /* Leads: runs that keep a goal pending until a bound stops them. The search for an endless run continues them.
  *
- * Nearly any run can waste the elements of an order if it puts off a fair step. So walks through the graph are fair,
- * and
+ * Nearly any run can waste the elements of an order if it puts off a fair step. So walks through the graph are fair, and
  * their length is counted in passes: a pass ends when each group that was enabled at its start was taken or disabled.
  * No choice depends on the numbers of states, which differ with the threads. Leads decide nothing.
  */
@@ -12,9 +11,9 @@
 
 #define LEADS 64              /* as in library.py */
 #define LEADS_ALIKE 4         /* the most that end with the same fair actions, so that one kind does not displace all others */
-#define MAX_DETOURS 4        /* steps in a pass that are not due */
-#define MIN_EDGES 100000    /* that the walks may look at; each edge of the graph adds one */
-#define MAX_EDGES 4000000
+#define MOST_DETOURS 4        /* steps in a pass that are not due */
+#define LEAST_EDGES 100000    /* that the walks may look at; each edge of the graph adds one */
+#define MOST_EDGES 4000000
 
 /* The run to `state` is in the path of the graph, from `first` up to `end`. Without `passes`, there is no lead. */
 typedef struct {
@@ -68,8 +67,7 @@ static Ways ways_from(Scout *scout, uint32_t s, bool is_new_pass)
     return ways;
 }
 
-/* A walk is a lead if it stops, if a bound disables a fair step at its end, or if it has escaped the goal before. In
- * the
+/* A walk is a lead if it stops, if a bound disables a fair step at its end, or if it has escaped the goal before. In the
  * last case, a step that need not be taken, or a choice of an element, may have used up the bound. */
 static FairLead walk_from(Scout *scout, uint32_t s)
 {
@@ -91,7 +89,7 @@ static FairLead walk_from(Scout *scout, uint32_t s)
         }
         is_threatened = ways.is_threatened;
         if (!ways.due && !is_threatened && (g->bounded[s] & CUTS_FAIR_STEP || !ways.is_waiting)) return (FairLead){passes, s, 0, 0};
-        const Edge *edge = ways.due ? ways.due : detours++ < MAX_DETOURS ? ways.detour : NULL;
+        const Edge *edge = ways.due ? ways.due : detours++ < MOST_DETOURS ? ways.detour : NULL;
         if (!edge) return (FairLead){has_escaped || g->bounded[s] & CUTS_FAIR_STEP ? passes : 0, s, 0, 0};
         scout->due[group_in(g, s, *edge)] = 0;
         scout->taken[group_in(g, s, *edge)] = scout->clock;
@@ -130,7 +128,7 @@ static void look_for_leads(Scout *scout, FairLead *leads, uint32_t *before, uint
         size = queue_successors(g, q, before, queue, size, queue[i]);
         if (queue[i] & 1 && is_lasting(g, q, queue[i] / 2)) queue[starts++] = queue[i] / 2;
     }
-    uint64_t work = MIN_EDGES + (g->first[g->states] < MAX_EDGES ? g->first[g->states] : MAX_EDGES);
+    uint64_t work = LEAST_EDGES + (g->first[g->states] < MOST_EDGES ? g->first[g->states] : MOST_EDGES);
     memset(g->component, 0, g->states * sizeof *g->component);
     for (uint32_t i = 0; i < starts; i++)
         if (!g->component[queue[i]] && scout->edges <= work * i / starts) keep_lead(scout, leads, walk_from(scout, queue[i]));

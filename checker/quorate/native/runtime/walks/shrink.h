@@ -113,7 +113,7 @@ static void delete_blocks(Shrinking *s)
     }
 }
 
-#define MAX_EDITS 3 /* at once; more reach runs that single edits cannot, but fewer of these show the finding */
+#define MOST_EDITS 3 /* at once; more reach runs that single edits cannot, but fewer of these show the finding */
 
 /* The odds of the edits: 3 to delete a step, 2 to move it, and 1 each for the others. */
 enum { DELETE_BELOW = 3, MOVE_BELOW = 5, OTHER_CHOICE = 5, OTHER_ACTION = 6, EDIT_KINDS = 8 }; /* the last one inserts */
@@ -122,7 +122,7 @@ static void edit_randomly(Shrinking *s)
 {
     Walk *walk = &s->walk;
     uint32_t kept = below(walk, s->run->length), count = copy_from(s, kept);
-    for (uint32_t edits = 1 + below(walk, MAX_EDITS), at = 0; edits-- && count; at = below(walk, count)) {
+    for (uint32_t edits = 1 + below(walk, MOST_EDITS), at = 0; edits-- && count; at = below(walk, count)) {
         uint32_t kind = below(walk, EDIT_KINDS);
         Label any = {.party = ANY_PARTY, .action = s->edited[at].action};
         if (kind < DELETE_BELOW)
@@ -169,7 +169,7 @@ static void cut_and_permute(Shrinking *s)
 static int shrink_run(Walk *walk)
 {
     Shrinking *s = (Shrinking *)walk;
-    uint64_t capacity = (uint64_t)s->run->length + MAX_EDITS;
+    uint64_t capacity = (uint64_t)s->run->length + MOST_EDITS;
     s->edited = allocate(walk, capacity * sizeof(Label));
     s->passed = allocate(walk, capacity * 8 * walk->words);
     s->permutation = allocate(walk, 4 * walk->task->nodes);

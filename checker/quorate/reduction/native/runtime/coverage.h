@@ -1,14 +1,13 @@
 /* A test of a complete search: whether it covers given states, which the interpreter has reached.
  *
  * A state is covered if one of its images is at most an element of the product of a stored state. This follows the
- * definition, and tries all stored states. Each local state knows the samples that have it in an image, so for nearly
- * all
+ * definition, and tries all stored states. Each local state knows the samples that have it in an image, so for nearly all
  * of them the closure of one node is enough to go on.
  *
  * A *sample* is such a state. An *image* is the result of a renaming. The *product* of a stored state has each
  * combination of the components that its nodes reach by silent steps (their *closures*, expansion.h). A state is *at
  * most* another if both have the same variables and exact messages, and each of its messages is dead in the other or
- * has an equivalent there. The test assumes that the tables of the last round are still there, and at most MAX_SAMPLES
+ * has an equivalent there. The test assumes that the tables of the last round are still there, and at most MOST_SAMPLES
  * samples.
  */
 #ifndef COVERAGE_H
@@ -24,7 +23,7 @@
 #include "search.h"
 #include "store.h"
 
-#define SAMPLE_WORDS (MAX_SAMPLES / 64)
+#define SAMPLE_WORDS (MOST_SAMPLES / 64)
 #define BUCKETS_AT_ONCE 256 /* for one thread; more need the shared cursor less often, but divide the work less evenly */
 
 typedef struct {
@@ -157,7 +156,7 @@ static void cover_with(Worker *w, const Stored *state)
     clear_stamps(&w->covered);
     for (uint32_t node = 0; node <= w->centre; node++)
         FOR_EACH_ITEM(member, w->closures[node]) stamp(w, &w->covered, member->component->local->entry.number);
-    FOR_EACH_BIT_IN_ROW(i, candidates, 0, MAX_SAMPLES) {
+    FOR_EACH_BIT_IN_ROW(i, candidates, 0, MOST_SAMPLES) {
         uint32_t r = 0;
         while (r < w->task->renaming_count && !covers(w, &coverage->samples[i], r)) r++;
         if (r < w->task->renaming_count) coverage->open[i / 64] &= ~BIT(i % 64);

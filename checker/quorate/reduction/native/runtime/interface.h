@@ -17,8 +17,7 @@
 
 #include "ending.h"
 
-/* --- the model -----------------------------------------------------------------------------------------------------
- * */
+/* --- the model ----------------------------------------------------------------------------------------------------- */
 
 typedef enum {
     EVENT_STATE,     /* an initial state, or the state after a step */
@@ -34,8 +33,7 @@ typedef struct Listener {
 } Listener;
 
 /* After its goals, a model has these tests of the handled message, for each kind. The last two say whether `sent` may
- * read it: with these variables of the acting node, and with these messages of the centre or more. Its summaries
- * follow. */
+ * read it: with these variables of the acting node, and with these messages of the centre or more. Its summaries follow. */
 enum { IS_ADDRESSED, IS_OBSERVED, IS_EXACT, IS_WATCHED, IS_OPEN, TESTS };
 
 typedef struct {
@@ -46,11 +44,10 @@ typedef struct {
     void (*rename)(const uint64_t *state, const void *renaming, uint64_t *out);
 } Model;
 
-/* --- the task ------------------------------------------------------------------------------------------------------
- * */
+/* --- the task ------------------------------------------------------------------------------------------------------ */
 
 #define MOST_NODES 63 /* with the centre, they are the bits of one word */
-#define MAX_SAMPLES 512 /* for `reduced_cover`; more test more, but each costs a bit in many local states */
+#define MOST_SAMPLES 512 /* for `reduced_cover`; more test more, but each costs a bit in many local states */
 #define NO_KIND UINT32_MAX
 #define NO_SUMMARY UINT32_MAX
 
@@ -104,8 +101,7 @@ typedef struct {
     uint64_t threads, most_bytes, most_states;
 } Task;
 
-/* --- the search ----------------------------------------------------------------------------------------------------
- * */
+/* --- the search ---------------------------------------------------------------------------------------------------- */
 
 typedef struct {
     uint64_t stored, expanded, waiting, transitions; /* in the current round */
@@ -122,12 +118,10 @@ void reduced_counts(const Search *search, Counts *out); /* from any thread */
 void reduced_adopt(Search *search);
 /* Whether an action has a step. The bounds follow the actions: whether the bound disables a step. */
 int reduced_occurs(const Search *search, uint32_t mark);
-/* The number of states in the run to a finding, or -1 if it was not found. Each has the messages that its step sends.
- * */
+/* The number of states in the run to a finding, or -1 if it was not found. Each has the messages that its step sends. */
 int64_t reduced_finding(const Search *search, uint32_t finding, const uint64_t **states);
 uint64_t reduced_census(const Search *search, const uint64_t **variables);
-/* After a complete search: set `missed` to the first of these packed states that it does not cover, or to `count`. Each
- * has
+/* After a complete search: set `missed` to the first of these packed states that it does not cover, or to `count`. Each has
  * the messages that are new in its run, which `begins` with some of them. Returns COMPLETE, unless it is stopped. */
 Ending reduced_cover(Search *search, const uint64_t *states, const uint8_t *begins, uint64_t count, uint64_t *missed);
 void reduced_free(Search *search);

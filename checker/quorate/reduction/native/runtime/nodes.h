@@ -18,8 +18,7 @@
 #include "model_calls.h"
 #include "search.h"
 
-/* --- images ---------------------------------------------------------------------------------------------------------
- * */
+/* --- images --------------------------------------------------------------------------------------------------------- */
 
 static Message *message_image(Worker *w, Message *message, uint32_t renaming)
 {
@@ -38,7 +37,7 @@ HOT const uint8_t *sources_of(const Worker *w, uint32_t renaming)
     return w->task->sources + renaming * (w->centre + 1);
 }
 
-static Local *build_permuted_value(Worker *w, const Local *local, uint32_t renaming)
+static Local *new_image(Worker *w, const Local *local, uint32_t renaming)
 {
     uint32_t node = 0;
     while (sources_of(w, renaming)[node] != local->node) node++;
@@ -49,16 +48,15 @@ static Local *build_permuted_value(Worker *w, const Local *local, uint32_t renam
 static inline Local *local_image(Worker *w, Local *local, uint32_t renaming)
 {
     if (!renaming) return local;
-    if (local->node == w->centre) return build_permuted_value(w, local, renaming);
+    if (local->node == w->centre) return new_image(w, local, renaming);
     Local *_Atomic *images = GET(local->images);
     if (!images) SET(local->images, images = allocate(w, LASTING, w->task->renaming_count * sizeof *images));
     Local *image = GET(images[renaming]);
-    if (!image) SET(images[renaming], image = build_permuted_value(w, local, renaming));
+    if (!image) SET(images[renaming], image = new_image(w, local, renaming));
     return image;
 }
 
-/* --- slots ----------------------------------------------------------------------------------------------------------
- * */
+/* --- slots ---------------------------------------------------------------------------------------------------------- */
 
 static uint32_t add_slot(Worker *w, uint64_t node, Message *message)
 {
@@ -109,8 +107,7 @@ HOT uint32_t class_of(const Classes *classes, uint64_t slot)
     return classes && slot < classes->entry.size / 4 ? classes->first[slot] : (uint32_t)slot;
 }
 
-/* --- effects --------------------------------------------------------------------------------------------------------
- * */
+/* --- effects -------------------------------------------------------------------------------------------------------- */
 
 HOT bool is_eager(const Worker *w, const Local *from, const Step *step)
 {
@@ -197,8 +194,7 @@ HOT const Effect *effect_of(Worker *w, Local *local, uint64_t slot)
     return effect ? effect : new_effect(w, local, slot);
 }
 
-/* --- graphs ---------------------------------------------------------------------------------------------------------
- * */
+/* --- graphs --------------------------------------------------------------------------------------------------------- */
 
 /* Add a local state and its images to the graphs. Until the next analysis, `rank` is a guess of their depth. */
 static void reach(Worker *w, Local *local, uint32_t rank)

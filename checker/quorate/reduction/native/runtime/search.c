@@ -24,12 +24,10 @@
 #define EDGE_WORK 128    /* or for each known edge: with large closures, a few states are much work */
 #define GUESS_SIZE 32768 /* local states, in addition to twice the known ones */
 
-/* A new round begins if more than one in so many local states has better classes. It has fewer states, but repeats
- * work. */
+/* A new round begins if more than one in so many local states has better classes. It has fewer states, but repeats work. */
 #define CHANGED_ONE_IN 8
 
-/* --- jobs -----------------------------------------------------------------------------------------------------------
- * */
+/* --- jobs ----------------------------------------------------------------------------------------------------------- */
 
 static void *run_job(void *worker)
 {
@@ -93,7 +91,7 @@ static void begin_round(Worker *w)
 
 static void explore(Worker *w)
 {
-    Stored *taken[MAX_TAKEN];
+    Stored *taken[MOST_TAKEN];
     prepare_caches(w);
     for (size_t count = 0; (count = exchange(w, taken, count));)
         for (size_t i = 0; i < count; i++) expand(w, taken[i]);
@@ -130,8 +128,7 @@ static void collect_census(Worker *w)
 
 static const Jobs jobs = {explore, guess, begin_analysis, find_own_classes, end_analysis};
 
-/* --- rounds ---------------------------------------------------------------------------------------------------------
- * */
+/* --- rounds --------------------------------------------------------------------------------------------------------- */
 
 static bool analyse(Search *search)
 {
@@ -188,8 +185,7 @@ Ending reduced_run(Search *search)
     return GET(search->end);
 }
 
-/* --- the other functions of interface.h -----------------------------------------------------------------------------
- * */
+/* --- the other functions of interface.h ----------------------------------------------------------------------------- */
 
 static const size_t key_positions[TABLES] = {
     [MESSAGES] = offsetof(Message, kind),     [BATCHES] = offsetof(Batch, messages),

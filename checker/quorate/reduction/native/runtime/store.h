@@ -2,8 +2,7 @@
  *
  * A state *subsumes* another if both have the same variables and exact messages, and each of its inboxes contains that
  * of the other. A message is *exact* if it may disable or change a step, or hide a finding. The others are assumed to
- * only enable more, so the larger state has all steps and findings of the smaller one, which is dropped. Counters are
- * not
+ * only enable more, so the larger state has all steps and findings of the smaller one, which is dropped. Counters are not
  * among these variables: they only must not be higher in the larger state (counters.h).
  *
  * A *bucket* has the states with the same variables and exact messages, in their least form (symmetry.h). A *signature*
@@ -122,7 +121,7 @@ static void add_maximal(Worker *w, Bucket *bucket, Stored *state)
 
 /* From its high bits to its low ones, a priority has the rank, the messages, and 32 bits for the order of arrival. */
 #define RANK_SHIFT 44
-#define MAX_COUNTED 4095 /* messages, which fit into the 12 bits between the others */
+#define MOST_COUNTED 4095 /* messages, which fit into the 12 bits between the others */
 
 /* States that are early in the graphs of the nodes come first, and of these the ones with many messages. So a state is
  * seldom expanded before one that subsumes it. But new edges often lead to more, and these are best learnt early. */
@@ -133,7 +132,7 @@ static uint64_t priority_of(const Worker *w, Component *const *state)
         rank += GET(state[node]->local->rank);
         messages += count_bits(state[node]->inbox, 0, 64 * inbox_words(state[node]));
     }
-    return (w->has_learnt ? 0 : rank << RANK_SHIFT) | (messages < MAX_COUNTED ? MAX_COUNTED - messages : 0) << 32;
+    return (w->has_learnt ? 0 : rank << RANK_SHIFT) | (messages < MOST_COUNTED ? MOST_COUNTED - messages : 0) << 32;
 }
 
 /* Store a state and add it to `fresh`, unless a stored state subsumes one of its images. */

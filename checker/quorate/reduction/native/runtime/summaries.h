@@ -15,7 +15,7 @@
 #include "search.h"
 
 #define SUMMARY_CHAINS ((size_t)1 << 16)
-#define MAX_SUMMARY_WORDS ((size_t)1 << 22)
+#define MOST_SUMMARY_WORDS ((size_t)1 << 22)
 
 /* The packed states before and after a step. They are the same if there is none. */
 typedef struct {
@@ -43,7 +43,7 @@ static bool remember_summary(Worker *w)
         if (known[SUMMARY_SIZE] == size && !memcmp(known + SUMMARY_KEY, w->summary.items, 8 * size)) return false;
         at = known[SUMMARY_NEXT];
     }
-    if (w->summaries.count > MAX_SUMMARY_WORDS) forget_summaries(w);
+    if (w->summaries.count > MOST_SUMMARY_WORDS) forget_summaries(w);
     uint64_t head[SUMMARY_KEY] = {[SUMMARY_NEXT] = *chain, [SUMMARY_SIZE] = size};
     *chain = w->forgotten + w->summaries.count + 1;
     APPEND(w, w->summaries, head, SUMMARY_KEY);

@@ -1,8 +1,7 @@
 /* The order of values, as `Order` in values.py, and comparisons of values of different kinds.
  *
  * TLC stops at such a comparison, but whether it gets there can depend on its order of strings. So a comparison fails
- * only if the values are incomparable in each order, as in incomparable.py. Otherwise its node gets a flag, which
- * becomes a warning.
+ * only if the values are incomparable in each order, as in incomparable.py. Otherwise its node gets a flag, which becomes a warning.
  */
 #ifndef TLA_ORDER_H
 #define TLA_ORDER_H
@@ -51,8 +50,7 @@ HOT Value domain_of(Machine *m, Value f)
     return interval(m, 1, length_of(with_form(m, f, SEQUENCE)));
 }
 
-/* --- the order -------------------------------------------------------------------------------------------------------
- * */
+/* --- the order ------------------------------------------------------------------------------------------------------- */
 
 static int compare_different(Machine *m, Value a, Value b);
 
@@ -116,11 +114,9 @@ HOT uint32_t position_in(Machine *m, Value set, Value v)
     return i < count && items[i] == v ? i : count;
 }
 
-/* --- what is known of TLC's order ------------------------------------------------------------------------------------
- * */
+/* --- what is known of TLC's order ------------------------------------------------------------------------------------ */
 
-/* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are known.
- * */
+/* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are known. */
 static struct {
     const uint32_t *ranks;
     bool has_lazy_unions, has_k_subsets;
@@ -174,8 +170,7 @@ static bool has_known_order(Machine *m, Value set)
     return true;
 }
 
-/* --- incomparable values---------------------------------------------------------------------------------------------
- * */
+/* --- incomparable values--------------------------------------------------------------------------------------------- */
 
 static bool always_incomparable(Machine *m, Value a, Value b)
 {
@@ -255,8 +250,7 @@ static bool has_mixed_set(Machine *m, Value v)
     return false;
 }
 
-/* --- sorting ---------------------------------------------------------------------------------------------------------
- * */
+/* --- sorting --------------------------------------------------------------------------------------------------------- */
 
 /* Pushes the union of two sorted lists. */
 static void push_union(Machine *m, const Value *a, uint32_t a_count, const Value *b, uint32_t b_count)

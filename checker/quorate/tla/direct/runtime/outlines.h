@@ -1,5 +1,4 @@
-/* The words after the variables in the state of a walk. Each describes one part of a variable, for the features of a
- * hunt.
+/* The words after the variables in the state of a walk. Each describes one part of a variable, for the features of a hunt.
  *
  * They depend on the values and not on their places in the heap, so a seed repeats a hunt.
  */

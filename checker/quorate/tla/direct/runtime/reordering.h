@@ -22,15 +22,13 @@ static __attribute__((noinline)) bool has_moved_atom(Machine *m, Value v)
     return found;
 }
 
-/* Whether a loop over a set must go on after its result is known, because a later element may be undefined or
- * incomparable. */
+/* Whether a loop over a set must go on after its result is known, because a later element may be undefined or incomparable. */
 HOT bool needs_all_elements(Machine *m, Value set)
 {
     return __builtin_expect(reordering.is_on, 0) && length_of(set) > 1 && has_moved_atom(m, set);
 }
 
-/* --- values of different kinds
- * ------------------------------------------------------------------------------------------
+/* --- values of different kinds ------------------------------------------------------------------------------------------
  *
  * Whether a comparison fails can depend on the order of the items of a set or a function. It cannot if the values have
  * only one kind at each place. A place is a way into a value, on which all items that can be reordered count as one.
@@ -70,8 +68,7 @@ static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
     return !domain || note_kinds(m, known, domain, mix(mix(place, DOMAIN_STEP), length_of(v))); /* of one size, they are compared */
 }
 
-/* Gives up the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of
- * `a`. */
+/* Gives up the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of `a`. */
 static __attribute__((noinline)) void check_mixed_kinds(Machine *m, Value a, Value b, bool is_element)
 {
     uint64_t pair = (uint64_t)a << 32 | b | (is_element ? IS_MOVED : 0), *unmixed = &m->unmixed_pairs[pair % MOVED_VALUES];
@@ -93,8 +90,7 @@ HOT void check_mixed_pair(Machine *m, Value a, Value b)
     check_mixed_kinds(m, a, b, false);
 }
 
-/* Checks the kinds in a set that was sorted or searched, and returns it. Another order would compare other neighbours.
- * */
+/* Checks the kinds in a set that was sorted or searched, and returns it. Another order would compare other neighbours. */
 HOT Value check_mixed_set(Machine *m, Value set, Value sought)
 {
     if (__builtin_expect(m->has_compared_moved, 0)) check_mixed_kinds(m, set, sought, true);

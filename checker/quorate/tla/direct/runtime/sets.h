@@ -114,8 +114,7 @@ OPERATION(flatten)
     return pop_set(m, n, first);
 }
 
-/* --- subsets. They come by size, and those of one size in the order of their elements. So they are sorted
- * ------------- */
+/* --- subsets. They come by size, and those of one size in the order of their elements. So they are sorted ------------- */
 
 /* Pushes the positions of the elements of the first subset of a size. */
 static uint32_t *push_positions(Machine *m, uint32_t size)
@@ -171,8 +170,7 @@ OPERATION(subsets)
     return pop_value(m, SET, first);
 }
 
-/* The candidates for a filter that compares their size with `b`. If that is no possible size, the empty set stands for
- * all
+/* The candidates for a filter that compares their size with `b`. If that is no possible size, the empty set stands for all
  * of them: the comparison is false for each, or undefined. */
 OPERATION(subsets_of_size)
 {
@@ -181,8 +179,7 @@ OPERATION(subsets_of_size)
     return pop_value(m, SET, first);
 }
 
-/* --- products --------------------------------------------------------------------------------------------------------
- * */
+/* --- products -------------------------------------------------------------------------------------------------------- */
 
 /* All functions with a value of each of the sets on the stack. The last one changes fastest, so they are sorted. */
 static Value pop_product(Machine *m, Value domain, Value *sets)

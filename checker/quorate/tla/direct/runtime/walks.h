@@ -32,7 +32,7 @@ static void offer_step(Machine *m, const Rest *rest)
     Worker *w = offers->task.worker;
     uint64_t key = 0, party = 0;
     bool is_admitted = true;
-    for (const Value *choice = m->choices; choice < m->choices + MOST_CHOICES; choice++) {
+    for (const Value *choice = m->choices; choice < m->choices + MAX_CHOICES; choice++) {
         key = mix(key, outline_of(m, *choice, NO_VALUE, FEATURE_DEPTH));
         is_admitted &= add_participant(w, *choice, &party);
         if (form_of(*choice) != FUNCTION && form_of(*choice) != SEQUENCE) continue;
@@ -58,8 +58,7 @@ static void test_step(Machine *m, const Rest *rest UNUSED)
     first_cut(m, roots.step_constraints);
 }
 
-/* Offers the steps of an action. It can fail in a branch that the whole relation does not reach, so the latter decides
- * on errors. */
+/* Offers the steps of an action. It can fail in a branch that the whole relation does not reach, so the latter decides on errors. */
 static inline void expand_action(Worker *w, uint32_t action, const State *s)
 {
     if (action >= roots.actions->count) return;

@@ -12,7 +12,7 @@
 #include "memory.h"
 
 /* A thread that takes more states at once needs the lock less often, but follows the priorities less closely. */
-#define MAX_TAKEN 16
+#define MOST_TAKEN 16
 #define WAITING_PER_TAKEN 64 /* for each thread, the waiting states for which it takes one more */
 
 static void push_waiting(Worker *w, Waiting waiting)
@@ -55,7 +55,7 @@ static bool must_pause(const Search *search)
 
 /* Hand in the fresh states, and take the next ones. Returns their number, or 0 if all work is done or has to pause.
  * `was_busy`: the thread has taken states before. */
-static size_t exchange(Worker *w, Stored *taken[MAX_TAKEN], bool was_busy)
+static size_t exchange(Worker *w, Stored *taken[MOST_TAKEN], bool was_busy)
 {
     Search *search = w->search;
     size_t count = 0;
@@ -65,7 +65,7 @@ static size_t exchange(Worker *w, Stored *taken[MAX_TAKEN], bool was_busy)
     while (!count && !must_pause(search) && (search->queue.count || search->busy)) {
         if (!search->queue.count) pthread_cond_wait(&search->queue_changed, &search->queue_lock);
         size_t share = 1 + search->queue.count / (WAITING_PER_TAKEN * w->task->threads);
-        while (search->queue.count && count < share && count < MAX_TAKEN) {
+        while (search->queue.count && count < share && count < MOST_TAKEN) {
             taken[count] = pop_waiting(search);
             count += !GET(taken[count]->subsumed);
         }
