@@ -32,7 +32,7 @@ from quorate.search.answer import Answer
 from quorate.search.problem import Options, Problem
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.direct.disk.search import search
+from quorate.tla.direct.disk import search
 from quorate.tla.request import Request
 
 from tests import loopback
@@ -53,7 +53,7 @@ def shrink(patch: pytest.MonkeyPatch) -> None:
     for module in (native, shard):
         patch.setattr(module, "SECONDS_PER_CHARACTER", 1.0)
     patch.setattr(shard, "SMALLEST_TABLE", 112 << 10)
-    for name, value in {"SMALLEST_TASK": 1000, "FAN_IN": 3, "MOST_RUNS": 6, "JOINED_RUNS": 3}.items():
+    for name, value in {"SMALLEST_TASK": 1000, "FAN_IN": 3, "MAX_RUNS": 6, "JOINED_RUNS": 3}.items():
         patch.setattr(merging, name, value)
 
 

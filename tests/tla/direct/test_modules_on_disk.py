@@ -17,8 +17,7 @@ from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.direct.disk import checkpoints, flat
-from quorate.tla.direct.disk.search import search
+from quorate.tla.direct.disk import checkpoints, flat, search
 from quorate.tla.direct.search import safety
 from quorate.tla.request import Request
 from quorate.verdict import Assurance
