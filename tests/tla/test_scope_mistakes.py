@@ -167,13 +167,13 @@ class _Writer:
     """Writes definitions with random expressions. `HOLE` is a place within the last one."""
 
     def __init__(self, random: Random) -> None:
-        self.random, self.fresh_names, self.calls = random, 0, list[str]()
+        self.random, self.names, self.calls = random, 0, list[str]()
 
     def expression(self, bound: list[str], depth: int, *, has_hole: bool = False) -> str:
         if depth == 0:
             return "HOLE" if has_hole else self.random.choice(["1", *bound])
-        self.fresh_names += 1
-        name = f"name{self.fresh_names}"
+        self.names += 1
+        name = f"name{self.names}"
         if self.random.random() < 0.4:
             outer, inner = (
                 self.expression(bound, depth - 1),

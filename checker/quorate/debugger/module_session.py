@@ -71,7 +71,7 @@ class ModuleSession(Walk[Successor]):
     def names(self) -> frozenset[str]:
         values = (each.name for each in self._model.config.model_values(self._model.order))
         added = {each.text for each in self._expressions.values()}
-        return frozenset(each for each in (*self._model.root.fresh_names, *values) if each.isidentifier()) - added
+        return frozenset(each for each in (*self._model.root.names, *values) if each.isidentifier()) - added
 
     @property
     def _run(self) -> list[Row]:

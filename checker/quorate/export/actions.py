@@ -100,7 +100,7 @@ class ActionTranslator:
                 raise export_error(
                     f"the parameter `{binder.name}`, whose values can pass the end of an order,", binder.span
                 )
-        name = self.expressions.fresh_names[kind, action.qualified]
+        name = self.expressions.names[kind, action.qualified]
         head, scope = self.expressions.quantifier_head("\\E", action.parameters, TlaScope())
         arguments = [Tla(scope.names[binder.uid]) for binder in action.parameters]
         return [f"{head} {call(name, *arguments).text}".lstrip()]
@@ -190,7 +190,7 @@ class ActionTranslator:
 
     def _limit_after(self, bound: Bound, scope: TlaScope) -> Formula:
         if isinstance(bound.bound, Limit) and bound.bound.name == "messages":
-            return [f"MessageCount' <= {self.expressions.fresh_names['limit', 'messages']}"]
+            return [f"MessageCount' <= {self.expressions.names['limit', 'messages']}"]
         return self.guard_lines(_limit_condition(bound), scope)
 
     def _update(self, update: Update, scope: TlaScope) -> Formula:
@@ -198,7 +198,7 @@ class ActionTranslator:
         return equation(f"{self._name(update.variable)}'", value)
 
     def _name(self, variable: str) -> str:
-        return self.expressions.fresh_names["value", variable]
+        return self.expressions.names["value", variable]
 
     def _bind_definition(self, item: Define, place: PathPosition) -> tuple[str, TlaScope]:
         """A name for a value, and its scope. The new value of a variable is named after the variable."""

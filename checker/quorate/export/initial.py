@@ -46,14 +46,14 @@ class InitTranslator:
 
     def type_formula(self, variable: ir.VariableDecl) -> Formula:
         """The formula stating that the variable has a value of its type."""
-        name = self.expressions.fresh_names["value", variable.name]
+        name = self.expressions.names["value", variable.name]
         match variable:
             case ir.VariableDecl(type=ty.Bag(item)):
                 return [f"BagToSet({name}) \\subseteq {self.expressions.type_set(item).text}"]
             case ir.VariableDecl(type=ty.Map(_, ty.Bag(item))):
                 return [f"ItemsOfBags({name}) \\subseteq {self.expressions.type_set(item).text}"]
             case ir.VariableDecl(kind="limit"):
-                return [f"{name} \\in 0 .. {self.expressions.fresh_names['limit', variable.name]}"]
+                return [f"{name} \\in 0 .. {self.expressions.names['limit', variable.name]}"]
             case _:
                 return [f"{name} \\in {self.expressions.type_set(variable.type).text}"]
 
@@ -62,7 +62,7 @@ class InitTranslator:
         yield from self._solving_conjuncts([v for v in self.spec.variables if v.name in open_constants], assumed)
         for variable in self.spec.variables:
             if variable.initial is not None:
-                name = self.expressions.fresh_names["value", variable.name]
+                name = self.expressions.names["value", variable.name]
                 yield equation(name, self.expressions.term(variable.initial, TlaScope()))
         unknown = [v for v in self.spec.variables if v.initial is None and v.name not in open_constants]
         yield from self._solving_conjuncts(unknown, self.spec.initially)
@@ -88,7 +88,7 @@ class InitTranslator:
                 continue
             formula, name, found = min(sources, key=lambda source: len(source[2].reads & unknown.keys()))
             yield from enumerated(found.reads | self.expressions.type_reads(unknown[name].type))
-            target = self.expressions.fresh_names["value", name]
+            target = self.expressions.names["value", name]
             yield equation(target, found.term) if found.is_value else infix(Tla(target), "\\in", found.term).lines()
             yield self.type_formula(unknown.pop(name))
             if found.is_exact:

@@ -60,7 +60,7 @@ class TemporalTranslator:
         counted = [v for v in self.spec.variables if v.is_system_state]
         if len(counted) == len(self.spec.variables):
             return "vars"
-        return f"<<{', '.join(self.expressions.fresh_names['value', v.name] for v in counted)}>>"
+        return f"<<{', '.join(self.expressions.names['value', v.name] for v in counted)}>>"
 
     # --- fairness -----------------------------------------------------------------------------------
 
@@ -113,10 +113,10 @@ class TemporalTranslator:
             (outcomes if is_about_steps(unless) else conditions).append(build.not_(unless))
         head, scope = self.expressions.quantifier_head("\\E", others, replace(outer, names={**outer.names, **fixed}))
         name, arguments = action.qualified, [Tla(scope.names[b.uid]) for b in action.parameters]
-        step = call(self.expressions.fresh_names["action", name], *arguments)
+        step = call(self.expressions.names["action", name], *arguments)
         step = junction(AND, [step, *(self._change_formula(each, scope) for each in outcomes)])
         if self.actions.cut_off_formula(action, scope) is not None and not self.actions.stops_only_at_last_node(action):
-            bound = call(self.expressions.fresh_names["bound", name], *arguments)
+            bound = call(self.expressions.names["bound", name], *arguments)
             step = junction(OR, [step, junction(AND, [equals_true(bound), Tla("PastBound")])])
         where = [] if action.fairness.where is None else [self.actions.guard(action.fairness.where, scope)]
         fair = junction(AND, [*(self.actions.guard(condition, scope) for condition in conditions), step, *where])
@@ -152,7 +152,7 @@ class TemporalTranslator:
     def _step(self, action: ir.ActionDecl, where: ir.Expr | None, outer: TlaScope) -> Tla:
         head, scope = self.expressions.quantifier_head("\\E", action.parameters, outer)
         arguments = (Tla(scope.names[binder.uid]) for binder in action.parameters)
-        step = call(self.expressions.fresh_names["action", action.qualified], *arguments)
+        step = call(self.expressions.names["action", action.qualified], *arguments)
         if where is not None and is_about_steps(where):
             return _under_quantifier(head, junction(AND, [step, self._change_formula(where, scope)]))
         return _under_quantifier(

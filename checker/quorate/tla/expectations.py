@@ -43,7 +43,7 @@ class Expectations:
         }
 
     @property
-    def fresh_names(self) -> frozenset[str]:
+    def names(self) -> frozenset[str]:
         """The names of the results that may be violated."""
         return frozenset[str]().union(*self._parts.values())
 

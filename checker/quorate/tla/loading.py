@@ -110,7 +110,7 @@ class LoadedModule:
         model = self.model
         order = self.model.order
         expression = Source(origin, text.rstrip())
-        taken = {*order.words, *model.root.fresh_names, *re.findall(r"\w+", expression.text)}
+        taken = {*order.words, *model.root.names, *re.findall(r"\w+", expression.text)}
         name = next(candidate for n in count(1) if (candidate := f"{stem}{n}") not in taken)
         module = model.modules.add_definition(name, expression)
         values = model.config.model_values(order)

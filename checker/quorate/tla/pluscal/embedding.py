@@ -68,7 +68,7 @@ class EmbeddedAlgorithm:
         return [token.text for token in self.tokens]
 
     @cached_property
-    def fresh_names(self) -> set[str]:
+    def names(self) -> set[str]:
         """The names that its translation declares. For an invalid algorithm, all that it may be meant to declare."""
         try:
             return declared_names(self._parse_translation(read_options(self._text.source))[1])
@@ -88,7 +88,7 @@ class EmbeddedAlgorithm:
         if self.has_marked_translation or (not self.markers and _BEHAVIOUR_NAMES & declared_names(self._module)):
             return True
         variables = declared_variables(self._module)
-        return bool(variables and variables & self.fresh_names)
+        return bool(variables and variables & self.names)
 
     # --- a new translation --------------------------------------------------------------------------
 

@@ -61,11 +61,11 @@ class Expression:
                 return True
         return False
 
-    def fresh_names(self) -> Iterator[Token]:
+    def names(self) -> Iterator[Token]:
         """Yield each name that is not a field of a record."""
         for item, is_name in self._items_with_names():
             if isinstance(item, Group):
-                yield from item.inner.fresh_names()
+                yield from item.inner.names()
             elif is_name:
                 yield item
 

@@ -17,7 +17,7 @@ class UntranslatedAlgorithm(Protocol):
     """An algorithm without a translation between markers."""
 
     @property
-    def fresh_names(self) -> set[str]:
+    def names(self) -> set[str]:
         """The names that its translation would declare."""
 
 

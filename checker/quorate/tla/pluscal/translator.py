@@ -166,7 +166,7 @@ class _Translator:
 
     def _refuse_choice_by_process(self, binding: s.Binding) -> None:
         """Raise BadAlgorithm if the set of initial values can differ by process, since all choose from the same."""
-        for name in binding.value.fresh_names() if binding.value else ():
+        for name in binding.value.names() if binding.value else ():
             if name.text in self._per_process:
                 message = f"`pcal` would choose `{binding.name.text}` by the `{name.text}` of another process"
                 raise BadAlgorithm(message, name.span, "choose the value in the first step, with `with`")

@@ -44,7 +44,7 @@ class ModulePrinter(TlaExpressions):
         words = {**written.variables, **{name: constant.word for name, constant in written.constants.items()}}
         given = {("value", name): word for name, word in words.items()}
         given |= {("type", name): sort.word for name, sort in written.sorts.items()}
-        given |= {("taken", word): word for word in self._model.root.fresh_names}
+        given |= {("taken", word): word for word in self._model.root.names}
         super().__init__(with_total_maps(spec), Names(self._model.modules.root.name, given))
         self._notations = Notations(self.spec, written, translation.ty)
 

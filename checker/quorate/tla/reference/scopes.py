@@ -76,7 +76,7 @@ class Instance:
         outer = self.scope.with_parameters(self.parameters).with_definitions(()) if self.parameters else self.scope
         name, *pairs = self.node.named_children
         given = {name_of(each.children[0]): each.children[-1] for each in pairs}
-        return Context(outer.context.fresh_names, outer, {"": name, **given}).scope(text_of(name))
+        return Context(outer.context.names, outer, {"": name, **given}).scope(text_of(name))
 
 
 Binding: TypeAlias = "Slot | Variable | Constant | Definition | Instance"
@@ -106,8 +106,8 @@ class Scope:
             scope = scope.parent
         if isinstance(entry := scope.entries.get(name), Scope):
             return entry.find(name)
-        is_copy |= self.module.in_library or (name in scope.copies and scope is not self.context.fresh_names.root)
-        return self.context.fresh_names.apply_settings(name, entry, is_copy)
+        is_copy |= self.module.in_library or (name in scope.copies and scope is not self.context.names.root)
+        return self.context.names.apply_settings(name, entry, is_copy)
 
     def with_parameters(self, names: Sequence[str]) -> Scope:
         inner = Scope(self.module, self.context, self.depth + len(names), self)
@@ -169,9 +169,7 @@ class Scope:
         """Return the names that a nested module sees. Raises Unsupported if one could hide a built-in operator."""
         known: dict[str, Entry] = dict.fromkeys([*self.entries, *self.recursive], self)
         own = self.recursive | {name for name, entry in self.entries.items() if not is_from_library(entry)}
-        if re.search(r"\b(EXTENDS|INSTANCE)\b", text_of(module)) and (
-            both := own & {*self.context.fresh_names.built_in}
-        ):
+        if re.search(r"\b(EXTENDS|INSTANCE)\b", text_of(module)) and (both := own & {*self.context.names.built_in}):
             message = f"this module within a module may take a standard operator that is also defined: `{min(both)}`"
             hint = f"rename that definition, or move the module to `{text_of(named)}.tla`"
             raise Unsupported(message, self.module.span(named), hint)
@@ -194,7 +192,7 @@ class Context:
     """
 
     def __init__(self, names: Names, outer: Scope | None, substitutions: dict[str, Node]) -> None:
-        self.fresh_names, self._outer, self._substitutions = names, outer, substitutions
+        self.names, self._outer, self._substitutions = names, outer, substitutions
         self.declared: dict[str, Entry] = {}
         self.assumptions: list[tuple[Scope, Node]] = []
         self.enclosing: dict[str, Scope] = {}
@@ -211,7 +209,7 @@ class Context:
 
     def scope(self, name: str) -> Scope:
         if name not in self._scopes:
-            module = self.fresh_names.modules.by_name[name]
+            module = self.names.modules.by_name[name]
             outer = self._outer
             enclosing = outer.context.enclosing.get(name) if outer else None
             scope = self._scopes[name] = Scope(module, self, outer.depth if outer else 1, enclosing)

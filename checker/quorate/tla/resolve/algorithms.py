@@ -60,7 +60,7 @@ def _translate_needed(modules: Modules, find_missing: Callable[[Modules], Iterat
 
 def _defining_modules(modules: Modules, missing: _MissingName) -> list[Module]:
     """Return the nearest modules whose algorithms define a name. If these are several, their translations conflict."""
-    providers = [module for module, algorithm in modules.untranslated.items() if missing.name in algorithm.fresh_names]
+    providers = [module for module, algorithm in modules.untranslated.items() if missing.name in algorithm.names]
     if missing.module:
         providers = [module for module in providers if module in modules.bases(missing.module)] or providers
     return [module for module in providers if not any(module in modules.bases(x) - {x} for x in providers)]

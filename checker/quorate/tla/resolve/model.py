@@ -136,7 +136,7 @@ class Model(Reader):
         """Adds the only definition of a module to the root. Raises a Refusal if it has an unknown name."""
         names = {each.name: literal(each, None) for each in values if not self.root.find(each.name)}
         scope = Scope(module, None, self.root, {**names})
-        definition = self.root.fresh_names[module.name] = self._read_definition(children(module.node)[3], scope)
+        definition = self.root.names[module.name] = self._read_definition(children(module.node)[3], scope)
         assert isinstance(definition, Definition)
         todo, seen = [definition.body], {definition}
         for each in todo:
@@ -151,7 +151,7 @@ class Model(Reader):
         """Return a formula that the configuration names."""
         name = word.text
         if not isinstance(meaning := self._resolve_config_name(word), Definition | Expr):
-            hint = did_you_mean(name, self.root.fresh_names) or "define it there, or delete it here"
+            hint = did_you_mean(name, self.root.names) or "define it there, or delete it here"
             raise BadConfiguration(f"`{name}` is not defined in `{self.root.module.name}`", word.span, hint)
         if isinstance(meaning, Definition) and meaning.parameters:
             raise BadConfiguration(f"`{name}` has parameters", word.span, "name a definition without parameters")
@@ -245,7 +245,7 @@ class Model(Reader):
                 raise BadConfiguration(f"there is no module `{setting.module}`", setting.name.span, "correct its name")
             home = self.scope_of(self.modules.by_name[setting.module])
         old = home.find(name) or name
-        if is_of_library(old) and (name in home.fresh_names or name in BUILT_IN or name in _REPLACEABLE):
+        if is_of_library(old) and (name in home.names or name in BUILT_IN or name in _REPLACEABLE):
             self._check_library_setting(setting, home)
         elif not isinstance(old, Definition):
             is_option = setting.name.span.source is not self.config.source
@@ -275,7 +275,7 @@ class Model(Reader):
             hint = f"define `Other == {setting.replacement.text}` in the module, and write `Other` here"
             raise Unsupported("only a definition of a module can replace a name", setting.replacement.span, hint)
         else:
-            hint = did_you_mean(setting.replacement.text, self.root.fresh_names) or "define it in the module"
+            hint = did_you_mean(setting.replacement.text, self.root.names) or "define it in the module"
             raise BadConfiguration(f"`{setting.replacement.text}` is not defined", setting.replacement.span, hint)
 
         def read() -> Expr:
@@ -331,7 +331,7 @@ class Model(Reader):
         if module.name in loaded:
             return loaded[module.name]
         names = (*_BUILT_IN_NAMES.get(module.name, ()), *(omitted_operators(module.name) if module.in_library else ()))
-        loaded[module.name] = scope = Scope(module, mapped, enclosing, fresh_names={name: name for name in names})
+        loaded[module.name] = scope = Scope(module, mapped, enclosing, names={name: name for name in names})
         recursive = set[str]()
         for unit in children(module.node):
             match unit.type:
@@ -368,7 +368,7 @@ class Model(Reader):
         if is_assumed:
             self.assumptions.append(definition)
         if names:
-            scope.fresh_names.setdefault(name, definition)
+            scope.names.setdefault(name, definition)
             self._statements.add(definition_key(definition, name))
 
     def define(self, node: Node, scope: Scope, *, private: bool = False) -> None:
@@ -510,9 +510,9 @@ def _failing_definition(declaration: Node, span: Span | None, error: Refusal) ->
 
 def _add_name(scope: Scope, node: Node, meaning: Meaning) -> None:
     name = name_of(node)
-    if name in scope.fresh_names and not is_of_library(scope.fresh_names[name]):
+    if name in scope.names and not is_of_library(scope.names[name]):
         raise BadModule(f"`{text_of(node)}` is declared twice", scope.span(node), "rename one of them")
-    scope.fresh_names[name] = meaning
+    scope.names[name] = meaning
     scope.private.discard(name)
 
 

@@ -287,7 +287,7 @@ class Reader(ABC):
         whole = Expr(Op.BOUND, (), sets[0].span, key)
         inner = scope.child_scope({})
         for position, pattern in enumerate(patterns, 1):
-            inner.fresh_names |= _pattern_names(pattern, _tuple_item(whole, position) if len(sets) > 1 else whole)
+            inner.names |= _pattern_names(pattern, _tuple_item(whole, position) if len(sets) > 1 else whole)
         return whole.derive(Op.PRODUCT, *sets) if len(sets) > 1 else sets[0], inner
 
 
@@ -356,9 +356,9 @@ def _unknown_name_expr(name: str, scope: Scope, span: Span | None) -> Expr:
         return unsupported_expr(Unsupported(f"{what} is not supported", span, hint))
     visible, outer = list[str](), scope
     while outer.parent:
-        visible = [*visible, *outer.fresh_names]
+        visible = [*visible, *outer.names]
         outer = outer.parent
-    hint = did_you_mean(name, [*visible, *outer.fresh_names]) or "define it in the module"
+    hint = did_you_mean(name, [*visible, *outer.names]) or "define it in the module"
     error = UnknownName(f"{what} is not defined, or is an unsupported operator of a library", span, hint)
     error.name, error.module = name, scope.module.name
     return unsupported_expr(error)

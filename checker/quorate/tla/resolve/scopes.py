@@ -52,7 +52,7 @@ class Scope:
     module: Module
     mapped: Instantiation | None
     parent: Scope | None = None
-    fresh_names: dict[str, Meaning] = field(default_factory=dict)
+    names: dict[str, Meaning] = field(default_factory=dict)
     private: set[str] = field(default_factory=set)
     parameters: set[str] = field(default_factory=set)
     copies: dict[str, Span | None] = field(default_factory=dict)
@@ -60,15 +60,15 @@ class Scope:
     contested: set[str] = field(default_factory=set)
 
     def find(self, name: str) -> Meaning | None:
-        return self.fresh_names.get(name) or (self.parent.find(name) if self.parent else None)
+        return self.names.get(name) or (self.parent.find(name) if self.parent else None)
 
     @property
     def public(self) -> dict[str, Meaning]:
-        return {name: meaning for name, meaning in self.fresh_names.items() if name not in self.private}
+        return {name: meaning for name, meaning in self.names.items() if name not in self.private}
 
     def declaring_scope(self, name: str) -> Scope:
         """Return the scope that has a name, or else that of the module."""
-        return self.parent.declaring_scope(name) if self.parent and name not in self.fresh_names else self
+        return self.parent.declaring_scope(name) if self.parent and name not in self.names else self
 
     def child_scope(self, names: Mapping[str, Meaning]) -> Scope:
         return Scope(self.module, self.mapped, self, dict(names))
@@ -80,20 +80,18 @@ class Scope:
         """Adds the public names of another module. The first meaning stays, but a user's hides one of the library."""
         for name, meaning in other.public.items():
             if instance is None or name not in other.parameters:
-                if instance and name in self.fresh_names and private != (name in self.private):
+                if instance and name in self.names and private != (name in self.private):
                     if private:
                         self.mixed[name] = self.span(instance)
-                    elif not (is_of_library(self.fresh_names[name]) and is_of_library(meaning)):
+                    elif not (is_of_library(self.names[name]) and is_of_library(meaning)):
                         message = f"this has `{name}`, which the module already has as a local name"
                         raise Unsupported(message, self.span(instance), "remove the `LOCAL`, or rename one of them")
-                if private and name not in self.fresh_names:
+                if private and name not in self.names:
                     self.private.add(name)
                 elif not private:
                     self.private.discard(name)
-                if name not in self.fresh_names or (
-                    is_of_library(self.fresh_names[name]) and not is_of_library(meaning)
-                ):
-                    self.fresh_names[name] = meaning
+                if name not in self.names or (is_of_library(self.names[name]) and not is_of_library(meaning)):
+                    self.names[name] = meaning
                     is_copy = private or (other.parameters and not is_of_library(meaning))
                     self.copies[name] = self.span(instance) if instance and is_copy else other.copies.get(name)
         self.contested |= other.contested

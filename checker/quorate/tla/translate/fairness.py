@@ -51,28 +51,28 @@ class Fairness:
 class Conjunct:
     """A temporal conjunct of the specification within quantifiers.
 
-    The user can leave it out by any of its `fresh_names`.
+    The user can leave it out by any of its `names`.
     """
 
     formula: Closure
     bounds: Bounds = ()
-    fresh_names: tuple[str, ...] = ()
+    names: tuple[str, ...] = ()
 
     def split(self, formulas: Formulas) -> Iterator[Conjunct]:
         """Yield its conjuncts, with quantifiers only around fairness conditions."""
         formula = self.formula
         if (following := formulas.parameters.unfold_once(formula)) is not None:
             formulas.count_work(formula.expr.span)
-            yield from Conjunct(following, self.bounds, (*self.fresh_names, formula.expr.data.name)).split(formulas)
+            yield from Conjunct(following, self.bounds, (*self.names, formula.expr.data.name)).split(formulas)
         elif formula.op is Op.AND:
             for part in formula.parts:
                 yield from replace(self, formula=part).split(formulas)
         elif formula.op is Op.FORALL and formula.parts[0].level is Level.CONSTANT:
             [bound], body = formulas.bind_names(_with_premise_in_set(formula))
-            inner = [*Conjunct(body, (*self.bounds, bound), self.fresh_names).split(formulas)] if bound[0].type else []
+            inner = [*Conjunct(body, (*self.bounds, bound), self.names).split(formulas)] if bound[0].type else []
             yield from inner if all(conjunct.is_fairness for conjunct in inner) else [self]
         elif self.is_fairness and isinstance(action := formula.expr.args[0].args[0].data, Definition):
-            yield replace(self, fresh_names=(*self.fresh_names, action.name))
+            yield replace(self, names=(*self.names, action.name))
         else:
             yield self
 
@@ -121,7 +121,7 @@ class FairnessMatcher:
     def make_extra_action(self, conjunct: Conjunct, next_: Closure, number: int) -> tuple[Case, Fairness]:
         """Return one more action with this number, and its fairness, for an unmatched condition. It adds no step."""
         action, changes = self._action_and_change(conjunct)
-        word = conjunct.fresh_names[-1] if action.op is Op.CALL else self._next_name
+        word = conjunct.names[-1] if action.op is Op.CALL else self._next_name
         case = Case(word, action.expr.span, conjunct.bounds, (action, next_, *changes))
         pattern = Pattern(number, tuple(name for name, _ in conjunct.bounds), TRUE)
         return case, self._make_fairness(conjunct, [pattern], is_within=self._find_patterns(conjunct) is not None)

@@ -62,7 +62,7 @@ def record(ty: Types, fields: tuple[str, ...], items: Sequence[Term]) -> Term:
     for name, item in zip(fields, items, strict=True):
         ty.widen_field(member, name, item.type, item.literal)
         if name.lower().endswith(_TAG_SUFFIXES) and item.literal is not None and not isinstance(item.literal, int):
-            ty.fresh_names.setdefault(member, set()).add(getattr(item.literal, "name", item.literal))
+            ty.names.setdefault(member, set()).add(getattr(item.literal, "name", item.literal))
     return Term(Form.RECORD, (member,), tuple(items))
 
 

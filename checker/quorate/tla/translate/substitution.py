@@ -11,13 +11,13 @@ from quorate.tla.translate.terms import TRUE, Form, Local, Routine, Term, is_sam
 
 @dataclass
 class Substitution:
-    """New terms for `fresh_names`, for costly named `terms`, for variables `before` the step, and for variables `after`
+    """New terms for `names`, for costly named `terms`, for variables `before` the step, and for variables `after`
     it.
 
     With `after`, the result has no primes: a variable that it does not have stands for itself.
     """
 
-    fresh_names: Mapping[Local, Term] = field(default_factory=dict)
+    names: Mapping[Local, Term] = field(default_factory=dict)
     before: Mapping[str, Term] = field(default_factory=dict)
     after: Mapping[str, Term] | None = None
     terms: Mapping[Term, Term] = field(default_factory=dict)
@@ -35,7 +35,7 @@ class Substitution:
         if self.after is not None and term.next:
             return True
         pairs = (
-            (term.free, self.fresh_names),
+            (term.free, self.names),
             (term.reads, self.before),
             (term.open, self._copies),
             (term.costly, self.terms),
@@ -47,7 +47,7 @@ class Substitution:
             case Form.NAMED if term in self.terms:
                 return self.terms[term]
             case Form.LOCAL:
-                return as_type(self.fresh_names[term.data], term.type)
+                return as_type(self.names[term.data], term.type)
             case Form.VARIABLE:
                 return as_type(self.before[term.data], term.type)
             case Form.NEXT:
@@ -55,18 +55,16 @@ class Substitution:
                 return as_type(self.after.get(term.data) or Term(Form.VARIABLE, term.type, data=term.data), term.type)
             case Form.PRIMED:
                 operand = Substitution(before=self.after or {})(term.args[0])
-                values = [self.fresh_names[name] for name in operand.free if name in self.fresh_names]
+                values = [self.names[name] for name in operand.free if name in self.names]
                 assert not any(value.reads or value.next for value in values), "a prime would capture a value"
-                operand = Substitution(self.fresh_names)(operand)
+                operand = Substitution(self.names)(operand)
                 return replace(term, args=(operand,)) if self.after is None else operand
             case Form.CALL:
                 return replace(term, args=tuple(map(self, term.args)), data=self._copy_routine(term.data))
             case Form.RECUR:
                 return replace(term, args=tuple(map(self, term.args)), data=self._copies.get(term.data, term.data))
-        if any(name in self.fresh_names for name in term.binds):
-            outer = replace(
-                self, fresh_names={k: v for k, v in self.fresh_names.items() if k not in term.binds}, _done={}
-            )
+        if any(name in self.names for name in term.binds):
+            outer = replace(self, names={k: v for k, v in self.names.items() if k not in term.binds}, _done={})
             return replace(term, args=(self(term.args[0]), *map(outer, term.args[1:])))
         args = tuple(map(self, term.args))
         match term.form:
@@ -81,7 +79,7 @@ class Substitution:
     def _copy_routine(self, routine: Routine) -> Routine:
         """Return a copy of a routine with the substitution in its body, or the routine if that changes nothing."""
         if routine not in self._copies and routine.body:
-            names = {name: term for name, term in self.fresh_names.items() if name not in routine.parameters}
+            names = {name: term for name, term in self.names.items() if name not in routine.parameters}
             terms = {old: new for old, new in self.terms.items() if old.free.isdisjoint(routine.parameters)}
             inner = Substitution(names, self.before, self.after, terms, _copies={**self._copies})
             if inner._affects(routine.body):

@@ -254,19 +254,19 @@ class _Pass:
         claimed = {word.text for word in self._model.config.properties}  # `without` means these, not the fairness
         whole = (Conjunct(formula, (), (spec.text,)) for formula in self._temporal if spec)
         for conjunct in (part for outer in whole for part in outer.split(formulas)):
-            if names := {*conjunct.fresh_names}.intersection(self._choices.without) - claimed:
+            if names := {*conjunct.names}.intersection(self._choices.without) - claimed:
                 result.left_out |= names
                 result.has_all_fairness = False
             elif self._choices.for_proof and self._is_liveness(conjunct.formula):
                 result.has_all_fairness = result.is_machine_closed = False
             elif liveness or any(claim.needs_behaviour for claim in result.properties):
-                with _suggest_leaving_out(conjunct.fresh_names[-1], conjunct.formula.expr.span):
+                with _suggest_leaving_out(conjunct.names[-1], conjunct.formula.expr.span):
                     self._add_temporal_conjunct(conjunct, matcher, liveness)
             elif self._choices.for_import and conjunct.is_fairness:
                 with suppress(Refusal):  # no property depends on it
                     result.fairness += filter(None, [matcher.match_actions(conjunct)])
             elif not self._is_liveness(conjunct.formula):
-                with _suggest_leaving_out(conjunct.fresh_names[-1], span := conjunct.formula.expr.span):
+                with _suggest_leaving_out(conjunct.names[-1], span := conjunct.formula.expr.span):
                     message = "this conjunct of the specification is not supported"
                     raise Unsupported(message, span, "move it into `Init` or `Next`")
 

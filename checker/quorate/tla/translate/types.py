@@ -193,7 +193,7 @@ class Types:
         """The sorts with an element of which the module asks more than whether it equals another value."""
         self.sorts_beside_numbers: set[str] = set()
         """The sorts that have been joined with numbers, or with Booleans, which Python takes for numbers."""
-        self.fresh_names: dict[Record, set[str]] = {}
+        self.names: dict[Record, set[str]] = {}
         self._enums: dict[Atom, list[Atom]] = {}
         self._table: dict[Hashable, Type] = {}
         self._literals: dict[tuple[Record, str], set[Atom | int | None]] = {}

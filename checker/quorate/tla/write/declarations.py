@@ -148,7 +148,7 @@ class Declarations:
                 label = hint or ("pair" if len(items) == 2 else "tuple")
                 return self._declare_record(member, label, dict(enumerate(items, 1)))
             case Record(fields):
-                tags = self._ty.fresh_names.get(member, ())
+                tags = self._ty.names.get(member, ())
                 label = "_".join(sorted(tags)) if 0 < len(tags) < 3 else hint or "_".join(fields[:2])
                 return self._declare_record(member, label, {name: self._ty.field_type(member, name) for name in fields})
 

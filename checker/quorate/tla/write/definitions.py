@@ -27,7 +27,7 @@ class Printer(Protocol):
     """What writes the expressions of definitions."""
 
     ty: Types
-    fresh_names: Names
+    names: Names
     scope: Scope
     types: Declarations
 
@@ -67,7 +67,7 @@ class Definitions:
         with self._scope.block(is_new=True):
             key = term.data.word, flat_text(self._expressions.binder_set(term.args[0]))
         if key not in self._names:
-            self._names[key] = name = self._expressions.fresh_names.value(key, key[0])
+            self._names[key] = name = self._expressions.names.value(key, key[0])
             self._types.docs.append((f"type {name} = {key[1]}", term.data.span))
         return self._names[key]
 
@@ -166,7 +166,7 @@ class Definitions:
         self._names[routine] = self._names[key]
 
     def _choose_name(self, routine: Routine) -> str:
-        names = self._expressions.fresh_names
+        names = self._expressions.names
         word = routine.word.removeprefix("\\")
         return names.value(routine, word) if routine.span else names.invent(word)
 
@@ -180,7 +180,7 @@ class Definitions:
             return Code(Group(f"{self._types.text(type_)}(", code.doc, ")"))
 
         def make() -> str:
-            name = self._expressions.fresh_names.invent(f"as{self._types.label(type_)}")
+            name = self._expressions.names.invent(f"as{self._types.label(type_)}")
             with self._scope.block(is_new=True):
                 value = self._scope.bind(Local("x", type_))
             self.docs.append((f"define {name}({value} in {self._parameter_type(type_, '')}) = {value}", None, None))
@@ -193,7 +193,7 @@ class Definitions:
         plain = without_sentinel(self._expressions.ty, type_)
 
         def make() -> str:
-            name = self._expressions.fresh_names.invent(f"no{self._types.label(plain)}")
+            name = self._expressions.names.invent(f"no{self._types.label(plain)}")
             self.docs.append((f"define {name}: {self._types.text(plain)}? = none", None, None))
             return name
 

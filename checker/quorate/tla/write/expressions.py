@@ -73,7 +73,7 @@ class ExpressionWriter:
         self._has_unique_choices, self._finds_ties = style.has_unique_choices, style.finds_ties
         self._for_proof = style.for_proof
         self.ty = ty
-        self.fresh_names = names
+        self.names = names
         self.scope = Scope(names)
         self.types = Declarations(ty, names, ranges, self._interval_text, style.unbounded, style.for_proof)
         self.definitions = Definitions(self)
@@ -270,10 +270,10 @@ class ExpressionWriter:
             case Form.LOCAL:
                 return Code(self.scope.bound[data])
             case Form.VARIABLE | Form.NEXT:
-                return Code(self.fresh_names.value(("variable", data), data))
+                return Code(self.names.value(("variable", data), data))
             case Form.CONSTANT:
                 self.constants[data] = term.type
-                return Code(self.fresh_names.value(data, data.word))
+                return Code(self.names.value(data, data.word))
             case Form.CALL | Form.RECUR:
                 return self.definitions.write_call(term)
             case Form.NOT if args[0].form in (Form.EQUAL, Form.IN, Form.IS) and (

@@ -198,7 +198,7 @@ class Parameters:
         return "".join(f", Value p{i + 1} UNUSED" for i in range(len(self._arguments)))
 
     @property
-    def fresh_names(self) -> str:
+    def names(self) -> str:
         return "".join(f", p{i + 1}" for i in range(len(self._arguments)))
 
     @property

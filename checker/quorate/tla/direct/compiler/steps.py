@@ -23,7 +23,7 @@ class _PendingStatement(NamedTuple):
     """A statement that is still to be executed, with its names. With `starts_function`, it begins a function."""
 
     statement: Term
-    fresh_names: Env
+    names: Env
     starts_function: bool = False
 
 
@@ -177,14 +177,11 @@ class StepWriter(FormulaWriter):
     def _write_as_function(self, todo: Sequence[_PendingStatement], state: Env, aim: _Target) -> None:
         """Execute some statements in a function, which all callers with the same assigned variables share."""
         parameters = Parameters()
-        inner = [
-            each._replace(fresh_names=parameters.pass_registers(each.fresh_names, each.statement.reads))
-            for each in todo
-        ]
+        inner = [each._replace(names=parameters.pass_registers(each.names, each.statement.reads)) for each in todo]
         inner_state: Env = (
             parameters.pass_registers(state, sorted(state)) if aim.found else {k: Register.at(k) for k in sorted(state)}
         )
-        pending = ((each.statement, each.starts_function, *each.fresh_names.items()) for each in inner)
+        pending = ((each.statement, each.starts_function, *each.names.items()) for each in inner)
         name, is_new = self.unit.name_for((*pending, *inner_state.items(), aim.found is None, aim.is_enabling))
         if aim.found:
             if is_new:

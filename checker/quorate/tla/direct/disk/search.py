@@ -195,7 +195,7 @@ class DiskSearch:
         lines = (line.rstrip() for text in (*module_texts, system.model.config.code) for line in text.split("\n"))
         added = [claim.span.source.text for claim in system.claims if claim.span and is_option(claim.span.source.name)]
         labels = [(label.name, label.parameters) for label in system.actions.labels]
-        layout = runtime.evaluator.atoms, system.fresh_names, labels, len(self._stops), runtime.permutations
+        layout = runtime.evaluator.atoms, system.names, labels, len(self._stops), runtime.permutations
         return SearchIdentity(
             engine=engine_digest(),
             options=() if self._has_text_order else (_TLC_ORDER,),

@@ -81,7 +81,7 @@ class Roots(NamedTuple):
 class System:
     """The variables, steps, claims and constraints of a model, as nodes. Raises a Refusal.
 
-    `fresh_names` are those of the `variables`, and end with `TLCGet("level")` if the module reads it. `assumed` has the
+    `names` are those of the `variables`, and end with `TLCGet("level")` if the module reads it. `assumed` has the
     temporal conjuncts of the specification. Properties that are `left_out` have no claims.
     """
 
@@ -121,7 +121,7 @@ class System:
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
         self.has_level = lowering.uses_level
-        self.fresh_names = [*model.variables, *[LEVEL] * self.has_level]
+        self.names = [*model.variables, *[LEVEL] * self.has_level]
         if self.has_level and (self.liveness_claims or lowering.uses_composition):
             message = '`TLCGet("level")` is not supported together with liveness or `\\cdot`'
             raise Unsupported(message, behaviour.next.expr.span, "count the steps in a variable")

@@ -50,7 +50,7 @@ class ClaimEvaluator:
         self._config = system.model.config
 
     def state_of(self, row: Row) -> State:
-        return dict(zip(self._system.fresh_names, row, strict=True))
+        return dict(zip(self._system.names, row, strict=True))
 
     def is_within_constraints(self, row: Row, before: Row | None) -> bool:
         return self.cutting_constraint(row, before) is None
