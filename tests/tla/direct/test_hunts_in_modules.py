@@ -1,5 +1,7 @@
 """A hunt in a module needs no translation, finds what a check finds, and never says that a property holds."""
 
+from dataclasses import replace
+
 import pytest
 from quorate.check import translated_modules
 from quorate.check.modules import ModuleInstance
@@ -12,7 +14,7 @@ from quorate.tla.direct.evaluator.interface import Runtime
 from quorate.tla.direct.walks import hunting
 from quorate.tla.errors import TooLarge, Undefined
 from quorate.tla.request import Request
-from quorate.verdict import Status
+from quorate.verdict import Assurance, Status, Verdict
 
 from tests.tla.direct.random_modules import random_module
 from tests.tla.importing import direct_verdict_of, result_of, written
@@ -153,3 +155,15 @@ def test_a_failed_translation_loses_no_violation_of_safety(tmp_path, monkeypatch
     verdict = ModuleInstance(Request(path)).hunt(Hunt(1, 4, 3000), Options(threads=1, stop_at_first=False))
     assert [result.name for result in verdict.violations] == ["Low"]
     assert any("liveness was not hunted" in note for note in verdict.notes)
+
+
+def test_each_half_of_a_hunt_keeps_its_violation(tmp_path, monkeypatch):
+    def hunt_without_safety(self, plan, options, progress):
+        results = self.undecided_results(options)
+        results = [replace(each, status=Status.VIOLATED) if each.kind == "liveness" else each for each in results]
+        return Verdict("M", "model", "hunt", Assurance.VIOLATED, tuple(results), ())
+
+    monkeypatch.setattr(translated_modules.TranslatedCheck, "hunt", hunt_without_safety)
+    path = written(tmp_path, _RELAY.replace("LIMIT", "5").replace("FORMULA", "<>(x = 9)"))
+    verdict = ModuleInstance(Request(path)).hunt(Hunt(1, 4, 3000), Options(threads=1, stop_at_first=False))
+    assert [result.name for result in verdict.violations] == ["Low", "Live"]
