@@ -1,4 +1,4 @@
-"""How far formulas can see in an order. The arguments of `headroom` and `endless/forever.py` depend on it."""
+"""How far formulas can see in an order. The arguments of `headroom` and `unbounded/forever.py` depend on it."""
 
 from __future__ import annotations
 
