@@ -153,7 +153,7 @@ class SampledSteps:
     # --- goals
 
     def _evaluate_goals(self, work: int) -> None:
-        """Evaluate each open or partial goal, with an equal share of the work that the goals before it have left."""
+        """Evaluate each open or partial goal with a share of the remaining work. A violation gets the most."""
         analysis = Analysis(self.problem.interpreter.spec)
         goals = [
             (i, g)

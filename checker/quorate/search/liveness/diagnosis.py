@@ -183,7 +183,7 @@ class Diagnosis:
         return tuple(BlockingBound(bound, (*steps[bound],), self._larger_value(bound)) for bound in bounds)
 
     def _larger_value(self, bound: Bound) -> int | str | None:
-        """Return a value for `--set`. More nodes that stop for good would be another assumption about faults."""
+        """Return a larger value for `--set`, if any. More nodes that stop would be another assumption about faults."""
         spec, name = self.wider.spec, bound_name(bound)
         if isinstance(bound, Constraint) or bound == EQUAL_LIES:
             return None

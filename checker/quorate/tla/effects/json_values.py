@@ -25,7 +25,7 @@ def parse_json(text: str) -> Value:
 
 
 def _to_integer(text: str) -> int:
-    """TLC drops the fraction and keeps 32 bits. Logs often have such numbers in fields that no module reads."""
+    """Return a number as TLC reads it: 32 bits, without a fraction. Logs often have others, in unread fields."""
     if len(text) > _MAX_DIGITS or len(text.lower().partition("e")[2].lstrip("+-0")) > 3:
         raise ValueError("has a number that is too long")
     return (int(Decimal(text)) + (1 << 31)) % (1 << 32) - (1 << 31)

@@ -158,7 +158,7 @@ def test_by_member(ty: Types, term: Term, test: Callable[[Term], Term]) -> Term:
 
 
 def evaluate_once(term: Term, make: Callable[[Term], Term], word: str = "value") -> Term:
-    """Return `make(term)`, in which the term is written and evaluated once."""
+    """Return `make(term)`, with the term bound by a `let` unless it is cheap to repeat."""
     if term.size <= MAX_REPEATED_SIZE and term.form not in (Form.LET, Form.UPDATED, Form.WITH):
         return make(term)
     name = Local(word, term.type)
