@@ -386,7 +386,7 @@ def test_the_time_limit_covers_reading(history: Command) -> None:
     assert (code, answer["cut"], answer["operations"]) == (4, "time", 0)
 
 
-@pytest.mark.parametrize("place", ["operations_of", "find_fault"])
+@pytest.mark.parametrize("place", ["parse_operations", "find_fault"])
 @pytest.mark.every_commit
 def test_running_out_of_memory_is_inconclusive(history: Command, monkeypatch: pytest.MonkeyPatch, place: str) -> None:
     monkeypatch.setattr(f"quorate.history.check.{place}", Mock(side_effect=MemoryError))

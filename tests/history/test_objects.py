@@ -101,20 +101,22 @@ def is_possible(model, start, operations, level):
 
     @cache
     def continues(state, left):
-        if not any(o.known for o in left):
+        if not any(o.is_completed for o in left):
             return True
         for o in left:
             if any(must_wait(o, other) for other in left):
                 continue
             following, result = after(model, state, "dequeue" if o.f == "drain" else o.f, o.value)
-            if o.f == "drain" and not o.known:
+            if o.f == "drain" and not o.is_completed:
                 fits = following != state and continues(following, left)
             elif o.f == "drain":
                 rest = {replace(o, result=o.result[1:])} if o.result[1:] else set()
                 fits = result == o.result[0] and continues(following, left - {o} | rest)
             else:
-                expected = tuple(sorted(set(o.result))) if o.known and (model, o.f) == ("set", "read") else o.result
-                fits = (not o.known or result == expected) and continues(following, left - {o})
+                expected = (
+                    tuple(sorted(set(o.result))) if o.is_completed and (model, o.f) == ("set", "read") else o.result
+                )
+                fits = (not o.is_completed or result == expected) and continues(following, left - {o})
             if fits:
                 return True
         return False
@@ -123,7 +125,7 @@ def is_possible(model, start, operations, level):
 
 
 def fitted(of, operations):
-    return of.expanded([of.parse_operation(o) for o in operations])
+    return of.expand_operations([of.parse_operation(o) for o in operations])
 
 
 def object_of(model, start):
@@ -182,7 +184,7 @@ def test_the_bounds_of_a_counter_are_those_of_all_subsets_of_adds(runs):
     for seed in range(runs):
         operations = run(random.Random(seed), "counter", 0, 7, wrong=0.5)
         adds = [o for o in operations if o.f == "add"]
-        expected = all(is_within(o, adds) for o in operations if o.f == "read" and o.known)
+        expected = all(is_within(o, adds) for o in operations if o.f == "read" and o.is_completed)
         assert (check(operations, "counter", "within-bounds").answer == "consistent") == expected, seed
         answers.add(expected)
     assert answers == {False, True}

@@ -18,7 +18,7 @@ SHARED = {
     "hunt.structures": ("hunt/runtime/liveness.c", {}),
     "infer.clauses.core": ("infer/clauses/runtime/core.c", {}),
     "native.evaluator.library": ("native/evaluator/runtime/program.h", {}),
-    "native.library": ("native/runtime/liveness/fair_runs.c", {"_Question": "FairQuestion"}),
+    "native.library": ("native/runtime/liveness/fair_runs.c", {"_CQuery": "FairQuestion", "_TruncatedRun": "FairLead"}),
     "native.spread": ("native/runtime/runtime.c", {}),
     "native.walks.structures": ("native/runtime/walks/walks.c", {}),
     "native.disk.local.operations": ("native/disk/runtime/disk.c", {"ShardControl": "Control"}),

@@ -59,10 +59,10 @@ after flip
 instance only
 """
 
-REDUCTIONS = ["without_unread_history", "with_waiting_lies"]
+REDUCTIONS = ["without_unread_history", "with_delayed_lies"]
 BOUNDS = ["select_claims", "with_constraints", "with_limits"]
 """The reference has these passes too, so only a replay can notice a fault in them."""
-OF_FAIR_RUNS = ["with_round_ends", "with_losses", "with_arrivals", "with_fair_copies", "without_outcomes"]
+OF_FAIR_RUNS = ["with_round_ends", "with_losses", "with_arrival_observer", "with_fair_copies", "without_outcomes"]
 
 
 def verdict(text):

@@ -890,7 +890,7 @@ def test_a_wider_run_is_open_if_the_bounds_cannot_be_lifted():
     )
 
 
-@pytest.mark.parametrize("part", ["System", "ClauseView", "judge_wider_run"])
+@pytest.mark.parametrize("part", ["UnboundedSystem", "ClauseView", "classify_approximate_run"])
 def test_a_wider_run_is_open_if_its_replay_cannot_begin(part, monkeypatch):
     monkeypatch.setattr(UnboundedRunSearch, "find", lambda *_: None)
     with patch.object(find, part, side_effect=TooCostly):

@@ -24,20 +24,20 @@ from pathlib import Path
 from quorate.hunt.rounds import Hunt
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
-from quorate.tla.direct import acceleration, runtime
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.evaluator import acceleration, interface
 from quorate.tla.request import Request
 from tests.tla.direct.test_generated_code import MAILBOX_STATES, MAILBOXES
 from tests.tla.importing import direct_verdict_of, models, result_of, written
 
 del os.environ["LD_PRELOAD"]
 for number, model in enumerate((*models(), *models("direct/constructs.txt"))):
-    runtime.LEAST_COLLECTED = 0 if number % 2 and model.result.isdigit() and int(model.result) < 100 else 1
+    interface.MIN_GROWTH_TO_COLLECT = 0 if number % 2 and model.result.isdigit() and int(model.result) < 100 else 1
     with tempfile.TemporaryDirectory() as directory:
         assert result_of(direct_verdict_of(written(Path(directory), model.text))) == model.result, model.name
         with suppress(Unavailable):
             DirectCheck(Request(written(Path(directory), model.text))).hunt(Hunt(0, 2, 200), Options(threads=1))
-acceleration.TIMING = acceleration.Timing.AT_ONCE
+acceleration.COMPILE_MODE = acceleration.CompileMode.AT_ONCE
 with tempfile.TemporaryDirectory() as directory:
     assert result_of(direct_verdict_of(written(Path(directory), MAILBOXES))) == MAILBOX_STATES
 print("clean")
@@ -48,23 +48,24 @@ from pathlib import Path
 from quorate.native.disk import merging
 from quorate.native.disk.storage import Storage
 from quorate.search.problem import Options
-from quorate.tla.direct import acceleration, checkpoints, runtime
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.disk import checkpoints
+from quorate.tla.direct.evaluator import acceleration, interface
 from quorate.tla.request import Request
 from tests.tla.direct.test_generated_code import verdict_after_swap
 from tests.tla.importing import direct_verdict_of, result_of
 
 del os.environ["LD_PRELOAD"]
-runtime.LEAST_COLLECTED = 1  # so a small heap has some collections too
+interface.MIN_GROWTH_TO_COLLECT = 1  # so a small heap has some collections too
 print(result_of(direct_verdict_of(sys.argv[1], Options(threads=3))))
 if sys.argv[2:]:
-    merging.SMALLEST_TASK, checkpoints._MOST_BATCH = 16, 1 << 14
+    merging.SMALLEST_TASK, checkpoints._MAX_BATCH = 16, 1 << 14
     for options in Options(threads=3, depth=7), Options(threads=3):  # checkpoints from memory, and then the disk
         storage = Storage(Path(sys.argv[2]), resume=True, interval=0.0 if options.depth else 600.0)
         verdict = DirectCheck(Request(sys.argv[1])).check(options, storage=storage)
     assert verdict.census.states == 31 * 32 * 33 // 6 and verdict.notes
 else:
-    acceleration.repays = lambda *_: True
+    acceleration.is_worth_compiling = lambda *_: True
     assert verdict_after_swap(Path(sys.argv[1]).parent, threads=3).cut == "interrupted"
 """
 _GROWING = r"""CONSTANT Node
