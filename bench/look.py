@@ -23,7 +23,7 @@ import click
 from bench.measure import python, run, time_limit
 from bench.reach import ROOT, WARM_UP
 
-MOST_ADDED = 1.5  # seconds
+MAX_ADDED = 1.5  # seconds
 
 
 class Timing(NamedTuple):
@@ -80,7 +80,7 @@ def main(paths: Sequence[Path], limit: float) -> None:
         for path in (each for given in paths for each in (sorted(given.glob("*.spec")) if given.is_dir() else [given])):
             plain, looked = (measure(Path(cache), path, option, limit) for option in ("--no-look", "--look"))
             added = looked.end - plain.end
-            failed |= added > MOST_ADDED or looked.code != plain.code
+            failed |= added > MAX_ADDED or looked.code != plain.code
             click.echo(f"{path.stem:32}{plain.verdict:8.2f}{looked.verdict:10.2f}{added:8.2f}  {looked.settings}")
     raise SystemExit(failed)
 

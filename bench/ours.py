@@ -56,11 +56,12 @@ def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int
     from quorate.check.engines import engine
     from quorate.interpret.instance import instantiate
     from quorate.interpret.interpreter import Interpreter
-    from quorate.language.passes.pipelines import prepare_for_safety
+    from quorate.language.passes import pipelines
     from quorate.search.answer import End
     from quorate.search.problem import problem
 
-    task = problem(Interpreter(instantiate(prepare_for_safety(spec, decl), decl)), settings)
+    prepare = vars(pipelines).get("for_safety") or pipelines.prepare_for_safety  # an older baseline has the first
+    task = problem(Interpreter(instantiate(prepare(spec, decl), decl)), settings)
     answer = engine("native").answer(task, settings)
     assert answer.end is End.COMPLETE, answer.end
     return answer.states, answer.transitions

@@ -30,7 +30,8 @@ WITHOUT_DEADLOCK = ("raft", "multi_paxos", "paxos_proposers")
 WARM_UP = """import quorate
 from quorate.native import build, kernels
 from quorate.reduction.native.library import SOURCES
-build.build(kernels.runtime(SOURCES / "search.c"))
+runtime_job = getattr(kernels, "runtime_job", None) or kernels.runtime  # its name in an older baseline
+build.build(runtime_job(SOURCES / "search.c"))
 spec = quorate.load("specs/paxos_proposers.spec")
 name = spec.typed.instances[0].name
 spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)

@@ -21,7 +21,7 @@ from bench.cases import ROOT
 from bench.measure import python, run
 from bench.tlc import tlc_start
 
-MOST_STATES = 1_000_000
+MAX_STATES = 1_000_000
 _ALL_CODES = range(-64, 256)
 _TIMED_OUT = 124
 
@@ -29,7 +29,7 @@ WARM_UP = """from quorate.native import build, kernels
 from quorate.tla.direct.encoding.image import SOURCE
 from quorate.tla.direct.evaluator.interface import Kernel
 for file, macros in (each.value for each in Kernel):
-    with kernels.own_copy(kernels.including(SOURCE), macros, "-O2", file, build.UNLIMITED):
+    with kernels.private_library(kernels.include_line(SOURCE), macros, "-O2", file, build.UNLIMITED):
         pass"""
 """Compiles the evaluator of modules, which happens once for each installation."""
 
@@ -107,7 +107,7 @@ def models(directory: Path) -> Iterator[Model]:
                 result, states = results.get(model["result"]), model.get("distinctStates")
                 if model["mode"] != "exhaustive search" or result is None or states == 0:
                     continue
-                if result in VIOLATIONS or (states is not None and states <= MOST_STATES):
+                if result in VIOLATIONS or (states is not None and states <= MAX_STATES):
                     yield Model(home, _below(home, module["path"]), _below(home, model["path"]), Answer(result, states))
 
 

@@ -126,10 +126,7 @@ def test_a_configuration_within_a_module_is_checked(has_settings: bool, project:
     assert not has_settings or run(["init"]) == 0
     assert run(["ci", "--jobs", "1"]) == 1
     output = capfd.readouterr()
-    assert (
-        "NoSpill is violated after 3 steps (Mug, instance model" in output.print_result
-        and "TTrace" not in output.print_result
-    )
+    assert "NoSpill is violated after 3 steps (Mug, instance model" in output.out and "TTrace" not in output.out
     assert "tla/Cup_wrong.cfg, tla/Mug_TTrace_17.tla;" in output.err
 
 
@@ -142,4 +139,4 @@ def test_a_module_can_have_a_configuration_within_and_one_beside_it(project: Non
     assert "tla/Cup_wrong.cfg, tla/Cup.tla;" in capfd.readouterr().err
     assert run(["init"]) == 0
     assert run(["ci", "--jobs", "1"]) == 1
-    assert "(Cup, instance Cup.tla: Pours 3)" in capfd.readouterr().print_result
+    assert "(Cup, instance Cup.tla: Pours 3)" in capfd.readouterr().out

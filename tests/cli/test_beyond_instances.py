@@ -85,7 +85,7 @@ def command(capsys, monkeypatch, tmp_path):
 
     def run_line(text, line):
         Path("a.spec").write_text(text)
-        return run(shlex.split(line)), capsys.readouterr().print_result
+        return run(shlex.split(line)), capsys.readouterr().out
 
     return run_line
 
@@ -93,7 +93,7 @@ def command(capsys, monkeypatch, tmp_path):
 @pytest.fixture
 def no_open_runs(monkeypatch):
     """In so small a spec, the check itself would suspect the run."""
-    for name in ("find", "replay"):
+    for name in ("find", "replay_approximate_runs"):
         monkeypatch.setattr(UnboundedRunSearch, name, lambda *_: None)
 
 

@@ -41,10 +41,10 @@ def code_and_cached(*options):
 def test_an_unchanged_spec_gets_the_same_report_with_a_note(capsys, monkeypatch):
     capsys.readouterr()
     assert code_and_cached("--seed=1", "--full") == (0, False)
-    first = set(capsys.readouterr().print_result.splitlines())
+    first = set(capsys.readouterr().out.splitlines())
     monkeypatch.delattr(proving, "_run_proof")
     assert code_and_cached("--seed=1", "--full", "--jobs=1") == (0, True)
-    (note,) = first ^ set(capsys.readouterr().print_result.splitlines())
+    (note,) = first ^ set(capsys.readouterr().out.splitlines())
     assert "from the cache" in note
 
 

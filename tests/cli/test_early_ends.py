@@ -46,7 +46,7 @@ def test_a_baseline_entry_is_stale_only_if_all_its_jobs_ran(entry, is_stale, cap
     Path("quorate.toml").write_text(f'baseline = ["{entry}"]\ndeny-warnings = true\n')
     assert run(["ci", "-i", "small"]) == int(is_stale)
     output = capsys.readouterr()
-    assert ("Q0733" in output.err) == is_stale and "1 spec, " in output.print_result
+    assert ("Q0733" in output.err) == is_stale and "1 spec, " in output.out
 
 
 @pytest.mark.parametrize(("name", "code"), [("big", 0), ("bgi", 2)])

@@ -77,16 +77,16 @@ def test_watches_read_what_the_search_leaves_out_and_change_nothing_else(capsys)
     assert [each["values"] for each in found] == values
     assert [len(each["undefined"]) for each in found] == [0, 0, 2, 0, 3]
     assert watched | {"seconds": 0} == plain | {"seconds": 0}
-    assert capsys.readouterr().print_result.count("watch pings: 1") == 1
+    assert capsys.readouterr().out.count("watch pings: 1") == 1
     assert run(["show", "run.json", "--full", "--html", "run.html"]) == 0
     assert Path("run.html").read_text(encoding="utf-8").count("</em> pings: 1") == 2
-    assert capsys.readouterr().print_result.count("watch pings: 1") == 2
+    assert capsys.readouterr().out.count("watch pings: 1") == 2
 
 
 def test_the_debugger_takes_both_options(capsys, monkeypatch):
     monkeypatch.setattr("sys.stdin", io.StringIO("c1 ask\npath\ncheck\n"))
     assert command("explore --watch 'sent Ping() from c1' --invariant 'pings == 0'") == 0
-    output = capsys.readouterr().print_result
+    output = capsys.readouterr().out
     assert "watch sent Ping() from c1: true" in output and "Invariant1 is false" in output
 
 
@@ -159,7 +159,7 @@ instance two
 def test_a_repair_can_have_a_proof_of_an_added_invariant(capsys):
     Path("pings.spec").write_text(CHAIN)
     assert command("infer --jobs 1 --no-hunt --invariant 'a == {} => c == {}' --html run.html") == 4
-    assert "proof Invariant1" in capsys.readouterr().print_result
+    assert "proof Invariant1" in capsys.readouterr().out
     assert "declare the invariant in it" in Path("run.html").read_text(encoding="utf-8")
 
 
@@ -167,7 +167,7 @@ def test_a_repair_can_have_a_proof_of_an_added_invariant(capsys):
 def test_a_requested_lemma_is_not_removed(capsys):
     Path("pings.spec").write_text(CHAIN + "lemma Wrong\n    forall n in Node: not (n in c)\n")
     assert command("infer --jobs 1 --no-hunt --invariant Wrong") == 1
-    assert "not repaired: a run violates Wrong" in capsys.readouterr().print_result
+    assert "not repaired: a run violates Wrong" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("formula", ["pings < 2", "pinks < 2", "pings > 2 => quiet()"])
@@ -175,7 +175,7 @@ def test_reports_do_not_take_the_option_for_a_file(formula, capsys):
     command(f"check --invariant '{formula}' --gitlab lab.json --sarif o.sarif")
     assert {issue["location"]["path"] for issue in json.loads(Path("lab.json").read_text())} == {"pings.spec"}
     assert set(re.findall(r'"uri": "(.*)"', Path("o.sarif").read_text())) == {"pings.spec"}
-    assert "--invariant:1" not in capsys.readouterr().print_result
+    assert "--invariant:1" not in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(("formula", "steps"), [("not c0.asked", 1), ("c0.asked => not c1.asked", 2)])
@@ -183,7 +183,7 @@ def test_the_hint_for_a_named_element_can_be_pasted(formula, steps, capsys):
     assert command(f"check --invariant '{formula}'") == 2
     (option,) = set(re.findall(r"symmetry.*`(--invariant .*)`", capsys.readouterr().err))
     assert command(f"check {option}") == 1
-    assert f"Invariant1 is violated after {steps} step" in capsys.readouterr().print_result
+    assert f"Invariant1 is violated after {steps} step" in capsys.readouterr().out
 
 
 def test_the_next_command_keeps_the_expressions(capsys):
@@ -206,14 +206,14 @@ def test_the_next_command_keeps_the_expressions(capsys):
 def test_a_wrong_option_is_reported_before_the_search(options, message, capsys):
     assert command(f"check {options}") == 2
     output = capsys.readouterr()
-    assert message in output.err and "holds" not in output.print_result and "proved" not in output.print_result
+    assert message in output.err and "holds" not in output.out and "proved" not in output.out
 
 
 @pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
 def test_a_dump_has_each_state_once(engine, capsys):
     assert command(f"check --engine {engine} --dump -") == 0
     output = capsys.readouterr()
-    states = map(json.loads, output.print_result.splitlines())
+    states = map(json.loads, output.out.splitlines())
     phases = [[s["Client.asked"]["map"][c][1] + s["Client.heard"]["map"][c][1] for c in (0, 1)] for s in states]
     assert sorted(phases) == [[a, b] for a in range(3) for b in range(3)]
     assert "9 states to stdout: all" in output.err and "`pings`" in output.err

@@ -31,7 +31,7 @@ def files(tmp_path, monkeypatch):
 
 def document(capsys, line, code):
     assert run(line.split()) == code
-    found = json.loads(capsys.readouterr().print_result)
+    found = json.loads(capsys.readouterr().out)
     Draft202012Validator(SCHEMA).validate(found)
     assert found["exit_code"] == code
     return found
@@ -61,7 +61,7 @@ def test_an_exception_gives_a_document(verb, error, code, outcome, capsys, monke
 @pytest.mark.parametrize("file", ["missing.spec", "bad.spec"])
 def test_an_unreadable_file_gives_a_document(verb, file, capsys):
     assert run([verb, file, *["trace.json"] * (verb == "conform"), "--json"]) == 2
-    assert json.loads(capsys.readouterr().print_result)["errors" if verb == "history" else "diagnostics"]
+    assert json.loads(capsys.readouterr().out)["errors" if verb == "history" else "diagnostics"]
 
 
 @pytest.mark.parametrize(
@@ -82,7 +82,7 @@ def test_a_command_without_work_gives_a_document(line, code, capsys):
 def test_a_late_error_gives_no_second_document(capsys):
     Path("r.html").symlink_to("trace.json")
     assert run(["check", "a.spec", "--json", "--html=r.html"]) == 2
-    assert len(json.loads(capsys.readouterr().print_result)["verdicts"]) == 1
+    assert len(json.loads(capsys.readouterr().out)["verdicts"]) == 1
 
 
 def test_an_error_replaces_all_earlier_reports():
@@ -115,7 +115,7 @@ def test_a_mistake_destroys_no_input(line):
 
 def test_a_quiet_conform_prints_only_its_answer(capsys):
     assert run(["conform", "-q", "a.spec", "trace.json"]) == 0
-    (line,) = capsys.readouterr().print_result.splitlines()
+    (line,) = capsys.readouterr().out.splitlines()
     assert line.startswith("Flip: conforms: ")
 
 
@@ -131,4 +131,4 @@ def test_a_page_of_the_user_and_an_input_with_another_spelling_stay(tmp_path, mo
 def test_the_list_of_obligations_is_a_document(tmp_path, capsys):
     (path := tmp_path / "s.spec").write_text("spec S\nstate x: Bool = false\ninvariant Off\n    not x\n")
     assert run(["prove", str(path), "--list", "--json"]) == 0
-    assert any("Off" in each["name"] for each in json.loads(capsys.readouterr().print_result)["obligations"])
+    assert any("Off" in each["name"] for each in json.loads(capsys.readouterr().out)["obligations"])

@@ -33,7 +33,7 @@ def quorate(capsys, monkeypatch, tmp_path):
 
     def command(line, typed=""):
         monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(typed.encode())))
-        return run(line.split()), " ".join(capsys.readouterr().print_result.split())
+        return run(line.split()), " ".join(capsys.readouterr().out.split())
 
     return command
 

@@ -110,10 +110,10 @@ CASES = [
     Case("check lamp.spec --engine interpreter", "quorate.search.liveness.fair_steps:FairSteps.enabled"),
     Case("check lamp.spec --engine native", "quorate.native.fair_runs:generate"),
     Case("check safe.spec --engine reduced --no-deadlock", "quorate.reduction.native.engine:generate"),
-    Case("check safe.spec --engine bmc", "quorate.prove.instance.unrolling:Unrolling.extend"),
+    Case("check safe.spec --engine bmc", "quorate.prove.instance.unrolling:Unrolling.add_state"),
     Case("prove safe.spec --no-cache", COUNTING, ""),
     Case("prove safe.spec --instance one", COUNTING, ""),
-    Case("infer safe.spec --no-cache", "quorate.cli.repairing:_SearchLine.__call__", "--total 1h"),
+    Case("infer safe.spec --no-cache", "quorate.cli.repairing:_LemmaSearchProgress.__call__", "--total 1h"),
     Case("conform lamp.spec --trace lamp.ndjson", COUNTING, "--timeout 1h"),
     Case("history history.ndjson --model register", "quorate.history.check:find_fault"),
 ]
@@ -202,7 +202,9 @@ def test_an_interrupt_while_the_run_to_a_waypoint_is_shrunk_ends_the_hunt(monkey
 
 @pytest.mark.parametrize("cut", CODES)
 def test_scenarios_are_written_after_a_stop(cut, monkeypatch):
-    case = Case("generate lamp.spec -o result.json", "quorate.scenarios.generation:_Search._expand", "--timeout 1h")
+    case = Case(
+        "generate lamp.spec -o result.json", "quorate.scenarios.generation:_CoverageSearch._expand", "--timeout 1h"
+    )
     assert stop_at(case, cut, monkeypatch) == CODES[cut]
     assert list(values(json.loads(Path("result.json").read_text()), "exhausted")) == [False]
 

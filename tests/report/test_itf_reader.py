@@ -34,16 +34,16 @@ def saved(tmp_path, capsys):
 
 def test_a_declared_field_is_not_taken_for_the_sender(saved, capsys):
     assert run(["show", str(saved)]) == 0
-    assert "sends Note(sender: n0) to n0" in capsys.readouterr().print_result
+    assert "sends Note(sender: n0) to n0" in capsys.readouterr().out
     saved.write_text(saved.read_text().replace('"renamed"', '"unknown"'))
     assert run(["show", str(saved)]) == 0
-    assert "sends Note(sender: n0, receiver: n0)" in capsys.readouterr().print_result
+    assert "sends Note(sender: n0, receiver: n0)" in capsys.readouterr().out
 
 
 def test_the_page_of_a_lasso_says_that_it_repeats(saved, capsys):
     saved.write_text(json.dumps(json.loads(saved.read_text()) | {"loop": 0}))
     assert run(["show", str(saved), "--html", "-"]) == 0
-    assert "this loop repeats forever" in capsys.readouterr().print_result
+    assert "this loop repeats forever" in capsys.readouterr().out
 
 
 def test_the_error_for_a_damaged_file_names_the_cause(saved, capsys):

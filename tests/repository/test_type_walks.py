@@ -10,19 +10,19 @@ CHECKER = Path(__file__).parents[2] / "checker" / "quorate"
 
 OPEN_ON_PURPOSE = {
     "display.py: from_value",  # hands the other types to a function that refuses unknown ones
-    "encoding.py: fitting",  # the same
+    "encoding.py: shape_for_values",  # the same
     "encoding.py: least_shape",  # the same
-    "printer.py: values",  # hands them to the printer of `export`, which is exhaustive
-    "options.py: _is_alike",  # only prints a lemma, which is then proved as text
-    "instances.py: _value",  # hands the other types to the type checker
-    "overrides.py: _value",  # None refuses the value
-    "overrides.py: _wanted",  # words the refusal
-    "members.py: joined",  # None leads to a type error
-    "candidates.py: of_value",  # only suggests rankings
-    "missing_assumptions.py: _starts",  # only suggests an assumption
-    "grouping.py: _elements",  # only suggests an order of steps
-    "failures.py: fits",  # any other form fits only if it reads a place of the same type
-    "coercions.py: conversion",  # not recursive: only words a hint
+    "printer.py: type_set",  # hands them to the printer of `export`, which is exhaustive
+    "options.py: _notations_agree",  # only prints a lemma, which is then proved as text
+    "instances.py: _literal_value",  # hands the other types to the type checker
+    "overrides.py: _parse_value",  # None refuses the value
+    "overrides.py: _describe_expected",  # words the refusal
+    "members.py: join_types",  # None leads to a type error
+    "candidates.py: candidates_from_value",  # only suggests rankings
+    "missing_assumptions.py: _arithmetic_initial_values",  # only suggests an assumption
+    "grouping.py: _order_elements",  # only suggests an order of steps
+    "failures.py: is_in_range",  # any other form fits only if it reads a place of the same type
+    "coercions.py: conversion_hint",  # not recursive: only words a hint
     "counters.py: _is_counter",  # a place of any other type counts as read
     "sums.py: retyped",  # replaces all but the maps and options around a counter
 }
