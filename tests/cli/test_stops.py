@@ -154,9 +154,8 @@ def stop_at(case, cut, monkeypatch):
         return original(*arguments, **named)
 
     monkeypatch.setattr(pkgutil.resolve_name(owner), name, call)
-    monkeypatch.setattr(
-        "quorate.support.resource_limits._CHECK_SECONDS", 600
-    )  # the guard looks only at the signal above
+    # The guard looks only at the signal above.
+    monkeypatch.setattr("quorate.support.resource_limits._CHECK_SECONDS", 600)
     with interruptible():
         return run(f"{case.command} {case.limits}".split())
 
