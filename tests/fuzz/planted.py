@@ -94,7 +94,9 @@ FAULTS = {
         "steps_agree", 110, (_PathTranslator.add_parameter, "(binder.name, count,", "(binder.name, 1,")
     ),
     "constant_without_element": fault(
-        "constants_exist", 14, (_ValuationSearch._check_fits, "sorted(value, key=domains.key(item))", "()")
+        "constants_exist",
+        14,
+        (_ValuationSearch._check_fits, "sorted(value, key=domains.optional_sort_key(item))", "()"),
     ),
     "disabled_but_undefined": fault(
         "induction_agrees", 2545, (_SymbolicExecutor.end_at_false_guard, "if not at.items", "if True or not at.items")
@@ -102,13 +104,13 @@ FAULTS = {
     "duel_by_pick": fault(
         "rankings_hold",
         3656,
-        (conditions._obstacles, "_infinite_sets(finiteness, claim.ranking)", "()"),
+        (conditions._obstacles, "_infinite_set_reasons(finiteness, claim.ranking)", "()"),
         kind="liveness",
     ),
     "endless": fault(
         "rankings_hold",
         68,
-        (conditions._obstacles, "missing_maxima(finiteness, property_, claim.ranking)", "()"),
+        (conditions._obstacles, "missing_maximum_reasons(finiteness, property_, claim.ranking)", "()"),
         kind="liveness",
     ),
     "goal": fault(
@@ -120,17 +122,25 @@ FAULTS = {
     "history_stops_nothing": fault(
         "history_changes_nothing",
         34,
-        (Executor.compile_action, "_uncut(self.block(action.ghost_updates))", "self.block(action.ghost_updates)"),
+        (
+            Executor.compile_action,
+            "_forbid_cutoff(self.compile_block(action.ghost_updates))",
+            "self.compile_block(action.ghost_updates)",
+        ),
         (ActionSteps.lowering_for, "if is_ghost", "if False"),
         (_PathTranslator.require_defined, "if is_ghost", "if False"),
     ),
-    "lie_again": fault("induction_agrees", 538, (Networking.new_message_condition, "or self._forgets(decl)", "")),
+    "lie_again": fault(
+        "induction_agrees", 538, (Networking.new_message_condition, "or self._is_abstracted_by_sent_set(decl)", "")
+    ),
     "literal_beyond_window": fault(
         "bounded_runs_agree",
         37,
-        (_IntegerCollector.collect_from_binder, "if domain is None else self.within(domain, env)", ""),
+        (_IntegerCollector.collect_from_binder, "if domain is None else self.collect_from(domain, env)", ""),
     ),
-    "loss_is_a_step": fault("induction_agrees", 4, (Networking._may_be_lost, "and not self._forgets(decl)", "")),
+    "loss_is_a_step": fault(
+        "induction_agrees", 4, (Networking._may_be_lost, "and not self._is_abstracted_by_sent_set(decl)", "")
+    ),
     "negative_prefix": fault("bounded_runs_agree", 1952, (definedness._has_prefix, "if end.sort == t.INT", "if False")),
     "parameter_from_none": fault(
         "bounded_runs_agree", 417, (_PathTranslator.add_parameter, "if binder.domain is not None", "if False")
@@ -138,7 +148,11 @@ FAULTS = {
     "pick_beyond_range": fault(
         "steps_agree",
         42,
-        (SymbolicEvaluator.member, _CONTAINS, f"t.and_(self.signature.well_typed(binder.type, value), {_CONTAINS})"),
+        (
+            SymbolicEvaluator.member,
+            _CONTAINS,
+            f"t.and_(self.signature.within_ranges_formula(binder.type, value), {_CONTAINS})",
+        ),
     ),
     "quorum_in_a_set": fault(
         "compiled_code_agrees", 191, (_MaskRewriter.rewrite_as_mask, "if isinstance(node.source, c.Range):", "if True:")
@@ -153,14 +167,14 @@ FAULTS = {
         "cuts_prove_nothing",
         2,
         (obligations.number_repeated_labels, "o if seen[o.name] == 1", "o if True"),
-        (prove._mark_cut_short, "if not cut:", "if not cut or found.assurance is not Assurance.INCONCLUSIVE:"),
+        (prove._mark_cut_short, "if not cut:", "if not cut or outcome.assurance is not Assurance.INCONCLUSIVE:"),
         kind="liveness",
         replaced=(
             (Obligation, "__eq__", lambda a, b: a.name == b.name),
             (Obligation, "__hash__", lambda o: hash(o.name)),
         ),
     ),
-    "tla_filter": fault("names_for_tla", 1, (tla.image, "item.bracketed", "item"), kind="formulas"),
+    "tla_filter": fault("names_for_tla", 1, (tla.image, "item.bracket_safe", "item"), kind="formulas"),
     "tla_if": fault(
         "names_for_tla",
         1,
@@ -170,23 +184,23 @@ FAULTS = {
     "undefined_domain": fault(
         "compiled_code_agrees",
         1598,
-        (quantifiers._split_quantifier, "lower.total(*(b.domain for b in rest.binders))", "True"),
+        (quantifiers._split_quantifier, "lower.is_total(*(b.domain for b in rest.binders))", "True"),
         (
             quantifiers._LoopPlan.may_fail.fget,
-            "not self.lower.total(*(binder.domain for binder in self.left))",
+            "not self.lower.is_total(*(binder.domain for binder in self.left))",
             "False",
         ),
     ),
     "undefined_in_property": fault(
         "bounded_runs_agree",
         34,
-        (Unrolling.defined_formula, "has_value(in_turn, self.environment(number), self.e)", "t.TRUE"),
+        (Unrolling.defined_formula, "has_value_condition(in_turn, self.environment(number), self.e)", "t.TRUE"),
     ),
     "zero_has_no_previous": fault(
         "bounded_runs_agree",
         34,
         (definedness._root_operation_conditions, "t.not_(_is_zero(e.scalar(expr.operand, env)))", "t.TRUE"),
-        (definedness.has_value_condition, "course.inside", "t.TRUE"),
+        (definedness.has_value_condition, "course.within_orders", "t.TRUE"),
     ),
 }
 

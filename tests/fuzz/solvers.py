@@ -63,5 +63,5 @@ def solving_here() -> Iterator[None]:
 def without_cross_check() -> AbstractContextManager[object]:
     """Let `prove` give its verdict without the interpreter's tests, for the duration of a `with` statement."""
     return patch.multiple(
-        prove, _cross_checked=lambda _, found, _constraints: found, _validated=lambda _, found, *__: found
+        prove, _cross_check_proof=lambda _, found, _constraints: found, _validate_proof=lambda _, found, *__: found
     )

@@ -42,9 +42,9 @@ def test_clauses_that_only_need_each_other_are_removed_together():
         search.require(o for o in search.goals.plan.obligations if not o.decided)
         search.offer(Conjecture(name, formulas[cost], cost) for cost, name in enumerate("abc"))
         search._dropped = set()  # otherwise the attempt itself reduces the clauses
-        assert search.attempt(AttemptLimits(0, 1, 1)) is None and len(search.needed()) == 3
+        assert search.run_attempt(AttemptLimits(0, 1, 1)) is None and len(search.needed_clauses()) == 3
         search.reduce()
-        assert [each.key for each in search.needed()] == ["c"] and search.is_closed
+        assert [each.key for each in search.needed_clauses()] == ["c"] and search.is_closed
 
 
 def test_the_proof_of_a_step_property_does_not_name_it_as_a_premise():
@@ -63,8 +63,8 @@ def test_a_clause_is_bypassed_only_if_later_ones_replace_it():
         search.require(o for o in search.goals.plan.obligations if not o.decided)
         search.offer(pool)
         search._dropped = set()  # otherwise the attempt itself reduces the clauses
-        assert search.attempt(AttemptLimits(0, 1, 1)) is None and search.needed() == pool
-        assert not search._try_bypass(c) and search._try_bypass(a) and search.needed() == [c]
+        assert search.run_attempt(AttemptLimits(0, 1, 1)) is None and search.needed_clauses() == pool
+        assert not search._try_bypass(c) and search._try_bypass(a) and search.needed_clauses() == [c]
 
 
 def test_a_time_limit_can_end_the_grounding_of_a_goal(monkeypatch):

@@ -107,10 +107,12 @@ invariant NeverFails
 
 def _unused_argument(parameters: str, guard: str) -> Planted:
     spec = replaced(HANDOVER, ("PARAMETERS", parameters), ("GUARD", guard))
-    return fault(spec, _SymbolicExecutor._inline_calls_reading, "build.after(partial,", "build.after([],")
+    return fault(
+        spec, _SymbolicExecutor._inline_calls_reading, "build.evaluate_after(partial,", "build.evaluate_after([],"
+    )
 
 
-_ONE_KEY = "expr.binder.uid, self.signature.arbitrary(expr.binder.type))"
+_ONE_KEY = "expr.binder.uid, self.signature.arbitrary_value(expr.binder.type))"
 
 REVERTED = {
     "map_of_max": fault(SUMMARY, evaluate.SymbolicEvaluator.translate_map_operation, "expr.binder.uid, k)", _ONE_KEY),
@@ -232,7 +234,7 @@ proof First
 Evaluator, Signature, Planner = evaluate.SymbolicEvaluator, values.Signature, obligations._Planner
 
 FORMULAS = {
-    "none_is_not_least": fault(OFFERS, evaluate.less_or_equal, "t.and_(q, at_most(x, y))", "at_most(x, y)"),
+    "none_is_not_least": fault(OFFERS, evaluate.less_or_equal, "t.and_(q, less_or_equal(x, y))", "less_or_equal(x, y)"),
     "domain_is_ignored": fault(OFFERS, Evaluator.member, "self.contains(binder.domain, env)(value)", "t.TRUE"),
     "none_equals_all": fault(OFFERS, Signature.equal, "t.iff(some_a, some_b)", "t.implies(some_a, some_b)"),
     "range_lacks_its_end": fault(OFFERS, Signature.within_ranges_formula, "t.le(value, self", "t.lt(value, self"),
@@ -240,7 +242,7 @@ FORMULAS = {
         OFFERS, transitions._PathTranslator.translate_assignment, "if has_range(", "if False and has_range("
     ),
     "unwrap_is_total": fault(
-        OFFERS, definedness._root_operation_conditions, "e.option(expr.operand, env).some", "t.TRUE"
+        OFFERS, definedness._root_operation_conditions, "e.option_value(expr.operand, env).some", "t.TRUE"
     ),
     "or_guards_like_and": fault(
         OFFERS, definedness._short_circuit_conditions, "t.not_(value) if until else value", "value"
@@ -253,11 +255,11 @@ FORMULAS = {
     "check_assumes_later_guards": fault(
         STEPS,
         transitions.translate_transition,
-        "tuple(taking.checks)",
-        "tuple(replace(each, facts=tuple(taking.facts)) for each in taking.checks)",
+        "tuple(translator.checks)",
+        "tuple(replace(each, facts=tuple(translator.facts)) for each in translator.checks)",
     ),
     "first_assignment_wins": fault(
-        STEPS, transitions._PathTranslator.translate_assignment, " and known[0] == expr", ""
+        STEPS, transitions._PathTranslator.translate_assignment, " and previous[0] == expr", ""
     ),
     "definition_reads_old_state": fault(
         STEPS, _SymbolicExecutor._inline_calls_reading, "e.name) & written", "e.name) <= written"
@@ -272,8 +274,8 @@ FORMULAS = {
     "initial_value_is_zero": fault(
         STEPS,
         Planner.set_initial_value,
-        "self.e.value(v.initial, self.here)",
-        "t.integer(0) if isinstance(v.type, ty.Range) else self.e.value(v.initial, self.here)",
+        "self.e.value(v.initial, self.pre_state_env)",
+        "t.integer(0) if isinstance(v.type, ty.Range) else self.e.value(v.initial, self.pre_state_env)",
     ),
     "opposite_threshold": fault(VOTES, thresholds.LevelClaim.negated, "(1, {ONE: 1})", "(2, {ONE: 1})"),
     "one_element_too_many": fault(
@@ -287,7 +289,7 @@ FORMULAS = {
     ),
     "min_is_max": fault(NEWEST, choices._is_extreme_formula, 'limit.kind == "max"', 'limit.kind == "min"'),
     "induction_assumes_the_goal": fault(
-        HINTED, proof_hints.HintApplier._induction_hypothesis, "found = t.FALSE", "found = t.TRUE"
+        HINTED, proof_hints.HintApplier._induction_hypothesis, "is_less = t.FALSE", "is_less = t.TRUE"
     ),
     "instance_lacks_its_premise": fault(
         HINTED,

@@ -253,7 +253,7 @@ def test_an_abstract_spec_is_proved_without_ends(tmp_path: Path) -> None:
     for own, endless in ((text, set()), (text + FINISHES, {"T"})):
         with mock.patch("quorate.prove.prove.Discharger", side_effect=KeyError) as made, pytest.raises(KeyError):
             prove(spec(own, str(tmp_path / "concrete.spec")), ProofOptions(cache=False))
-        assert {order.name for order in made.call_args.args[0].vocabulary.endless} == endless
+        assert {order.name for order in made.call_args.args[0].vocabulary.unbounded} == endless
 
 
 def test_ghost_code_does_not_make_an_order_end():

@@ -70,7 +70,13 @@ def without_update(*arguments):
 
 
 def first_path(self, number):
-    return t.or_(*(self.leads(way, number) for way in self.taken[number - 1] if way.path.label == self.paths[0].label))
+    return t.or_(
+        *(
+            self.transition_formula(way, number)
+            for way in self.taken[number - 1]
+            if way.path.label == self.paths[0].label
+        )
+    )
 
 
 PLANS = {

@@ -174,7 +174,7 @@ FAULTS = {
 
 
 def witnesses(start=True, run=None):
-    return SimpleNamespace(has_start=lambda: start, lack_of_run=lambda _: run)
+    return SimpleNamespace(has_start=lambda: start, missing_run_witness=lambda _: run)
 
 
 WITNESSED = witnesses()

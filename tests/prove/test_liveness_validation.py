@@ -142,7 +142,7 @@ FAULTS = {
         WEAK,
         with_arguments(RankingSetFormulas, "loses_element_formula", lambda s, e, a, b, _: (s, e, a, b, set())),
     ),
-    "a step changes nothing": (WEAK, (RankingObligations, "post_state_env", lambda proof, _: proof.here)),
+    "a step changes nothing": (WEAK, (RankingObligations, "post_state_env", lambda proof, _: proof.pre_state_env)),
     "an obligation is missing": (WEAK, (RankingObligations, "add_condition_stays_true", lambda *_: None)),
     **{f"no {kind} goal": (WEAK, trivial(kind)) for kind in ("start", "pending", "order", "ranking", "helpful")},
     **{f"a wrong {kind} fact": (WEAK, last_fact_denied(kind)) for kind in ("start", "ranking", "helpful", "stays")},

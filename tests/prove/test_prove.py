@@ -400,7 +400,7 @@ _ASKING = """
 import json, sys
 from quorate.prove.solver.process.worker_pool import SolverProcess
 child = SolverProcess()
-print(child.start().pid, flush=True)
+print(child.reserve_process().pid, flush=True)
 child.ask(json.loads(sys.argv[1]), 600)
 """
 

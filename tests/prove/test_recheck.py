@@ -101,7 +101,7 @@ def test_cvc5_checks_the_sorts_of_instances_itself(monkeypatch):
     ground.add_instance(0, ["(+ |c| 1)"])
     ground.check(10_000)
     with pytest.raises(RuntimeError, match="arithmetic"):
-        run_cvc5({"text": ground.answer(export=True)["text"], "enumerate": False, "steps": 100_000})
+        run_cvc5({"text": ground.build_answer(export=True)["text"], "enumerate": False, "steps": 100_000})
 
 
 def test_the_induction_of_an_instance_cannot_be_rechecked(command, capsys):

@@ -80,7 +80,7 @@ def compared(text, **options):
     return validate_network(declared, spec_with_proof_network(declared), **options)
 
 
-_TOTAL = "if self.symbols.total(sender, receiver) or"
+_TOTAL = "if self.symbols.is_total(sender, receiver) or"
 _PATTERN = messages._some_message_matches_formula, "[*partial, found]", "[found]"
 FALSE_PROOFS = {
     "a queue needs a sender without receivers": fault(
@@ -95,8 +95,12 @@ FALSE_PROOFS = {
     ),
 }
 
-_RECORDS = "if self._records(decl):"
-_FORGETS = Networking.send_statements, _RECORDS, "if self._records(decl) and not self._forgets(decl):"
+_RECORDS = "if self._send_updates_sent_set(decl):"
+_FORGETS = (
+    Networking.send_statements,
+    _RECORDS,
+    "if self._send_updates_sent_set(decl) and not self._is_abstracted_by_sent_set(decl):",
+)
 _ANOTHER = "then=flying, otherwise=less"
 FAULTS = {
     "a message is not recorded": ("step of `Node.ping` is missing", fault(ping("fifo"), *_FORGETS)),
@@ -109,20 +113,20 @@ FAULTS = {
         fault(
             ping("fifo", sync=" after sync"),
             Outbox._remove_waiting_message,
-            "if not self.of(decl).abstract:",
+            "if not self.network_of(decl).abstract:",
             "if True:",
         ),
     ),
     "a loss is no step": (
         "step of `lose M` is missing",
-        fault(ping("lossy, reordering"), Networking._may_be_lost, " and not self._forgets(decl)", ""),
+        fault(ping("lossy, reordering"), Networking._may_be_lost, " and not self._is_abstracted_by_sent_set(decl)", ""),
     ),
     "a lie is told only once": (
         "step of `Node.lie M` is missing",
         fault(
             ping("reordering", "    fault byzantine where self in liars\nconstant liars: Set[Node]\n"),
             Networking.new_message_condition,
-            "or self._forgets(decl)",
+            "or self._is_abstracted_by_sent_set(decl)",
             "",
         ),
     ),

@@ -234,9 +234,10 @@ def test_work_is_limited_however_costly_a_formula_is():
 @pytest.mark.slow
 def test_result_depends_only_on_the_seed():
     program = (
-        "import sys; from quorate.language.load import load; from quorate.prove.prove import planned;"
-        "from quorate.prove.validation.validate import validate; plan = planned(load(sys.argv[1]).spec);"
-        "print(validate(plan, 0)); print(validate(plan, 1))"
+        "import sys; from quorate.language.load import load; from quorate.prove.prove import build_full_plan;"
+        "from quorate.prove.validation.validate import validate_plan;"
+        "plan = build_full_plan(load(sys.argv[1]).spec);"
+        "print(validate_plan(plan, 0)); print(validate_plan(plan, 1))"
     )
 
     def results(path: Path, hashes: str) -> list[str]:

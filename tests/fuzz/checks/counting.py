@@ -79,7 +79,7 @@ def sizes_are_removed_exactly(case: Case) -> Finding | None:
                 structure, env = _RandomSets(nodes, sizes, random), dict.fromkeys(formula.free, 0)
                 if (expected := structure.truth(formula, env)) != structure.truth(translated, env):
                     return Finding(
-                        "sizes", "", f"a comparison is {expected}, unlike its translation: {structure.choice_value}"
+                        "sizes", "", f"a comparison is {expected}, unlike its translation: {structure.chosen}"
                     )
     return None
 
@@ -93,7 +93,7 @@ class _RandomSets(FiniteStructure):
         self.counts = {unknown_size(count).name: count for count in sizes.constant_sets}
         hidden = {each.hidden_sort: (len(each.steps) + 1) ** nodes for each in sizes.thresholds}
         self.scope = FiniteScope({ty.Sort("Node"): nodes, **hidden}, ())
-        self.choice_value: dict[tuple[Name, tuple[int, ...]], int] = {}
+        self.chosen: dict[tuple[Name, tuple[int, ...]], int] = {}
 
     def symbol_value(self, name: Name, values: tuple[int, ...], sort: Sort) -> int:
         match name:
@@ -106,7 +106,7 @@ class _RandomSets(FiniteStructure):
                 total = sum(sum(threshold.steps[: self.digit(key, values[0], n)]) for n in range(self.nodes))
                 return int(total >= self.value(sum_to_term(threshold.bound), {}))
             case _:
-                return self.choice_value.setdefault((name, values), self.random.randint(0, 1))
+                return self.chosen.setdefault((name, values), self.random.randint(0, 1))
 
     def digit(self, key: str, quorum: int, node: int) -> int:
         base = len(self.thresholds[key].steps) + 1
