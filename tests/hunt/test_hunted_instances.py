@@ -49,7 +49,7 @@ def command(tmp_path, monkeypatch, capsys):
 
     def call(text, *arguments):
         (tmp_path / "safe.spec").write_text(text)
-        return run(arguments), " ".join(capsys.readouterr().print_result.split())
+        return run(arguments), " ".join(capsys.readouterr().out.split())
 
     return call
 

@@ -43,10 +43,7 @@ def test_the_report_shows_the_run_and_another_file_of_guesses_is_not_cached(shel
     for claim in ("gone == {}", "asked == {}"):
         shell.path.with_name("guesses.txt").write_text(f"{claim}\n")
         assert shell("infer", "--guesses=guesses.txt") == 4
-        assert (
-            "The guess Line1 is violated" in shell.print_result
-            and f"{claim}        guesses.txt:1" in shell.print_result
-        )
+        assert "The guess Line1 is violated" in shell.out and f"{claim}        guesses.txt:1" in shell.out
 
 
 def test_a_missing_file_of_guesses_is_an_error(shell):  # noqa: F811
@@ -126,12 +123,12 @@ invariant NotBoth
 
 
 def test_a_failed_proof_shows_a_true_fact_that_completes_it(shell):  # noqa: F811
-    assert shell("prove", "--no-hunt") == 4 and "try:" not in shell.print_result
+    assert shell("prove", "--no-hunt") == 4 and "try:" not in shell.out
     assert shell("prove") == 4
-    facts = [line.split("try:")[1].strip() for line in shell.print_result.splitlines() if "try:" in line]
+    facts = [line.split("try:")[1].strip() for line in shell.out.splitlines() if "try:" in line]
     shell.path.with_name("facts.txt").write_text("\n".join(facts))
     assert facts and shell("infer", "--guesses=facts.txt", "--write") == 0
-    assert "The guess" not in shell.print_result
+    assert "The guess" not in shell.out
 
 
 def test_a_guessed_definition_cannot_change_the_steps(tmp_path):

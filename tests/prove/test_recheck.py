@@ -45,12 +45,12 @@ def test_an_unconfirmed_obligation_fails_and_is_named(command, monkeypatch, caps
 
     monkeypatch.setattr("quorate.prove.solver.second_solver._ask_cvc5", ask)
     assert run([*command, *options]) == 4
-    assert "unknown: Low by up" in capsys.readouterr().print_result
+    assert "unknown: Low by up" in capsys.readouterr().out
 
 
 def test_a_confirmed_proof_passes(command, capsys):
     assert run(command) == 0
-    assert "cvc5 agrees on 2 of 2 obligations" in capsys.readouterr().print_result
+    assert "cvc5 agrees on 2 of 2 obligations" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
@@ -60,7 +60,7 @@ def test_nothing_passes_without_cvc5(command, tmp_path, monkeypatch, capsys, tex
     (tmp_path / "s.spec").write_text(text)
     monkeypatch.setattr(second_solver, "find_spec", lambda _: None)
     assert run(command) == 4
-    assert "`--recheck` needs cvc5" in capsys.readouterr().print_result
+    assert "`--recheck` needs cvc5" in capsys.readouterr().out
 
 
 def test_cvc5_gets_instances_if_it_fails_with_quantifiers(command, monkeypatch):

@@ -73,7 +73,7 @@ def test_a_part_and_the_whole_do_not_share_a_cached_verdict(tmp_path, capsys):
     def answer(text, *options):
         (tmp_path / "poked.spec").write_text(text)
         code = run(["prove", str(tmp_path / "poked.spec"), "--jobs", "1", "--json", *options])
-        return code, json.loads(capsys.readouterr().print_result)["verdicts"][0]["assurance"]
+        return code, json.loads(capsys.readouterr().out)["verdicts"][0]["assurance"]
 
     true = replaced(POKED, ("    poked := ", "    require n in poked\n    poked := "))
     assert answer(POKED, "--only", "Clean") == (0, "selected")

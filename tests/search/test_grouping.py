@@ -72,7 +72,7 @@ def test_the_new_order_violates_nothing_earlier(kind):
 def test_a_steered_run_still_passes_its_waypoint(tmp_path, capsys):
     (path := tmp_path / "work.spec").write_text(SPEC.format("", "allow deadlock"))
     assert quorate(["check", str(path), "--engine", "interpreter", "--via", "forall n in Node: n.at == 1"]) == 1
-    assert "2  n1 first" in capsys.readouterr().print_result
+    assert "2  n1 first" in capsys.readouterr().out
 
 
 def test_a_run_with_several_violations_is_shown_once():

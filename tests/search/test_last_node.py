@@ -78,7 +78,7 @@ def test_a_deadlock_at_the_last_node_is_found(name) -> None:
 def test_walks_find_the_deadlock(command, tmp_path, capsys) -> None:
     (path := tmp_path / "chain.spec").write_text(STUCK)
     assert run([command, str(path)]) == 1
-    assert "eadlock" in capsys.readouterr().print_result
+    assert "eadlock" in capsys.readouterr().out
 
 
 def test_the_export_has_the_deadlock() -> None:

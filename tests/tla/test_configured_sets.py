@@ -97,4 +97,4 @@ def test_a_repair_for_the_configured_set_is_saved_and_proved(text, tmp_path, cap
     assert run(["infer", written(tmp_path, text), "--jobs", "1", "--write"]) == 0
     capsys.readouterr()
     assert run(["prove", str(tmp_path / "MainProved.tla"), "--jobs", "1"]) == 0
-    assert "W_is_as_configured" in capsys.readouterr().print_result
+    assert "W_is_as_configured" in capsys.readouterr().out

@@ -246,7 +246,7 @@ def test_a_counterexample_to_induction_is_in_the_words_of_the_module(quorate):
 def test_the_lemmas_of_infer_prove_the_module(quorate, capfd, tmp_path):
     module(tmp_path, text := LOCK.replace("Idle == free => held = {}\n", "", 1))
     assert run(["infer", "Main.tla", "--json"]) == 4
-    (lemma,) = json.loads(capfd.readouterr().print_result)["repairs"][0]["lemmas"]
+    (lemma,) = json.loads(capfd.readouterr().out)["repairs"][0]["lemmas"]
     assert quorate("prove Main.tla --lemma Lemmas", f"{text}\n{lemma['text']}")[0] == 0
 
 

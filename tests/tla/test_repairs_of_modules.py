@@ -134,7 +134,7 @@ def test_a_saved_proof_keeps_the_options_and_leaves_out_liveness(quorate, capfd)
     Path(written(Path.cwd(), text)).with_suffix(".cfg").rename("two-nodes.cfg")
     options = ["--config=two-nodes.cfg", "--without=Free", r"--lemma=held \subseteq Node", "--write", "--json"]
     assert run(["infer", "Main.tla", *options]) == 0
-    (repair,) = json.loads(capfd.readouterr().print_result)["repairs"]
+    (repair,) = json.loads(capfd.readouterr().out)["repairs"]
     assert (repair["file"], repair["assumptions"]) == ("MainProved_two_nodes.tla", ["Checked = TRUE"])
     code, said = quorate("prove MainProved_two_nodes.tla")
     assert (

@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
 def quorate(tmp_path, capfd):
     def command(verb, text, *options):
         code = run([verb, written(tmp_path, text), "--jobs=1", *options])
-        return code, " ".join(capfd.readouterr().print_result.split())
+        return code, " ".join(capfd.readouterr().out.split())
 
     return command
 

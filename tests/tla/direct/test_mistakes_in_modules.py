@@ -261,7 +261,7 @@ def test_a_bound_on_the_level_within_next_can_hide_a_deadlock(deadlock, limit, t
 def test_a_run_with_a_deeply_nested_value_is_shown(link, tmp_path, capsys):
     text = f"VARIABLES tip, n\nInit == tip = {{}} /\\ n = 0\nNext == tip' = {link} /\\ n' = n + 1\nInv == n < 260"
     assert run(["check", written(tmp_path, text + "\n-- INVARIANT Inv"), "--jobs", "1"]) == 1
-    report = capsys.readouterr().print_result
+    report = capsys.readouterr().out
     assert "violated: Inv after 260 steps" in report and len(report) < 1_000_000
 
 

@@ -23,7 +23,7 @@ def quorate(tmp_path, monkeypatch, capsys):
 
     def command(line):
         code, output = run(line.split()), capsys.readouterr()
-        return code, " ".join((output.print_result + output.err).split())
+        return code, " ".join((output.out + output.err).split())
 
     assert command("examples seats --out .")[0] == 0
     return command
