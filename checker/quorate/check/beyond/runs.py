@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from quorate.check.beyond.dependence import observed_types, pools
 from quorate.check.beyond.instances import BOUND_INCREMENT, LargerSettings, Settings, setting_words
-from quorate.check.steering.saved_runs import SavedRun, replay_run, run_from_trace
+from quorate.check.steering.saved_runs import replay_run, run_from_trace
 from quorate.hunt.growing import second_element_advice
 from quorate.hunt.hunt import instance_problem
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -56,10 +56,11 @@ def reduce_run(
 ) -> LargerRun:
     """Return the run for a violation, with settings that are lowered as long as the budget lasts.
 
-    With `go_on`, its command continues after other violations.
+    Those of a liveness run stay, since it may be unfair with others. With `go_on`, its command continues after other
+    violations.
     """
     assert violation.trace is not None
-    for name in settings if violation.trace.repeats is None else ():
+    for name in settings if violation.kind != "liveness" else ():
         others = {each: value for each, value in settings.items() if each != name}
         declared = larger.declared_values[name]
         for value in _lower_values(declared, settings[name], violation.trace):
@@ -128,17 +129,15 @@ def _with_settings(arguments: Sequence[str], words: Sequence[str]) -> list[str]:
 def _replay_with_settings(
     larger: LargerSettings, settings: Settings, violation: PropertyResult, options: Options
 ) -> PropertyResult | None:
-    """Replay a violation with other settings, and return its result or None. Of a fair run, only the steps count."""
+    """Replay a violation of safety with other settings, and return its result or None."""
     assert violation.trace is not None
     spec = larger.spec
-    saved = _unroll_loop(violation.trace).without_fair_steps(larger.spec)
+    saved = run_from_trace(violation.trace).without_fair_steps(larger.spec)
     with suppress(SpecError, EvaluationError):
         question = instance_problem(spec, larger.instance(settings), options)
         run = replay_run(question.interpreter, saved)
         if len(run.steps) < len(saved.steps):
             return None
-        if violation.kind == "liveness":
-            return None if run.is_cut_off or any(run.differences) else violation
         goals = {goal.name: number for number, goal in enumerate(question.goals)}
         subject = ERROR if violation.is_error else DEADLOCK if violation.kind == "deadlock" else goals[violation.name]
         if question.run_shows(subject, run.states):
@@ -147,15 +146,3 @@ def _replay_with_settings(
             replay_declared(spec, violations)
             return next((result for result in violations if result.kind == violation.kind), None)
     return None
-
-
-def _unroll_loop(trace: Trace) -> SavedRun:
-    """Return the run with its loop repeated.
-
-    It then exceeds each limit that is tried and that counts one of its steps.
-    """
-    saved = run_from_trace(trace)
-    if (start := trace.loop_from) is None:
-        return saved
-    steps, states = saved.steps[start:] * 3 * BOUND_INCREMENT, saved.states[start + 1 :] * 3 * BOUND_INCREMENT
-    return replace(saved, steps=saved.steps + steps, states=saved.states + states)
