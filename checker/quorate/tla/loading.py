@@ -143,6 +143,7 @@ class LoadedModule:
 
     def warnings(self) -> list[Diagnostic]:
         warnings = [mismatch.warning for mismatch in self._mismatches]
+        warnings += dict.fromkeys(each for module in self.model.modules.by_name.values() for each in module.warnings)
         warnings += CompatibilityWarning.UNCHECKED.at_places(self.unchecked) + CompatibilityWarning.HIDING.at_places(
             self.model.library_overrides
         )

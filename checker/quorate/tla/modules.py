@@ -13,7 +13,7 @@ from pathlib import Path
 
 from tree_sitter import Node
 
-from quorate.source import Source, Span, SpecError
+from quorate.source import Diagnostic, Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read_source, separate_comments
@@ -68,6 +68,7 @@ class Module:
     added_lines: int = 0
     origins: Origins | None = None
     mismatch: Mismatch | None = None
+    warnings: tuple[Diagnostic, ...] = ()
     untranslated: UntranslatedAlgorithm | None = None
 
     @property
@@ -277,7 +278,15 @@ def parse_reading(reading: Reading) -> Module:
     text = reading.text
     tree = parse_code(text.code)
     _check_syntax_tree(
-        whole := Module(text.source.name, text, tree, False, origins=reading.origins, mismatch=reading.mismatch)
+        whole := Module(
+            text.source.name,
+            text,
+            tree,
+            False,
+            origins=reading.origins,
+            mismatch=reading.mismatch,
+            warnings=reading.warnings,
+        )
     )
     return whole
 

@@ -45,13 +45,14 @@ def _translate(file: str) -> str:
     from quorate.cli.output.spec_files import apply_changes, require_editable
     from quorate.tla.lexical import read_source
     from quorate.tla.loading import allow_deep_calls
-    from quorate.tla.pluscal.updating import update_translation
+    from quorate.tla.pluscal.updating import describe_renamings, update_translation
 
     if not os.path.exists(file) and os.path.isfile(f"{file}.tla"):  # as for `pcal`
         file += ".tla"
     source = read_source(file)
     with allow_deep_calls(file):
         changes = update_translation(source)
+        renamings = describe_renamings(source) if changes else []
     if not changes:
         return "the translation is current"
     require_editable(file)
@@ -63,4 +64,4 @@ def _translate(file: str) -> str:
         save_bytes(before, backup := file.removesuffix(".tla") + ".old")
         outcome += f"; the earlier file is kept as {printable(backup)}"
     save_bytes(apply_changes(before, changes), os.path.realpath(file))
-    return outcome
+    return outcome + "".join(f"; the {renaming}" for renaming in renamings)

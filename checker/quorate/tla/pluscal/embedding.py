@@ -8,7 +8,7 @@ from functools import cached_property
 
 from tree_sitter import Node
 
-from quorate.source import Source, Span
+from quorate.source import Diagnostic, Source, Span
 from quorate.tla.errors import BadAlgorithm, Refusal, TooLarge
 from quorate.tla.lexical import Comment, Text
 from quorate.tla.nesting import check_nesting
@@ -16,15 +16,17 @@ from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.comparison import Form, declared_names, declared_variables, module_at, normal_units
 from quorate.tla.pluscal.layout import Block
 from quorate.tla.pluscal.mismatch import Mismatch
+from quorate.tla.pluscal.names import Renaming
 from quorate.tla.pluscal.options import FairnessOption, Options, read_options
 from quorate.tla.pluscal.origins import Origins, Position
 from quorate.tla.pluscal.parser import parse_algorithm
 from quorate.tla.pluscal.reading import DEFAULT_VALUE, Reading
 from quorate.tla.pluscal.syntax import Algorithm
 from quorate.tla.pluscal.tokens import Token, read_tokens
-from quorate.tla.pluscal.translator import has_done_step, never_terminates, translate
+from quorate.tla.pluscal.translator import has_done_step, list_renamings, never_terminates, translate
 from quorate.tla.precedence import misread_prefix, precedence_conflict
 
+_STRING_OR_NAME = re.compile(r'"(?:\\.|[^"\\])*"|\\?\w+')
 _BEHAVIOUR_NAMES = frozenset({"Init", "Next", "Spec"})
 _GENERATED_NAMES = _BEHAVIOUR_NAMES | {"pc", "stack", "vars", "ProcSet", "Terminating", "Termination", DEFAULT_VALUE}
 
@@ -131,7 +133,25 @@ class EmbeddedAlgorithm:
         origins = {(rows.start + row + 1, column + 1): span for row, column, span in block.origins()}
         inserted = range(rows.start + 1, rows.start + 1 + len(new_lines))
         located = Origins(tuple(origins), tuple(origins.values()), self.header, inserted, extra_lines)
-        return Reading(Text(self._text.source, code, tuple(comments)), located)
+        return Reading(Text(self._text.source, code, tuple(comments)), located, warnings=self._warn_of_old_names(rows))
+
+    @property
+    def renamings(self) -> list[Renaming]:
+        """The names that a new translation changes. Raises a Refusal."""
+        return list_renamings(self._algorithm, read_options(self._text.source))
+
+    def _warn_of_old_names(self, replaced: range) -> tuple[Diagnostic, ...]:
+        """Return a warning at the first mention of each old name. Within the algorithm, only strings keep theirs."""
+        if not (renamings := self.renamings):
+            return ()
+        mentions = {token.text: token.span for token in reversed(self.tokens) if token.text.startswith('"')}
+        for row, line in enumerate(self._code_lines):
+            for word in _STRING_OR_NAME.finditer("" if row in replaced else line):
+                span = Span(self._text.source, row + 1, word.start() + 1, row + 1, word.end() + 1)
+                mentions.setdefault(word[0], span)
+        return tuple(
+            each.warning_at(mentions[each.old_spelling]) for each in renamings if each.old_spelling in mentions
+        )
 
     def _check_nesting(self, block: Block) -> None:
         try:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from enum import IntEnum
 from typing import TypeVar
 
-from quorate.source import did_you_mean
+from quorate.source import Diagnostic, Severity, Span, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadAlgorithm
 from quorate.tla.pluscal import syntax as s
@@ -42,12 +42,35 @@ class _Symbol:
     owner: str
 
 
-def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[str]]:
-    """Return the algorithm with unique names, and a sentence for each change. Raises BadAlgorithm."""
+@frozen
+class Renaming:
+    """A `symbol` that has a `new` name in the translation."""
+
+    symbol: _Symbol
+    new: str
+
+    @property
+    def old_spelling(self) -> str:
+        """How a formula would mention it by its old name."""
+        return f'"{self.symbol.name.text}"' if self.symbol.kind is _Kind.LABEL else self.symbol.name.text
+
+    @property
+    def description(self) -> str:
+        owner = f" of {self.symbol.owner}" if self.symbol.owner else ""
+        return f"{self.symbol.kind.noun} {self.symbol.name.text}{owner} is named {self.new}"
+
+    def warning_at(self, mention: Span) -> Diagnostic:
+        message = f"this may not mean what it seems to: in the translation, the {self.description}"
+        hint = "give each label and variable of the algorithm a name of its own"
+        return Diagnostic("Q1132", message, mention, hint, severity=Severity.WARNING)
+
+
+def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renaming]]:
+    """Return the algorithm with unique names, and the changes. Raises BadAlgorithm."""
     symbols = _list_symbols(algorithm)
     _check_declarations(symbols, {*algorithm.control_variables, *(["self"] if algorithm.processes else [])})
     uses = Counter(symbol.name.text for symbol in symbols)
-    new_names, notes = dict[_Symbol, str](), list[str]()
+    new_names = dict[_Symbol, str]()
     for symbol in sorted(symbols, key=lambda symbol: symbol.kind):
         name, suffix = symbol.name.text, iter(f"_{symbol.owner}")
         uses[name] -= 1
@@ -55,9 +78,6 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[str]]:
             name += next(suffix, str(symbol.kind.value))
         uses[name] += 1
         new_names[symbol] = name
-        if name != symbol.name.text:
-            owner = f" of {symbol.owner}" if symbol.owner else ""
-            notes.append(f"The {symbol.kind.noun} {symbol.name.text}{owner} is named {name}.")
 
     def rename_routine(routine: _AnyRoutine) -> _AnyRoutine:
         return _Renamer(algorithm, routine, new_names).rename_routine(routine)
@@ -68,7 +88,7 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[str]]:
         procedures=tuple(map(rename_routine, algorithm.procedures)),
         processes=tuple(map(rename_routine, algorithm.processes)),
     )
-    return renamed, notes
+    return renamed, [Renaming(symbol, name) for symbol, name in new_names.items() if name != symbol.name.text]
 
 
 def _list_symbols(algorithm: s.Algorithm) -> list[_Symbol]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
+from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 from quorate.tla.lexical import Text
 from quorate.tla.pluscal.mismatch import Mismatch
@@ -29,3 +30,4 @@ class Reading:
     origins: Origins | None = None
     mismatch: Mismatch | None = None
     untranslated: UntranslatedAlgorithm | None = None
+    warnings: tuple[Diagnostic, ...] = ()

@@ -12,7 +12,7 @@ from quorate.tla.pluscal.fairness import write_fairness
 from quorate.tla.pluscal.labels import add_labels
 from quorate.tla.pluscal.layout import Block, above, beside, bullet_list, conjunction, join_wrapped, word
 from quorate.tla.pluscal.macros import expand_macros
-from quorate.tla.pluscal.names import make_names_unique
+from quorate.tla.pluscal.names import Renaming, make_names_unique
 from quorate.tla.pluscal.options import Options
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.pluscal.steps import split_steps
@@ -25,7 +25,14 @@ def translate(algorithm: s.Algorithm, options: Options) -> Block:
     refuse_lost_parameters(algorithm)
     algorithm, renamings = make_names_unique(algorithm)
     units = _Translator(algorithm, options).write_units()
-    return above(*(f"\\* {note}" for note in renamings), *(part for unit in units for part in (unit, "")))
+    return above(
+        *(f"\\* The {each.description}." for each in renamings), *(part for unit in units for part in (unit, ""))
+    )
+
+
+def list_renamings(algorithm: s.Algorithm, options: Options) -> list[Renaming]:
+    """Return the names that the translation changes. Raises a Refusal."""
+    return make_names_unique(add_labels(expand_macros(algorithm), options))[1]
 
 
 def has_done_step(algorithm: s.Algorithm, options: Options) -> bool:

@@ -37,6 +37,13 @@ def update_translation(source: Source) -> list[TextChange]:
     raise BadAlgorithm(f"`{source.name}` has no algorithm of PlusCal", Span(source, 1, 1, 1, 1), hint)
 
 
+def describe_renamings(source: Source) -> list[str]:
+    """Return a phrase for each name that a new translation changes. Raises a Refusal."""
+    algorithms = (find_algorithm(separate_comments(source, start)) for start in module_starts(source))
+    algorithm = next(filter(None, algorithms), None)
+    return [each.description for each in algorithm.renamings] if algorithm else []
+
+
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:
     parse_reading(algorithm.insert_translation())
     _check_encoding(algorithm)
