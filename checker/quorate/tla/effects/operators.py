@@ -34,5 +34,6 @@ _ARITIES = {
 
 EFFECTS = {effect.value: effect for effect in Effect}
 RANDOM = frozenset({Effect.RANDOM_ELEMENT, Effect.RANDOM_SUBSET, Effect.RANDOM_SUBSETS})
+WRITES = frozenset({Effect.SET, Effect.WRITE_JSON, Effect.WRITE_LOG})
 CONVERSIONS = (Effect.TO_JSON, Effect.TO_JSON_ARRAY, Effect.TO_JSON_OBJECT)
 """In the order of `JsonForm` in effects.h."""

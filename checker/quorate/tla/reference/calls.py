@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterator, Sequence
 from operator import itemgetter
 from typing import Any, TypeAlias
 
-from quorate.tla.effects.operators import EFFECTS, RANDOM
+from quorate.tla.effects.operators import EFFECTS, RANDOM, WRITES
 from quorate.tla.effects.printing import describe_unprinted, format_line
-from quorate.tla.errors import EarlyRead, Forbidden, Refusal, TooLarge, Unsupported
+from quorate.tla.errors import EarlyRead, Forbidden, Refusal, TooLarge, Unsupported, unprintable_error
 from quorate.tla.reference.lazy_sets import LazyFunction, LazySet, wrong_kind_error
 from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, compile_unsupported, with_arity, with_place
 from quorate.tla.reference.scopes import InstanceVariable, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import PRINTING, State
+from quorate.tla.values import PRINTING, State, make_function
 
 Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
 
@@ -181,15 +181,42 @@ def _compile_definition(m: Machine, t: Term, loose: bool) -> Code:
 
 def _evaluate_print(m: Machine, t: Term, code: Code, frame: Frame) -> Any:
     """Return the value of `Print` or `PrintT`. Like TLC, the first also prints its result."""
-    try:
-        shown = m.compile(t.parts[0])(frame)
-    except (Unsupported, Forbidden, TooLarge) as error:
-        shown = describe_unprinted(error.message)
+    shown = _evaluate_shown(m, t.parts[0], frame)
     result = code(frame)
     if m.host and m.host.printer:
         has_result = len(t.parts) > 1 and not isinstance(result, LazySet | LazyFunction)
         m.host.printer(t.span, format_line([shown, result] if has_result else [shown], m.order))
     return result
+
+
+def _evaluate_shown(m: Machine, t: Term, frame: Frame) -> Any:
+    """Return a printed value. A text replaces the value, or the item of a tuple or a record, that is not supported."""
+    if t.kind in ("tuple_literal", "record_literal"):
+        items = tuple(_evaluate_shown(m, item, frame) for item in t.parts)
+        return items if t.kind == "tuple_literal" else make_function(dict(zip(t.detail, items, strict=True)))
+    try:
+        return m.compile(t)(frame)
+    except (Unsupported, Forbidden, TooLarge) as error:
+        if _reaches_consequence(m, t, frame, set()):
+            raise unprintable_error(error.message, t.span) from None
+        return describe_unprinted(error.message)
+
+
+def _reaches_consequence(m: Machine, t: Term, frame: Frame, seen: set[Term]) -> bool:
+    """Whether a term may evaluate an `Assert`, or change a register or a file."""
+    if t in seen:
+        return False
+    seen.add(t)
+    if EFFECTS.get(t.kind) in WRITES or (t.path and t.path[-1][0] == "Assert"):
+        return True
+    inner = [(part, frame) for part in t.parts]
+    if t.kind == "definition":
+        inner.append((m.body(t.detail, len(t.detail.parameters or t.parts)), frame))
+    elif t.kind == "parameter" and t.detail.index < len(frame) and isinstance(cell := frame[t.detail.index], Cell):
+        inner.append((cell.term, cell.frame))
+    elif t.node.type == "lambda":
+        inner.append((m.body(t, len(t.node.named_children) - 1), frame))
+    return any(_reaches_consequence(m, *each, seen) for each in inner)
 
 
 def _draws_random_value(m: Machine, t: Term, seen: set[object]) -> bool:

@@ -12,8 +12,9 @@ from typing import Any, NamedTuple
 
 from quorate.source import Span
 from quorate.tla.direct.model.graph import Code, Data, Graph, Node
+from quorate.tla.direct.model.registers import ALL_REGISTERS_KEY, RegisterCall
 from quorate.tla.effects.host import Host
-from quorate.tla.effects.operators import CONVERSIONS, RANDOM, Effect
+from quorate.tla.effects.operators import CONVERSIONS, RANDOM, WRITES, Effect
 from quorate.tla.errors import (
     Forbidden,
     Refusal,
@@ -31,7 +32,6 @@ from quorate.tla.resolve.model import Model
 from quorate.tla.values import Order, Value
 
 _READS = frozenset({Effect.READ_JSON, Effect.READ_LOG})
-_ALL_REGISTERS_KEY = "all"
 
 
 class EffectUse(NamedTuple):
@@ -48,6 +48,7 @@ class EffectLowering:
         self.ordered: list[EffectUse] = []
         self.inputs: list[EffectUse] = []
         self.exits: list[EffectUse] = []
+        self.register_calls: dict[Node, RegisterCall] = {}
 
     def fresh_copy(self) -> EffectLowering:
         """Return one for another graph."""
@@ -71,13 +72,18 @@ class EffectLowering:
                 return g.node(Code.UNDEFINED)
             case Effect.GET if first == "config":
                 return self._input_node(g, use, lambda: self._host.settings)
-            case Effect.GET if isinstance(first, str) and first != _ALL_REGISTERS_KEY:
+            case Effect.GET if isinstance(first, str) and first != ALL_REGISTERS_KEY:
                 raise unknown_statistic(f'TLCGet("{first}")', e.span)
             case Effect.SET if first == "exit":
                 self.exits.append(use)
                 return g.node(Code.EXIT, parts[1])
         self.ordered.append(use)
-        return g.node(Code.OPAQUE, g.node(Code.CASE, g.node(Code.UNDEFINED), g.node(Code.TUPLE, *parts), g.true))
+        call = g.node(Code.TUPLE, g.literal(use.effect.value), *parts)
+        node = g.node(Code.OPAQUE, g.node(Code.CASE, g.node(Code.UNDEFINED), call, g.true))
+        if use.effect in (Effect.GET, Effect.SET):
+            number, value = first if type(first) is int else None, parts[1] if use.effect is Effect.SET else None
+            self.register_calls.setdefault(node, RegisterCall(number, parts[0], value, e.span))
+        return node
 
     def _input_node(self, g: Graph, use: EffectUse, read: Callable[[], Value]) -> Node:
         """Return a node with the data that `read` gives, or an undefined one if that fails.
@@ -131,11 +137,18 @@ def find_unprintable(shown: Sequence[Expr | Definition], effects: EffectLowering
         if not isinstance(part.data, UntranslatedEffect):
             return part.data  # type: ignore[no-any-return]
         key = part.args[0].data if part.data.effect is Effect.GET else None
-        if isinstance(key, str) and key not in ("config", _ALL_REGISTERS_KEY):
+        if isinstance(key, str) and key not in ("config", ALL_REGISTERS_KEY):
             return unknown_statistic(f'TLCGet("{key}")', part.span)
         if effects and (error := effects.find_forbidden(part)):
             return error
     return None
+
+
+def has_consequence(e: Expr | Definition) -> bool:
+    """Whether it is an `Assert`, or changes a register or a file."""
+    return isinstance(e, Expr) and (
+        e.op is Op.ASSERT or (isinstance(e.data, UntranslatedEffect) and e.data.effect in WRITES)
+    )
 
 
 def _unsupported_parts(roots: Sequence[Expr | Definition]) -> Iterable[Expr]:

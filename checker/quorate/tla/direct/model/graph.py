@@ -92,6 +92,12 @@ class Node:
     is_temporal: bool
     span: Span | None
 
+    @property
+    def parts_and_body(self) -> tuple[Node, ...]:
+        """Its parts, and the body of the recursion that it calls, once that is known."""
+        body = self.detail.body if isinstance(self.detail, Recursion) else None
+        return (*self.parts, body) if body else self.parts
+
 
 @dataclass(eq=False)
 class Recursion:
@@ -214,6 +220,16 @@ def _can_flatten(part: Node, junction: Code) -> bool:
 def _literal_sort_key(literal: Node) -> str:
     """Return a key for sorting. The order of a Python set differs between commands, but the key of a cache must not."""
     return f"{literal.code.name} {literal.detail!r} ({', '.join(map(_literal_sort_key, literal.parts))})"
+
+
+def walk_nodes(roots: Iterable[Node]) -> Iterator[Node]:
+    """Yield these nodes and all that they can evaluate."""
+    todo, seen = [*roots], set[Node]()
+    while todo:
+        if (n := todo.pop()) not in seen:
+            seen.add(n)
+            yield n
+            todo += n.parts_and_body
 
 
 def flatten_tuples(n: Node) -> list[Node]:

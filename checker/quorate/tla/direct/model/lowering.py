@@ -7,12 +7,19 @@ from typing import NamedTuple, TypeAlias
 
 from quorate.source import Span
 from quorate.support.plurals import count
-from quorate.tla.direct.model.effects import EffectLowering, find_unprintable
-from quorate.tla.direct.model.graph import INFINITE, NAMES, PRIMES, VARIABLES, Code, Graph, Node, Recursion
+from quorate.tla.direct.model.effects import EffectLowering, find_unprintable, has_consequence
+from quorate.tla.direct.model.graph import INFINITE, NAMES, PRIMES, VARIABLES, Code, Graph, Node, Recursion, walk_nodes
 from quorate.tla.direct.model.lazy_sets import LazySets
 from quorate.tla.direct.model.statements import Statements, map_arms
 from quorate.tla.effects.printing import describe_unprinted
-from quorate.tla.errors import BadModule, TooLarge, Unsupported, UntranslatedEffect, UntranslatedLevel
+from quorate.tla.errors import (
+    BadModule,
+    TooLarge,
+    Unsupported,
+    UntranslatedEffect,
+    UntranslatedLevel,
+    unprintable_error,
+)
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, walk_reachable
 from quorate.tla.resolve.primes import primed_parameters
@@ -73,6 +80,7 @@ class Lowering:
         self._enabled_instance: Instantiation | None = (
             None  # within its `ENABLED`, its variables have their own registers
         )
+        self._consequences: set[Node] = set()
         self._expanded: dict[object, Node] = {}
         self._recursions: dict[Definition, dict[tuple[object, ...], Recursion]] = {}
 
@@ -103,6 +111,8 @@ class Lowering:
         g.span = e.span or outer
         node = self._lower_by_op(e, env)
         g.span = outer
+        if has_consequence(e):
+            self._consequences.add(node)
         return node
 
     def _lower_by_op(self, e: Expr, env: Env) -> Node:
@@ -216,18 +226,28 @@ class Lowering:
         return None
 
     def _lower_print(self, e: Expr, env: Env) -> Node:
-        """Return the node for a call that prints a value.
-
-        Nothing is printed if the value uses operators that are not supported, such as the statistics of TLC.
-        """
         shown, *others = e.args
         result = self.lower(others[0], env) if others else self.graph.true
-        operators = (each.definition for each in _operators_in(env[name] for name in shown.facts.free))
-        if error := find_unprintable([shown, *operators], self._effects):
-            value = self.graph.literal(describe_unprinted(error.message))
-        else:
-            value = self.lower(shown, env)
-        return self.graph.node(Code.PRINT, value, result, detail=len(others))
+        return self.graph.node(Code.PRINT, self._lower_shown(shown, env), result, detail=len(others))
+
+    def _lower_shown(self, e: Expr, env: Env) -> Node:
+        """Return the node for a printed value.
+
+        A text replaces the value, or the item of a tuple or a record, that uses an operator which is not supported.
+        """
+        bindings = [env[name] for name in e.facts.free]
+        operators = [*_operators_in(bindings)]
+        used: list[Expr | Definition] = [e, *(each.definition for each in operators)]
+        if not (error := find_unprintable(used, self._effects)):
+            return self.lower(e, env)
+        if e.op in (Op.TUPLE, Op.RECORD):
+            items = [self._lower_shown(item, env) for item in e.args]
+            return self.graph.node(Code.TUPLE, *items) if e.op is Op.TUPLE else self._lower_operation(e, items)
+        bindings += (binding for each in operators for binding in each.captured)
+        passed = walk_nodes(each for each in bindings if isinstance(each, Node))
+        if any(map(has_consequence, walk_reachable(used))) or not self._consequences.isdisjoint(passed):
+            raise unprintable_error(error.message, e.span)
+        return self.graph.literal(describe_unprinted(error.message))
 
     def _lower_if_chain(self, e: Expr, env: Env) -> Node:
         parts = list[Node]()

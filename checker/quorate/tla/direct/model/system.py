@@ -14,6 +14,7 @@ from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
 from quorate.tla.direct.model.graph import PRIMES, Code, Node, flatten_tuples
 from quorate.tla.direct.model.level_bounds import LevelBounds
 from quorate.tla.direct.model.lowering import Lowering
+from quorate.tla.direct.model.registers import RegisterRules
 from quorate.tla.direct.model.statements import Mode
 from quorate.tla.direct.model.temporal import constant_set, stuttering_value
 from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
@@ -120,6 +121,8 @@ class System:
             if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
+        if effects.register_calls:
+            self._check_registers()
         self.has_level = lowering.uses_level
         self.fresh_names = [*model.variables, *[LEVEL] * self.has_level]
         if self.has_level and (self.liveness_claims or lowering.uses_composition):
@@ -131,6 +134,18 @@ class System:
             )
         if self.has_level:
             self.variables.append(lowering.level_variable())
+
+    def _check_registers(self) -> None:
+        model, behaviour = self.model, self.model.behaviour()
+        formulas = [*map(self.lowering.lower_closure, (*behaviour.inits, behaviour.next)), *self.view]
+        formulas += (each.formula for each in self.claims)
+        formulas += (each.formula for each in self.constraints)
+        names = {word.text for word in model.config.properties}
+        properties = [each.formula for each in self.claims if each.origin in names]
+        after = [
+            model.formula_named(word).expr for word in model.config.postcondition if word.text not in self._left_out
+        ]
+        RegisterRules(self.effects.register_calls).check(formulas, properties, after)
 
     @property
     def safety_claims(self) -> list[Claim]:

@@ -1,0 +1,148 @@
+"""The uses of numbered registers that a search allows.
+
+TLC evaluates a formula more or less often than Quorate, and in another order. So a register that a search changes can
+be read only if it is a flag, a maximum or a minimum, and only by its own update or after the search.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from enum import Enum, auto
+from typing import NamedTuple
+
+from quorate.source import Span
+from quorate.tla.direct.model.graph import Code, Node, walk_nodes
+from quorate.tla.effects.operators import Effect
+from quorate.tla.errors import Unsupported, UntranslatedEffect
+from quorate.tla.resolve.expressions import Expr, Op, walk_reachable
+
+ALL_REGISTERS_KEY = "all"
+_HINT = "keep a flag or a maximum, as in `IF n > TLCGet(1) THEN TLCSet(1, n) ELSE TRUE`, for a `POSTCONDITION` to read"
+
+
+class RegisterCall(NamedTuple):
+    """A `TLCSet` with its `value`, or a `TLCGet`. Without a `number`, it can be about any register."""
+
+    number: int | None
+    key: Node
+    value: Node | None
+    span: Span | None
+
+
+class _Extreme(Enum):
+    MAXIMUM = auto()
+    MINIMUM = auto()
+
+
+class _Update(NamedTuple):
+    """A `TLCSet` that stores an `operand`, or only the `extreme` of that and the register."""
+
+    call: RegisterCall
+    operand: Node
+    extreme: _Extreme | None = None
+
+
+class RegisterRules:
+    """Refuses the uses of registers whose result can depend on the number or the order of evaluations."""
+
+    def __init__(self, calls: Mapping[Node, RegisterCall]) -> None:
+        self._calls = calls
+
+    def check(self, formulas: Sequence[Node], properties: Sequence[Node], postconditions: Sequence[Expr]) -> None:
+        """Raise Unsupported for such a use. `formulas` are all that a search evaluates, also the `properties`."""
+        enabled = (n for n in walk_nodes(formulas) if n.code is Code.ENABLED)
+        for n in walk_nodes([*properties, *enabled]):
+            if (call := self._calls.get(n)) and call.value:
+                raise Unsupported("this `TLCSet` is not supported in a `PROPERTY` or in `ENABLED`", call.span, _HINT)
+        updates, reads = self._classify(formulas)
+        for read in reads:
+            if _updates_of(read.number, updates):
+                message = "this `TLCGet` is not supported, because the search changes its register"
+                raise Unsupported(message, read.span, _HINT)
+        for number in _numbers_read(postconditions):
+            for update in _updates_of(number, updates):
+                if not all(_commute(update, other) for other in _updates_of(update.call.number, updates)):
+                    message = "this `TLCSet` is not supported, because its register depends on the order of the search"
+                    raise Unsupported(message, update.call.span, _HINT)
+
+    def _classify(self, formulas: Sequence[Node]) -> tuple[list[_Update], list[RegisterCall]]:
+        """Return the updates, and the reads other than that of a maximum or a minimum by its own update."""
+        updates, reads = list[_Update](), list[RegisterCall]()
+        todo, seen = [*formulas], set[Node]()
+        while todo:
+            if (n := todo.pop()) in seen:
+                continue
+            seen.add(n)
+            if update := self._as_update(n):
+                updates.append(update)
+                todo += update.call.key, update.operand
+            else:
+                reads += [self._calls[n]] if n in self._calls else []
+                todo += n.parts_and_body
+        return updates, reads
+
+    def _as_update(self, n: Node) -> _Update | None:
+        if (call := self._calls.get(n)) and call.value:
+            return self._as_extreme(call, _choice_in(call.value)) or _Update(call, call.value)
+        if n.code is not Code.CASE or len(n.parts) != 3:
+            return None
+        test, *arms = n.parts
+        for stores, rests, is_then in ((*arms, True), (*reversed(arms), False)):
+            call = self._calls.get(stores.parts[0] if stores.code is Code.AND and len(stores.parts) == 1 else stores)
+            if call and call.value and rests.code is Code.LITERAL and rests.detail is True:
+                kept = next((each for each in test.parts if each is not call.value), test)
+                choice = _choice(test, *((call.value, kept) if is_then else (kept, call.value)))
+                return self._as_extreme(call, choice)
+        return None
+
+    def _as_extreme(self, call: RegisterCall, choice: _Choice | None) -> _Update | None:
+        """Return the update for a `TLCSet` that chooses between its own register and another number."""
+        if choice:
+            for old, new in (choice.operands, choice.operands[::-1]):
+                if (read := self._calls.get(old)) and not read.value and read.key is call.key:
+                    return _Update(call, new, choice.extreme)
+        return None
+
+
+class _Choice(NamedTuple):
+    extreme: _Extreme
+    operands: tuple[Node, ...]
+
+
+def _choice(test: Node, then: Node, otherwise: Node) -> _Choice | None:
+    """Return what `IF test THEN then ELSE otherwise` chooses, if the test compares these two."""
+    if test.code not in (Code.LESS, Code.AT_MOST, Code.GREATER, Code.AT_LEAST) or {*test.parts} != {then, otherwise}:
+        return None
+    larger = test.parts[test.code in (Code.LESS, Code.AT_MOST)]
+    return _Choice(_Extreme.MAXIMUM if then is larger else _Extreme.MINIMUM, test.parts)
+
+
+def _choice_in(value: Node) -> _Choice | None:
+    """Return what an `IF` chooses, or a `CHOOSE a \\in S : \\A b \\in S : a >= b` for a set of two."""
+    if value.code is Code.CASE and len(value.parts) == 3:
+        return _choice(*value.parts)
+    if value.code is Code.CHOOSE and len(value.parts) == 3:
+        name, among, test = value.parts
+        if among.code is Code.SET and len(among.parts) == 2 and test.code is Code.FORALL and test.parts[1] is among:
+            choice = _choice(test.parts[2], name, test.parts[0])
+            return choice and choice._replace(operands=among.parts)
+    return None
+
+
+def _updates_of(number: int | None, updates: Iterable[_Update]) -> list[_Update]:
+    return [each for each in updates if number is None or each.call.number in (None, number)]
+
+
+def _commute(first: _Update, second: _Update) -> bool:
+    """Whether two updates give one result in any order, and however often they are made."""
+    is_same_flag = first.operand is second.operand and not first.operand.reads
+    return first.extreme is second.extreme and (first.extreme is not None or is_same_flag)
+
+
+def _numbers_read(formulas: Sequence[Expr]) -> Iterator[int | None]:
+    """Yield the numbers of the registers that formulas can read, with None for any."""
+    for e in walk_reachable([*formulas]):
+        if isinstance(e, Expr) and isinstance(e.data, UntranslatedEffect) and e.data.effect is Effect.GET:
+            key = e.args[0].data if e.args[0].op is Op.LITERAL else ALL_REGISTERS_KEY
+            if key == ALL_REGISTERS_KEY or type(key) is int:
+                yield None if key == ALL_REGISTERS_KEY else key

@@ -1,0 +1,75 @@
+"""Registers whose value must not depend on the evaluations, and printed values that cannot be evaluated."""
+
+import pytest
+from quorate.cli import run
+
+from tests.tla.importing import written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
+
+HEAD = r"""EXTENDS Integers, TLC
+VARIABLE x
+ASSUME TLCSet(1, 0) /\ TLCSet(2, 3)
+Max(a, b) == IF a < b THEN b ELSE a
+Top(S) == CHOOSE a \in S : \A b \in S : a >= b
+Log(v) == PrintT(IF TLCGet("level") > 0 THEN v ELSE 0)
+Init == x = 0
+"""
+
+
+@pytest.fixture
+def tlc(tmp_path, capsys):
+    def call(conjunct, post="TRUE", more=""):
+        text = f"{HEAD}Next == x < 3 /\\ x' = x + 1 /\\ ({conjunct})\nPost == {post}\n{more}\n"
+        path = written(tmp_path, text + "-- POSTCONDITION Post CHECK_DEADLOCK FALSE")
+        return run(["tlc", "-workers", "1", str(path)]), " ".join("".join(capsys.readouterr()).split())
+
+    return call
+
+
+@pytest.mark.parametrize(
+    ("update", "value"),
+    [
+        ("TLCSet(1, Max(TLCGet(1), x))", 2),
+        ("TLCSet(1, Top({x, TLCGet(1)}))", 2),
+        ("IF x' > TLCGet(1) THEN TLCSet(1, x') ELSE TRUE", 3),
+        ("IF TLCGet(1) <= -x THEN TRUE ELSE TLCSet(1, -x)", -2),
+        ("x > TLCGet(1) => TLCSet(1, x)", 2),
+        ("x < TLCGet(2) /\\ TLCSet(1, 7) /\\ TLCSet(3, x)", 7),
+        ("x >= 0 \\/ TLCSet(1, 7)", 0),
+        ('PrintT(<<TLCGet("level"), TLCSet(1, 7)>>)', 7),
+        ('Log(x) /\\ PrintT([a |-> TLCGet("duration"), b |-> x])', 0),
+    ],
+)
+def test_flags_and_extremes_have_their_values(update, value, tlc):
+    assert tlc(update, f"TLCGet(1) = {value}")[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("update", "more"),
+    [
+        ("TLCSet(1, TLCGet(1) + 1)", ""),
+        ("\\E old \\in {TLCGet(1)} : TLCSet(1, old + 1)", ""),
+        ("TLCSet(1, Max(TLCGet(1), TLCGet(1) + 1))", ""),
+        ("TLCSet(1, TLCGet(2)) /\\ TLCSet(2, TLCGet(1) + 1)", ""),
+        ("TLCGet(1) = 0 /\\ TLCSet(1, 1)", ""),
+        ("TLCSet(1, x)", ""),
+        ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
+        ("ENABLED TLCSet(1, 1)", ""),
+        ("TRUE", "P == [][TLCSet(1, 1)]_x\n-- PROPERTY P"),
+        ('PrintT(IF TLCGet("level") > 0 THEN TLCSet(1, 1) ELSE TRUE)', ""),
+        ('Log(Assert(x < 2, "high"))', ""),
+    ],
+)
+def test_other_uses_are_refused(update, more, tlc):
+    code, output = tlc(update, "TLCGet(1) >= 0", more)
+    assert code == 255 and "error[Q1103]" in output
+
+
+@pytest.mark.parametrize("item", ['Assert(x < 2, "high")', "<<1, 2>>[x + 1]"])
+def test_an_error_beside_an_unprintable_item_counts(item, tlc):
+    assert tlc(f'PrintT(<<TLCGet("level"), {item}>>)')[0] == tlc(f"PrintT({item})")[0] != 0
+
+
+def test_a_postcondition_does_not_skip_a_printed_assertion(tlc):
+    assert tlc("TRUE", 'PrintT(TLCGet("duration") > 0 /\\ Assert(FALSE, "no"))')[0] != 0
