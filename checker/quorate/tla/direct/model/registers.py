@@ -86,8 +86,8 @@ class RegisterRules:
             return self._as_extreme(call, _choice_in(call.value)) or _Update(call, call.value)
         if n.code is not Code.CASE or len(n.parts) != 3:
             return None
-        test, *arms = n.parts
-        for stores, rests, is_then in ((*arms, True), (*reversed(arms), False)):
+        test, then, otherwise = n.parts
+        for stores, rests, is_then in ((then, otherwise, True), (otherwise, then, False)):
             call = self._calls.get(stores.parts[0] if stores.code is Code.AND and len(stores.parts) == 1 else stores)
             if call and call.value and rests.code is Code.LITERAL and rests.detail is True:
                 kept = next((each for each in test.parts if each is not call.value), test)
@@ -145,4 +145,4 @@ def _numbers_read(formulas: Sequence[Expr]) -> Iterator[int | None]:
         if isinstance(e, Expr) and isinstance(e.data, UntranslatedEffect) and e.data.effect is Effect.GET:
             key = e.args[0].data if e.args[0].op is Op.LITERAL else ALL_REGISTERS_KEY
             if key == ALL_REGISTERS_KEY or type(key) is int:
-                yield None if key == ALL_REGISTERS_KEY else key
+                yield key if isinstance(key, int) else None
