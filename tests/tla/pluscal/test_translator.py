@@ -415,13 +415,23 @@ def test_a_tail_call_must_not_lose_the_parameters_of_a_waiting_call(recursion, i
     [
         (r"process (A \in 1..2) variables a = self, b \in 1..a; { l: skip }", "of another process"),
         (r"process (A \in 1..2) variables a \in 1..2, b \in {[f |-> (a)]}; { l: skip }", "of another process"),
-        ("procedure P() { p: x := t; return } OWNERS", "several other processes"),
-        ("procedure P() { p: t := 0; return } OWNERS", "several other processes"),
     ],
 )
 def test_no_process_silently_uses_the_variable_of_another(text, message):
-    owners = "process (A = 1) variable t = 1; { a: call P() } process (B = 2) variable t = 2; { b: skip }"
-    assert message in forms_or_error(f"--algorithm M {{ variables x = 0; {text.replace('OWNERS', owners)} }}")
+    assert message in forms_or_error(f"--algorithm M {{ variables x = 0; {text} }}")
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(("statement", "warns"), [("x := t", True), ("t := 0", True), ("x := 1", False)])
+def test_a_procedure_gets_a_warning_for_a_variable_of_several_processes(statement, warns):
+    owners = "process (A = 1) variable t = 1; { a: call P() } process (B = 2) variable t = 2; { b: t := 3 }"
+    text = module(f"--algorithm M {{ variables x = 0; procedure P() {{ p: {statement}; return }} {owners} }}")
+    assert [warning.code for warning in reading(text).warnings] == ["Q1132"] * warns
+
+
+def test_a_branch_of_an_if_can_be_empty():
+    text = "--algorithm A variable x; begin a: if x = 0 then {0} elsif x = 1 then x := 2 else {0} end if end algorithm"
+    assert forms(module(text.format(""))) == forms(module(text.format("skip")))
 
 
 def test_a_goto_after_a_call_can_end_an_endless_loop():

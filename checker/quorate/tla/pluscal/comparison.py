@@ -169,11 +169,13 @@ def _sort_by_text(forms: Iterable[Form]) -> list[Form]:
 
 
 def _flatten_junction(kind: str, operands: Sequence[Form]) -> Form:
-    """Flatten a conjunction or a disjunction. In a conjunction, adjacent `UNCHANGED` become one."""
+    """Flatten a conjunction or a disjunction. A conjunction loses each `TRUE`, and joins adjacent `UNCHANGED`."""
     parts = list[Form]()
     for part in (part for operand in operands for part in (operand.parts if operand.kind == kind else [operand])):
         if kind == "and" and parts and parts[-1].kind == part.kind == "UNCHANGED":
             parts[-1] = _compose("UNCHANGED", _sort_by_text([*parts[-1].parts, *part.parts]))
         else:
             parts.append(part)
+    if kind == "and":
+        parts = [part for part in parts if part.text != "TRUE"] or parts[:1]
     return parts[0] if len(parts) == 1 else _compose(kind, parts)

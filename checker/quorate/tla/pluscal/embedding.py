@@ -141,7 +141,7 @@ class EmbeddedAlgorithm:
         return list_renamings(self._algorithm, read_options(self._text.source))
 
     def _warn_of_old_names(self, replaced: range) -> tuple[Diagnostic, ...]:
-        """Return a warning at the first mention of each old name. Within the algorithm, only strings keep theirs."""
+        """Return a warning at the first mention of each old name that the translation leaves as it is."""
         if not (renamings := self.renamings):
             return ()
         mentions = {token.text: token.span for token in reversed(self.tokens) if token.text.startswith('"')}
@@ -149,9 +149,8 @@ class EmbeddedAlgorithm:
             for word in _STRING_OR_NAME.finditer("" if row in replaced else line):
                 span = Span(self._text.source, row + 1, word.start() + 1, row + 1, word.end() + 1)
                 mentions.setdefault(word[0], span)
-        return tuple(
-            each.warning_at(mentions[each.old_spelling]) for each in renamings if each.old_spelling in mentions
-        )
+        places = ((renaming, renaming.foreign_use or mentions.get(renaming.old_spelling)) for renaming in renamings)
+        return tuple(renaming.warning_at(place) for renaming, place in places if place)
 
     def _check_nesting(self, block: Block) -> None:
         try:

@@ -44,10 +44,14 @@ class _Symbol:
 
 @frozen
 class Renaming:
-    """A `symbol` that has a `new` name in the translation."""
+    """A `symbol` that has a `new` name in the translation.
+
+    `foreign_use` is a place where a routine uses the old name without declaring it.
+    """
 
     symbol: _Symbol
     new: str
+    foreign_use: Span | None
 
     @property
     def old_spelling(self) -> str:
@@ -79,8 +83,10 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renamin
         uses[name] += 1
         new_names[symbol] = name
 
+    foreign_uses = dict[str, Span]()
+
     def rename_routine(routine: _AnyRoutine) -> _AnyRoutine:
-        return _Renamer(algorithm, routine, new_names).rename_routine(routine)
+        return _Renamer(algorithm, routine, new_names, foreign_uses).rename_routine(routine)
 
     renamed = replace(
         algorithm,
@@ -88,7 +94,11 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renamin
         procedures=tuple(map(rename_routine, algorithm.procedures)),
         processes=tuple(map(rename_routine, algorithm.processes)),
     )
-    return renamed, [Renaming(symbol, name) for symbol, name in new_names.items() if name != symbol.name.text]
+    return renamed, [
+        Renaming(symbol, name, foreign_uses.get(symbol.name.text) if _is_variable(symbol) else None)
+        for symbol, name in new_names.items()
+        if name != symbol.name.text
+    ]
 
 
 def _list_symbols(algorithm: s.Algorithm) -> list[_Symbol]:
@@ -123,14 +133,15 @@ def _check_declarations(symbols: list[_Symbol], reserved_variables: set[str]) ->
 
 
 class _Renamer:
-    """Applies the new names that one routine sees."""
+    """Applies the new names that one routine sees, and adds the names that it does not declare to `foreign_uses`."""
 
-    def __init__(self, algorithm: s.Algorithm, routine: s.Routine, new_names: dict[_Symbol, str]) -> None:
+    def __init__(
+        self, algorithm: s.Algorithm, routine: s.Routine, new_names: dict[_Symbol, str], foreign_uses: dict[str, Span]
+    ) -> None:
+        self._foreign_uses = foreign_uses
         self._declared = {symbol.name: name for symbol, name in new_names.items() if symbol.kind is not _Kind.LABEL}
         self._variables = {binding.name.text: self._declared[binding.name] for binding in routine.declarations}
         self._assignable = {name for symbol, name in new_names.items() if _is_variable(symbol)}
-        declarations = Counter(symbol.name.text for symbol in new_names if _is_variable(symbol))
-        self._ambiguous = {name for name in self._assignable if declarations[name] > 1}
         self._assignable.update(["stack"] if algorithm.procedures else [])
         self._procedures = {procedure.name.text: self._declared[procedure.name] for procedure in algorithm.procedures}
         labels = {label.name for label in routine.labels}
@@ -149,9 +160,7 @@ class _Renamer:
     def _rename_variable(self, name: Token) -> Token:
         if name.text in self._variables:
             return Token(self._variables[name.text], name.span)
-        if name.text in self._ambiguous:
-            message = f"several other processes or procedures declare `{name.text}`"
-            raise BadAlgorithm(message, name.span, "rename all but one, or pass it as a parameter")
+        self._foreign_uses.setdefault(name.text, name.span)
         return name
 
     def _rename_expression(self, expression: Expression) -> Expression:

@@ -163,6 +163,8 @@ class _Parser(Cursor):
             return self._read_labelled()
         if keyword:
             self.expect(keyword)
+        if self.peek(-1).text in ("then", "else") and self.is_at("end", "else", "elsif"):
+            return (s.Skip(self.peek(-1).span),)
         return self._read_statements("end", "else", "elsif", "or")
 
     def _read_statements(self, *ends: str) -> s.Body:
