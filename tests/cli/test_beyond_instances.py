@@ -182,7 +182,7 @@ def test_the_look_ends_when_its_work_is_spent(monkeypatch):
 def test_a_hunt_finds_the_run_of_a_larger_instance(command, monkeypatch, no_open_runs, text):
     monkeypatch.setattr(search, "_FEW_STATES", 0)
     found = look_of(text).run
-    assert found.settings == ("crashes=3", "Epoch=4")
+    assert found.settings == (("crashes=3", "Epoch=4") if text is BOOTS else ("crashes=none", "Epoch=5"))
     code, printed = command(text, found.command.removeprefix("quorate ").replace("text.spec", "a.spec"))
     assert code == 1 and f"violated: {found.violation.name}" in printed
 

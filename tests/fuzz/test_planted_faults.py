@@ -27,7 +27,9 @@ def solvers() -> Iterator[None]:
 def test_fault_is_found_in_its_spec(name: str) -> None:
     text = (FOUND / f"{name}.spec").read_text(encoding="utf-8")
     with planted(name):
-        assert any(Campaign(0).examine(text, check) for check in (FAULTS[name].check, "proofs_hold", "export_agrees"))
+        findings = (Campaign(0).examine(text, check) for check in (FAULTS[name].check, "proofs_hold", "export_agrees"))
+        found = next(filter(None, findings), None)
+    assert found and found.what not in ("NameError", "AttributeError"), "the planted text may have an old name"
 
 
 @pytest.mark.slow

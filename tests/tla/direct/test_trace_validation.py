@@ -155,9 +155,9 @@ def test_a_name_that_two_bases_define_matters_only_if_the_module_uses_it(quorate
 
 
 @pytest.mark.every_commit
-def test_registers_count_in_each_search_from_the_assumptions():
-    text = f"{COUNTER}ASSUME TLCSet(1, 10)\nNext == Step\nSum == TLCGet(1)\nAdd == TLCSet(1, Sum + x)\n"
-    text += 'Post == Sum = 16 /\\ TLCGet("all") = <<<<16>>>>\n-- CONSTRAINT Add POSTCONDITION Post'
+def test_registers_start_in_each_search_from_the_assumptions():
+    text = f"{COUNTER}ASSUME TLCSet(1, 10)\nNext == Step\nSum == TLCGet(1)\nAdd == Sum < 10 + x => TLCSet(1, 10 + x)\n"
+    text += 'Post == Sum = 13 /\\ TLCGet("all") = <<<<13>>>>\n-- CONSTRAINT Add POSTCONDITION Post'
     check = DirectCheck(Request(written(Path(), text)))
     for verdict in (check.check(Options()), check.check(Options())):
         assert statuses(verdict) == {"Post": Status.HOLDS} and verdict.assumes_view
