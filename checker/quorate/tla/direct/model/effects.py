@@ -146,9 +146,12 @@ def find_unprintable(shown: Sequence[Expr | Definition], effects: EffectLowering
 
 def has_consequence(e: Expr | Definition) -> bool:
     """Whether it is an `Assert`, or changes a register or a file."""
-    return isinstance(e, Expr) and (
-        e.op is Op.ASSERT or (isinstance(e.data, UntranslatedEffect) and e.data.effect in WRITES)
-    )
+    return is_write(e) or (isinstance(e, Expr) and e.op is Op.ASSERT)
+
+
+def is_write(e: Expr | Definition) -> bool:
+    """Whether it changes a register or a file."""
+    return isinstance(e, Expr) and isinstance(e.data, UntranslatedEffect) and e.data.effect in WRITES
 
 
 def _unsupported_parts(roots: Sequence[Expr | Definition]) -> Iterable[Expr]:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple, TypeAlias
 
 from quorate.source import Span
 from quorate.support.plurals import count
-from quorate.tla.direct.model.effects import EffectLowering, find_unprintable, has_consequence
+from quorate.tla.direct.model.effects import EffectLowering, find_unprintable, has_consequence, is_write
 from quorate.tla.direct.model.graph import INFINITE, NAMES, PRIMES, VARIABLES, Code, Graph, Node, Recursion, walk_nodes
 from quorate.tla.direct.model.lazy_sets import LazySets
 from quorate.tla.direct.model.statements import Statements, map_arms
@@ -42,6 +42,11 @@ _SIGNS = {
     "+": Code.PLUS, "-": Code.MINUS, "*": Code.TIMES, "/": Code.QUOTIENT, "%": Code.REMAINDER, "^": Code.POWER,
     "<": Code.LESS, "<=": Code.AT_MOST, ">": Code.GREATER, ">=": Code.AT_LEAST,
 }  # fmt: skip
+_FORMULA_OPS = frozenset({
+    Op.AND, Op.OR, Op.NOT, Op.IMPLIES, Op.IF, Op.FORALL, Op.EXISTS, Op.CALL, Op.BOUND, Op.UNSUPPORTED, Op.COMPOSITION,
+    Op.ENABLED, Op.BOX, Op.ANGLE, Op.ALWAYS, Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS,
+})  # fmt: skip
+"""The operators within which a register can be set."""
 _BINDERS = {
     Op.FORALL: Code.FORALL, Op.EXISTS: Code.EXISTS, Op.CHOOSE: Code.CHOOSE, Op.FILTER: Code.FILTER,
     Op.FUNCTION: Code.FUNCTION,
@@ -65,7 +70,7 @@ Env: TypeAlias = "Mapping[Binder, Binding]"
 class Lowering:
     """Turns resolved expressions into the nodes of a `graph`.
 
-    `implications` has the place of each implication. The flags say that there is a `TLCGet("level_variable")` or a
+    `implications` has the place of each implication. The flags say that there is a `TLCGet("level")` or a
     `\\cdot`. Without `effects`, it refuses their operators.
     """
 
@@ -77,10 +82,10 @@ class Lowering:
         self.statements = Statements(self.graph)
         self.implications: dict[Node, Span | None] = {}
         self.uses_level = self.uses_composition = False
-        self._enabled_instance: Instantiation | None = (
-            None  # within its `ENABLED`, its variables have their own registers
-        )
+        # Within its `ENABLED`, its variables have their own registers.
+        self._enabled_instance: Instantiation | None = None
         self._consequences: set[Node] = set()
+        self._writes: set[Node] = set()
         self._expanded: dict[object, Node] = {}
         self._recursions: dict[Definition, dict[tuple[object, ...], Recursion]] = {}
 
@@ -113,7 +118,19 @@ class Lowering:
         g.span = outer
         if has_consequence(e):
             self._consequences.add(node)
+        if is_write(e):
+            self._writes.add(node)
+        if e.op not in _FORMULA_OPS:
+            self._refuse_update_in(node)
         return node
+
+    def _refuse_update_in(self, value: Node) -> None:
+        """Raise Unsupported if a value sets a register, because TLC evaluates other parts of it than Quorate."""
+        calls = self._effects.register_calls if self._effects else {}
+        for n in walk_nodes([value]) if any(call.value for call in calls.values()) else ():
+            if (call := calls.get(n)) and call.value:
+                hint = "write it as a conjunct of an action or a constraint"
+                raise Unsupported("this `TLCSet` is not supported within a value", call.span, hint)
 
     def _lower_by_op(self, e: Expr, env: Env) -> Node:
         g = self.graph
@@ -139,6 +156,7 @@ class Lowering:
             case Op.BOUND | Op.LAMBDA:
                 raise BadModule("an operator is used as a value here", g.span, "give it its arguments")
             case Op.ASSERT:
+                self._refuse_write_in_message(e.args[1], env)
                 return g.node(Code.CASE, self.lower(e.args[0], env), g.true, g.node(Code.UNDEFINED))
             case Op.IF:
                 return self._lower_if_chain(e, env)
@@ -156,7 +174,7 @@ class Lowering:
         )
 
     def level_variable(self) -> Node:
-        """Return the variable for `TLCGet("level_variable")`, and note that the module uses it."""
+        """Return the variable for `TLCGet("level")`, and note that the module uses it."""
         self.uses_level = True
         return self.graph.variable(LEVEL, self.graph.literal(0))
 
@@ -235,19 +253,20 @@ class Lowering:
 
         A text replaces the value, or the item of a tuple or a record, that uses an operator which is not supported.
         """
-        bindings = [env[name] for name in e.facts.free]
-        operators = [*_operators_in(bindings)]
-        used: list[Expr | Definition] = [e, *(each.definition for each in operators)]
-        if not (error := find_unprintable(used, self._effects)):
+        if not (error := find_unprintable(_with_operators(e, env), self._effects)):
             return self.lower(e, env)
         if e.op in (Op.TUPLE, Op.RECORD):
             items = [self._lower_shown(item, env) for item in e.args]
             return self.graph.node(Code.TUPLE, *items) if e.op is Op.TUPLE else self._lower_operation(e, items)
-        bindings += (binding for each in operators for binding in each.captured)
-        passed = walk_nodes(each for each in bindings if isinstance(each, Node))
-        if any(map(has_consequence, walk_reachable(used))) or not self._consequences.isdisjoint(passed):
+        if _may_evaluate(e, env, has_consequence, self._consequences):
             raise unprintable_error(error.message, e.span)
         return self.graph.literal(describe_unprinted(error.message))
+
+    def _refuse_write_in_message(self, message: Expr, env: Env) -> None:
+        """Raise Unsupported if the message of an `Assert` sets a register or writes. Only TLC always evaluates it."""
+        if _may_evaluate(message, env, is_write, self._writes):
+            hint = "move that call out of the message"
+            raise Unsupported("a `TLCSet` or a write is not supported in this message", message.span, hint)
 
     def _lower_if_chain(self, e: Expr, env: Env) -> Node:
         parts = list[Node]()
@@ -476,6 +495,19 @@ def _action_parts(n: Node) -> Sequence[Node]:
     if n.code is Code.CALL:
         return [*filter(None, [n.detail.body])]
     return n.parts if n.code is Code.AND else (*n.parts[1::2], n.parts[-1]) if n.code is Code.CASE else n.parts[2:]
+
+
+def _may_evaluate(e: Expr, env: Env, is_sought: Callable[[Expr | Definition], bool], lowered: set[Node]) -> bool:
+    """Whether an expression reaches one that `is_sought`, or one of the `lowered` nodes in an argument."""
+    bindings = [env[name] for name in e.facts.free]
+    bindings += [binding for operator in _operators_in(bindings) for binding in operator.captured]
+    passed = walk_nodes(binding for binding in bindings if isinstance(binding, Node)) if lowered else ()
+    return any(map(is_sought, walk_reachable(_with_operators(e, env)))) or not lowered.isdisjoint(passed)
+
+
+def _with_operators(e: Expr, env: Env) -> list[Expr | Definition]:
+    """Return an expression with the definitions of the operators that are passed to it."""
+    return [e, *(operator.definition for operator in _operators_in([env[name] for name in e.facts.free]))]
 
 
 def _operators_in(bindings: Iterable[Binding]) -> Iterable[Operator]:
