@@ -22,7 +22,7 @@ def definition(text: str, name: str) -> str:
 
 
 def states(module) -> list:
-    return [state for level in module.level_sizes() for state in level]
+    return [state for level in module.levels() for state in level]
 
 
 @pytest.mark.parametrize("name", hard.ALL)

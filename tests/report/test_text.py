@@ -44,7 +44,11 @@ def verdict_of(
             verdict_of(Assurance.BOUNDED, census=Census(100, 250, 7, 30)),
             "holds up to depth 7: 100 states, 30 of them not explored further",
         ),
-        (verdict_of(Assurance.SAMPLED), "unknown: no violation in the sample: 100 states seen on random walks"),
+        (
+            replace(verdict_of(Assurance.SAMPLED), seed=1),
+            "unknown: no violation in the sample: 100 states seen on random walks",
+        ),
+        (verdict_of(Assurance.SAMPLED), "unknown: no violation in the sample: 100 states seen with random values"),
         (
             verdict_of(Assurance.INCONCLUSIVE, reason="out of memory"),
             "unknown: out of memory; no violation among 100 states to depth 7",

@@ -88,7 +88,7 @@ class _ExploredInstance(NamedTuple):
     help="After the verdicts, look briefly for a run with higher bounds. QUORATE_LOOK=0 turns this off too.",
 )
 @click.option(
-    "--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed for the random values of a TLA+ module."
+    "--seed", type=click.IntRange(0), default=0, metavar="N", help="Seed of the random values of a TLA+ module."
 )
 @module_options
 @steering_options
