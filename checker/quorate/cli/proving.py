@@ -126,9 +126,8 @@ def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -
 
         with line.start_early(), ResourceGuard(None, tick=tick):
             spec = current.prepare_spec(options, limits.check)
-        shown = (
-            None if proof.has_identifier_sorts else current.verdict_translator().convert_obligation
-        )  # another attempt may succeed
+        # Another attempt may succeed.
+        shown = None if proof.has_identifier_sorts else current.verdict_translator().convert_obligation
         return current.run_prover(spec, options, partial(_run_proof, request=request, console=console, shown=shown))
 
     def new_verdict() -> Verdict:

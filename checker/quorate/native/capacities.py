@@ -76,7 +76,7 @@ def _capacity_with_reserve(lengths: list[int]) -> int:
 
 
 def _list_lengths(shape: sh.Shape, used: int) -> Iterator[int]:
-    """About the greatest length of each list that `shapes.shortened` changes."""
+    """About the greatest length of each list that `shapes.with_capacity` changes."""
     match shape:
         case sh.Mapping(key, value) if sh.is_wide(value):
             for i in range(sh.size(key)):

@@ -502,8 +502,7 @@ class NativeFairGraph:
         return SearchEnd(self._c.fair_outcome(self._graph))
 
     def find_run(self, wanted: NativeQuery) -> tuple[list[bytes], int] | None:
-        """The packed states of a run, and the place where its loop begins. None if there is none, or if the status has
-        changed."""
+        """The packed states of a run, and where its loop begins. None if there is none, or the status has changed."""
         return self._run(self._c.fair_run, wanted)
 
     def dead_end(self, wanted: NativeQuery) -> tuple[list[bytes], int] | None:

@@ -34,8 +34,10 @@ _QUICK_ATTEMPTS = 3  # the number of quick attempts to use; the others are for o
 
 @frozen
 class ExcludedPaths:
-    """Paths that are not enabled in any state that satisfies the invariants. `proved`: the cache has a proof of all
-    invariants."""
+    """Paths that are not enabled in any state that satisfies the invariants.
+
+    `proved`: the cache has a proof of all invariants.
+    """
 
     paths: frozenset[PathName]
     proved: bool

@@ -71,7 +71,7 @@ class _StepPoint:
     def choice_condition(
         self, binders: Sequence[ir.Binder], body: Sequence[ir.Statement], span: Span
     ) -> ir.Expr | None:
-        """The condition that the body `body_condition` for some values of these names."""
+        """The condition that the body passes for some values of these names."""
         if not binders:
             return self.body_condition(body, span)
         first, *others = binders

@@ -69,8 +69,7 @@ _STATUS_BY_OUTCOME: dict[Outcome, CaseStatus] = {
 
 
 def cases_of_result(result: Result) -> tuple[Case, ...]:
-    """The test cases of one result: at least one, and if the result is not a success, at least one that is not
-    either."""
+    """The test cases of one result: at least one. If the result is not a success, at least one is not either."""
     found = tuple(_checklist_cases(result))
     last = overall_case(result)
     if not found or last.answer == "error" or (last.answer and all(case.answer != last.answer for case in found)):

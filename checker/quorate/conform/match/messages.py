@@ -60,7 +60,8 @@ class Hypothesis:
     """A possible state of the run. `past` has the last steps before it, `steps` the number of steps of each action, and
     `unseen` the number of hidden and missing steps. `lost` counts the steps that a kill kept out of the trace. `posted`
     has all sent messages, if a lost step or a later piece can need them. `not_done` is from
-    `Coverage.unconfirmed_claims`."""
+    `Coverage.unconfirmed_claims`.
+    """
 
     state: State
     known: AwaitedMessages = _NONE_AWAITED
@@ -104,9 +105,8 @@ class MessageMatcher:
         self.transit = Transit(matcher)
         self.consumes = self.driver.spec.has_transit
         kinds, unread = self.transit.kinds, self._removable_kinds()
-        self._outputs = (
-            unread.keys() - matcher.handled_kinds - received_kinds(self.driver.spec.actions)
-        )  # only compared
+        # Only compared.
+        self._outputs = unread.keys() - matcher.handled_kinds - received_kinds(self.driver.spec.actions)
         self.forgettable = {
             k: i for k, i in unread.items() if (kinds[k] == "set" and k not in unseen) or k in self._outputs
         }

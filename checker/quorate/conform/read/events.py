@@ -78,8 +78,7 @@ class Adapter:
 
 
 EventSource = str | tuple[str]
-"""The source of a sequence of events that are in order: a node by name, or a file (in a tuple) for events without a
-node."""
+"""The source of events that are in order: a node by name, or a file (in a tuple) for events without a node."""
 
 EventIndex = tuple[EventSource, int]
 """The position of an event: its source (lane), and the number of earlier events of this source."""

@@ -1,4 +1,4 @@
-"""Evaluation with folded orders and unknown values: the result is exact, or `Undecided` is raised.
+"""Evaluation with folded orders and unknown values: the result is exact, or `UndecidedStep` is raised.
 
 `UnknownValue` itself refuses comparisons and arithmetic. This module guards the operations that do not call its
 methods: tests for `none` by identity, and lookups by hash.

@@ -1,1 +1,1 @@
-"""The sequential specification of each kind of object. The interface is `base.Object`."""
+"""The sequential specification of each kind of object. The interface is `base.ObjectModel`."""

@@ -36,7 +36,7 @@ class AttemptLimits:
     """The limits of one attempt."""
 
     effort: int
-    """The level of effort for `ClauseSource.excluding`."""
+    """The level of effort for `ClauseSource.search_exclusions`."""
     counterexamples: int
     """The attempt fails after so many that need a search."""
     max_failures: int

@@ -1,4 +1,4 @@
-"""Elaboration of `forall x in D where P:` before an assignment or a `elaborate_send`.
+"""Elaboration of `forall x in D where P:` before an assignment or a `send`.
 
 All choices read the same state, and the statement evaluates nothing for a choice for which `P` is false.
 """
@@ -134,7 +134,7 @@ def _may_be_outside_key_range(ex: Expressions, binder: ir.Binder, keys: t.Type) 
 
 
 def elaborate_send(ex: Expressions, tree: s.ForallStatement, line: s.SendStatement, scope: Scope) -> list[ir.Statement]:
-    """The statements of one `elaborate_send`, each changed to take effect for all choices."""
+    """The statements of one `send`, each changed to take effect for all choices."""
     names = bind_iteration(ex, tree.bindings, scope)
     where, statements = ex.report.run_both(
         lambda: ex.check_optional_boolean(tree.where, names.scope),

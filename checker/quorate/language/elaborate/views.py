@@ -1,4 +1,4 @@
-"""Elaboration of the line `elaborate_view` of an instance."""
+"""Elaboration of the line `view` of an instance."""
 
 from __future__ import annotations
 

@@ -350,8 +350,10 @@ _RESULT_TYPES = {**dict.fromkeys(_CONDITIONS, BOOL), "row": ROW, SIGNED: SIGNED}
 
 
 def type_of(of: Term) -> str:
-    """The C type of a term. An operator computes in the type of its result, and compares with a sign if an operand has
-    one."""
+    """The C type of a term.
+
+    An operator computes in the type of its result, and compares with a sign if an operand has one.
+    """
     match of:
         case Name() | Constant():
             return of.type

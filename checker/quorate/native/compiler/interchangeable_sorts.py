@@ -30,8 +30,7 @@ ALLOWED = Allowlist(
 """The constructs that treat all elements of a sort alike, and `choose`, whose sorts are not permuted."""
 
 MAX_SORTS, MAX_ELEMENTS, MAX_LISTED = 8, 16, 7
-"""Two limits of model.h, and the maximum size of a sort whose permutations are listed because only some are
-allowed."""
+"""Two limits of model.h, and the maximum size of a sort whose permutations are listed as only some are allowed."""
 
 
 @frozen

@@ -468,8 +468,7 @@ class _Writer:
         return found
 
     def write_if_true(self, condition: c.Term, then: Sequence[str]) -> None:
-        """Write lines that run if a condition holds. They can be inside the loops of the condition and run several
-        times."""
+        """Write lines that run if a condition holds. They can be inside its loops and run several times."""
         match condition:
             case c.Block(body, value):
                 self.write_body(body)

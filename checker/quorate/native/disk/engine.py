@@ -32,7 +32,7 @@ ALLOWED = Allowlist(
     "the search on disk",
     groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | GOALS,
 )
-"""The constructs that the identity of a checkpoint covers (`resuming.identify`)."""
+"""The constructs that the identity of a checkpoint covers (`resuming.search_identity`)."""
 
 MAX_LOSSES = 5
 """How often a search continues after the loss of a shard, without getting any further."""

@@ -55,7 +55,7 @@ class CountingFact:
 
     @property
     def formula_with_sizes(self) -> Term:
-        """The formula with the meaning of `passes`, for arbitrary quorums."""
+        """The formula with the meaning of `passes_formula`, for arbitrary quorums."""
         passing = (threshold.passes_in_sizes(q, element_variable(self.sort)) for q, threshold in self.quorums.items())
         return t.implies(t.and_(*passing), self.conclusion)
 

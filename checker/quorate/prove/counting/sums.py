@@ -111,9 +111,8 @@ class _SumLawBuilder:
         self, found: Sequence[Term], goal: Term, products: Sequence[Term], comparison: SumComparison
     ) -> Iterator[Term]:
         keys = [*self.keys_read_by_goal(goal)]
-        sums, seconds, thirds = (
-            self.prepare_sums_with_shifts(found, keys) for _ in range(3)
-        )  # each with parameters of its own
+        # Each with parameters of its own.
+        sums, seconds, thirds = (self.prepare_sums_with_shifts(found, keys) for _ in range(3))
         constants = [*dict.fromkeys(c for each in sums for c in self.constant_sums(each, products))]
         pairs = [(sums[i], seconds[j]) for i, j in combinations_with_replacement(range(len(sums)), 2)]
         pairs = [(a, b) for a, b in pairs if a != b]

@@ -28,9 +28,8 @@ from quorate.prove.solver.slots import with_slots
 
 _MAX_QUERY_SECONDS = 10.0  # seconds of work for one query
 _MIN_GROUNDING_SECONDS = 1.0  # for its formulas, most of which later queries share
-_BRIEF_QUERY_SECONDS = (
-    0.3  # for one whose core is not needed: most structures are found at once, but their absence can take long
-)
+# For one whose core is not needed: most structures are found at once, but their absence can take long.
+_BRIEF_QUERY_SECONDS = 0.3
 _SECONDS_AFTER_UNKNOWN = 2.0  # for one about an obligation that a smaller scope did not decide
 _COUNTED_SCOPE_SECONDS = 0.5  # for one with many elements of a sort that is counted
 

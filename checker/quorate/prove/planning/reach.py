@@ -29,9 +29,8 @@ from quorate.prove.logic.terms import Term
 from quorate.prove.planning.assumptions import Assumption, ReachLawKind
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 
-_FIRST_GRAPH_VARIABLE = (
-    4  # the number of the first variable for the arguments of a graph; `_element_variables` has the lower ones
-)
+# The number of the first variable for the arguments of a graph; `_element_variables` has the lower ones.
+_FIRST_GRAPH_VARIABLE = 4
 _MAX_SETS, _MAX_SET_SUBTERMS = (
     4,
     40,

@@ -41,9 +41,8 @@ from quorate.verdict import Cut, cut_text
 
 _BATCH_SIZE = 60  # the number of easy obligations that are worth a solver context, or a process, of their own
 _CHEAP_SCOPE_INSTANCES = 300_000  # instances of subformulas that take about as long to ground as a few failed attempts
-_SUSPECTED_FAILURE_SECONDS = (
-    5.0  # seconds for an obligation that fails in a finite scope, but only in structures that are not states
-)
+# Seconds for an obligation that fails in a finite scope, but only in structures that are not states.
+_SUSPECTED_FAILURE_SECONDS = 5.0
 _BAD_HINTS_SECONDS = 0.3  # seconds for one that fails there only with its hints; the scope may lack an integer
 _UNFINISHED_REASONS = {"time": "out of time for the whole proof", "": "no easy query decided it"}
 
@@ -245,9 +244,8 @@ class Discharger:
         from quorate.prove.failures.diagnosis import diagnose_obligation  # most proofs do not need it
 
         found = diagnose_obligation(self.plan, work, session, self.options.timeout)
-        return (
-            found if work.fails_with_hints else self.record_failure(found)
-        )  # its key does not cover what the hints hide
+        # Its key does not cover what the hints hide.
+        return found if work.fails_with_hints else self.record_failure(found)
 
 
 class _PhaseScheduler:

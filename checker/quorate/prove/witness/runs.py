@@ -3,7 +3,7 @@
 If the states are few, one fair run must have both (`fairness`).
 
 The interpreter searches some instances breadth first. If their states are too many, it is enough to have a state in
-which the premise, `assuming` and all invariants are true. For unbounded orders, see `liveness.ends`.
+which the premise, `assuming` and all invariants are true. For unbounded orders, see `liveness.order_ends`.
 """
 
 from __future__ import annotations

@@ -1,5 +1,4 @@
-"""A proof as text: what is proved and its scope, the dependencies between properties, and counterexamples to
-induction."""
+"""A proof as text: what is proved, its scope, dependencies between properties, and counterexamples to induction."""
 
 from __future__ import annotations
 

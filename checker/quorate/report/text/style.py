@@ -62,8 +62,7 @@ class Style:
 _COLOR = rf"\x1b\[(?:0|{'|'.join(_ESCAPES.values())})m"
 _CONTROL = re.compile(rf"({_COLOR})|[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 _COMMAND = re.compile(r"^([^\S\n]*):(?=:[^\n]*::)|(#)#(?=\w*\[)", re.MULTILINE)
-"""Commands that CI runners execute in the output of a step: `::error::` at the start of a line, `##[error]`
-anywhere."""
+"""Commands that CI runners execute in a step's output: `::error::` at the start of a line, `##[error]` anywhere."""
 
 
 def sanitize(text: str, *, color: bool = False) -> str:

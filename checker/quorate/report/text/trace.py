@@ -38,8 +38,7 @@ class View:
         return bool(names & self.hide or (self.only and not names & self.only))
 
     def shows(self, variable: Variable, mentioned: str = "") -> bool:
-        """Whether to show a variable. Networks and ghosts are shown on request, or if `mentioned` contains their
-        name."""
+        """Whether to show a variable. Networks and ghosts are shown on request, or if they are `mentioned`."""
         if self.hides(variable):
             return False
         if self.only or self.full or not (variable.network or variable.ghost):

@@ -34,8 +34,10 @@ class Violation:
 
 @frozen
 class Loop:
-    """The steps that a run repeats forever, and their states, the first one again at the end, with the steps enabled in
-    each."""
+    """The steps that a run repeats forever, and their states, with the steps enabled in each.
+
+    The first state is there again at the end.
+    """
 
     steps: Sequence[EnabledStep]
     states: Sequence[State]

@@ -65,7 +65,7 @@ def _finding_text(problem: Problem, subject: int) -> str:
 
 @dataclass
 class _SearchWithoutView:
-    """A breadth-first search without the view. `missed` has a run to each subject that is not `found_subjects`.
+    """A breadth-first search without the view. `missed` has a run to each subject that is not in `found_subjects`.
 
     `differing_action` is an action that leads from some state to a view to which the first state with its view has no
     step.

@@ -1,4 +1,4 @@
-"""Elaboration of sums, folds, sequence comprehensions and `elaborate_reach`."""
+"""Elaboration of sums, folds, sequence comprehensions and `reach`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Elaboration of maps with some of their keys: `[]`, `[k in s -> e]`, `key_set`, `merge` and `updated`.
+"""Elaboration of maps with some of their keys: `[]`, `[k in s -> e]`, `keys`, `merge` and `updated`.
 
 A map is total, and has the default value at all other keys. So each of these is a comprehension over the whole key
 type. `language.passes.sparse_maps` recognises them.
@@ -27,7 +27,7 @@ def empty_map(ex: Expressions, type_: t.Map, span: Span) -> ir.Expr:
 
 
 def key_set(ex: Expressions, whole: ir.Expr, span: Span) -> ir.Expr:
-    """`key_set(m)`"""
+    """`keys(m)`"""
     key = _key_binder(_require_map_type(ex, whole), span)
     return ir.SetOf((key,), _has_key_formula(ex, whole, key), binder_use(key, span), type=t.Set(key.type), span=span)
 

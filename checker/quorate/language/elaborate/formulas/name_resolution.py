@@ -214,7 +214,7 @@ def _elaborate_name_after_dot(ex: Expressions, span: Span, base: ir.Expr, word: 
 def _elaborate_union_field(
     ex: Expressions, span: Span, base: ir.Expr, word: s.Word, union: ir.UnionDecl, scope: Scope
 ) -> ir.Expr:
-    """`u.elaborate_field` for the members that have the field, or `u.Member`. It is undefined for the other members."""
+    """`u.field` for the members that have the field, or `u.Member`. It is undefined for the other members."""
     names = {case: _names_after_dot(ex, member) for case, member in union.members.items()}
     having = [case for case in names if word.text in names[case]]
     if (named := unions.member_named(ex, union, word)) is not None:
@@ -507,7 +507,7 @@ def elaborate_method_call(ex: Expressions, tree: s.Method, scope: Scope) -> ir.E
 def elaborate_reaches(
     ex: Expressions, span: Span, node: ir.Expr, arguments: tuple[s.ExprTree, ...], scope: Scope
 ) -> ir.Expr:
-    """`n.elaborate_reaches(m)`: whether the link from one node to another works in the current state."""
+    """`n.reaches(m)`: whether the link from one node to another works in the current state."""
     if len(arguments) != 1:
         ex.fail_wrong_arity("reaches", ["node"], len(arguments), span)
     other = unwrap_if_option(ex.infer_without_context(arguments[0], scope))

@@ -87,12 +87,12 @@ def _record_message_access(ex: Expressions, decl: ir.MessageDecl, span: Span, sc
 
 
 def elaborate_copies(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
-    """`elaborate_copies(flying M(a, _) to n)` and `elaborate_copies(m)`: the number of such messages in transit."""
+    """`copies(flying M(a, _) to n)` and `copies(m)`: the number of such messages in transit."""
     return ir.QueueLength(_elaborate_transit_argument(ex, tree, tree.arguments, scope), type=t.Int(), span=tree.span)
 
 
 def elaborate_ahead(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
-    """`elaborate_ahead(m, n)`, also with patterns: whether a queue has the first message before the second."""
+    """`ahead(m, n)`, also with patterns: whether a queue has the first message before the second."""
     first, second = (
         _elaborate_queue_argument(ex, tree, each, scope) for each in (tree.arguments[:1], tree.arguments[1:])
     )
@@ -103,7 +103,7 @@ def elaborate_ahead(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
 
 
 def elaborate_positions(ex: Expressions, tree: s.Apply, scope: Scope) -> ir.Expr:
-    """`elaborate_positions(m)`, also with a pattern: the positions among the messages of this kind in a queue."""
+    """`positions(m)`, also with a pattern: the positions among the messages of this kind in a queue."""
     return ir.Positions(_elaborate_queue_argument(ex, tree, tree.arguments, scope), type=t.Set(t.Int()), span=tree.span)
 
 
@@ -185,7 +185,7 @@ def _elaborate_pattern(ex: Expressions, decl: ir.MessageDecl, tree: s.Sent, scop
 
 
 def elaborate_queued(ex: Expressions, span: Span, node: ir.Expr, arguments: tuple[s.ExprTree, ...]) -> ir.Expr:
-    """`n.elaborate_queued(M)`: the set of the messages of a kind that wait for a sync in a node."""
+    """`n.queued(M)`: the set of the messages of a kind that wait for a sync in a node."""
     role = ex.symbols.role_of(node.type)
     assert role is not None
     match arguments:
@@ -256,7 +256,7 @@ def elaborate_send(ex: Expressions, tree: s.SendStatement, scope: Scope) -> list
 
 
 def evaluate_messages_once(symbols: Symbols, statements: list[ir.Statement]) -> list[ir.Statement]:
-    """The statements of one `elaborate_send`, changed so that `elaborate_sent` gets the same messages as the network.
+    """The statements of one `send`, changed so that `sent` gets the same messages as the network.
 
     They differ if the messages depend on those in transit, which the first statement changes.
     """

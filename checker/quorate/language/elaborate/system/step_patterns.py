@@ -1,4 +1,4 @@
-"""Elaboration of patterns for steps, such as `put(p, _)`, after `elaborate_taken` and `fair any`."""
+"""Elaboration of patterns for steps, such as `put(p, _)`, after `taken` and `fair any`."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class StepPatterns:
     actions: Mapping[str, ir.ActionDecl]
 
     def elaborate_taken(self, tree: s.Taken, scope: Scope, conditions: Sequence[ir.Expr]) -> tuple[ir.StepMatch, ...]:
-        """The steps of `elaborate_taken`. A crash includes the crashes within steps.
+        """The steps of `taken`. A crash includes the crashes within steps.
 
         An argument is evaluated only for bound names that satisfy the `conditions`.
         """

@@ -43,8 +43,8 @@ class RecursionLevel:
 class LoweringContext(ABC):
     """Translates the expressions of one function to terms. They read `state` and, in `old(…)`, the state `old`.
 
-    The only implementation is `expressions.Expressions`. Modules for single kinds of expressions import only this
-    class, so that there is no import cycle.
+    The only implementation is `expressions.ExpressionLowering`. Modules for single kinds of expressions import only
+    this class, so that there is no import cycle.
     """
 
     encoding: Encoding

@@ -80,7 +80,7 @@ def _collect_into_set(lower: LoweringContext, parts: Sequence[tuple[Sequence[Ope
 
 
 def materialize_set(lower: LoweringContext, expr: ir.BagItems | ir.Heads | ir.Interval | ir.Subsets) -> LoweredValue:
-    """A set for which `choices.elements` has a loop."""
+    """A set for which `choices.loop_over_elements` has a loop."""
     assert isinstance(expr.type, ty.Set)
     binder = ir.Binder("item", expr.type.item, expr, expr.span)
     item = ir.Local(type=binder.type, span=expr.span, name="item", uid=binder.uid)

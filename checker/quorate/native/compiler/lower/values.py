@@ -382,8 +382,10 @@ def map_parts(
     change: Callable[[LoweredValue, sh.Shape], LoweredValue],
     full: c.Body = OVERFLOW,
 ) -> LoweredValue:
-    """The value in another shape, after applying `change` to its immediate parts. `full`: statements for a full
-    list."""
+    """The value in another shape, after applying `change` to its immediate parts.
+
+    `full`: statements for a full list.
+    """
     let, value = bind_name(value, "whole")
     match place:
         case sh.Optional():

@@ -12,7 +12,10 @@ from quorate.support.frozen import frozen
 
 
 def share_cached_values(body: c.Body) -> c.Body:
-    """The statements without `Kept`. Values that occur once are inlined, others are declared before their first use."""
+    """The statements without `CachedValue`.
+
+    Values that occur once are inlined, others are declared before their first use.
+    """
     whole = c.Block(body, c.FALSE)
     return _SharingScope(
         Counter(node.name for node in c.all_nodes(whole) if isinstance(node, c.CachedValue)), set()

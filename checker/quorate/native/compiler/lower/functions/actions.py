@@ -126,9 +126,8 @@ class ActionSteps:
             return self, cp.control_paths_of(encoding.analysis.spec, action)
         first = takewhile(lambda each: isinstance(each, ir.Require), action.body)
         guards = [cp.Guard(each.condition, each.span) for each in first if isinstance(each, ir.Require)]
-        names = (
-            cp.Define(each, build.use(each), each.span) for each in action.parameters
-        )  # for `eliminate_parameters`
+        # For `eliminate_parameters`.
+        names = (cp.Define(each, build.use(each), each.span) for each in action.parameters)
         path = cp.Path(action.qualified, action.parameters, (*guards, *names), (), "", action.span)
         return replace(self, tail=replace(action, body=action.body[len(guards) :])), (path,)
 

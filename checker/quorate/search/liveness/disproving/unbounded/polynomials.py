@@ -26,7 +26,7 @@ class Unknowns:
     """The unknowns of one computation. Those with the numbers from 0 on grow without end; the others round quotients.
 
     A hash table takes a polynomial to differ from each plain integer, without comparing them. So the computation must
-    `record_value` all of its values, and is right only if it `keeps_apart` the two kinds.
+    pass all of its values to `record_value`, and is right only if it `keeps_apart` the two kinds.
     """
 
     def __init__(self, meter: Meter) -> None:

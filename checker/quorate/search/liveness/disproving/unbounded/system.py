@@ -27,8 +27,7 @@ _PER_STATE = PER_SECOND  # the most metered work for the steps of one state
 
 class UnboundedSystem(FairSteps):
     """The steps of the spec without limits, for orders of the given sizes. It remembers all that it computes, and
-    counts this as `work`. `detail` is that of its abstract states. A `meter` limits the work for all states
-    together."""
+    counts this as `work`. `detail` is that of its abstract states. A `meter` limits the total work."""
 
     def __init__(self, bounds: Bounds, sizes: Iterable[int], detail: int = 0, meter: Meter | None = None) -> None:
         self.bounds = bounds

@@ -45,7 +45,7 @@ def try_abstractions(
 ) -> Failure | None:
     """Try to show that a property holds without bounds. Return None on success, and otherwise the failure.
 
-    The spec is a result of `for_liveness` with one property. Raises Stopped.
+    The spec is a result of `prepare_for_liveness` with one property. Raises Stopped.
     """
     stage = f"proving {spec.liveness[0].name} beyond the bounds"
     try:

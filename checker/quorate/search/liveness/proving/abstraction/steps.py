@@ -80,9 +80,8 @@ class Stepper:
         executor = Executor(evaluator, replace(spec, variables=plain))
         self._bodies = [*map(executor.compile_action, spec.actions)]
         self._stores = {i: self._empty_store(v.type) for i, v in enumerate(spec.variables) if v.holds_messages}
-        self._weight = (
-            sum(map(self._entry_count, (v.type for v in plain))) // 10
-        )  # the work to copy and compare a state
+        # The work to copy and compare a state.
+        self._weight = sum(map(self._entry_count, (v.type for v in plain))) // 10
         self._plain_values = itemgetter(*(i for i in range(len(plain)) if i not in self._stores), -1, -1)
         self._strip = tuple_stripper(domains, *(v.type for v in plain), growth=growth)
         self._messages = {

@@ -39,7 +39,7 @@ ALLOWED = Allowlist(
 
 
 def clause_systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[ClauseSystem]:
-    """Yield a system for each clause of a result of `for_liveness` with one property.
+    """Yield a system for each clause of a result of `prepare_for_liveness` with one property.
 
     Raises Unsupported and SpecError.
     """
