@@ -56,6 +56,12 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("TLCSet(1, x)", ""),
         ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
         ("ENABLED TLCSet(1, 1)", ""),
+        ("~<<TLCSet(1, 1)>>_x", ""),
+        ("TRUE", "Moves == [TLCSet(1, 1)]_x\n-- ACTION_CONSTRAINT Moves"),
+        (
+            "TRUE",
+            "RECURSIVE R(_)\nR(n) == IF n = 0 THEN TLCSet(1, 1) ELSE <<TRUE, R(n - 1)>>[1]\nI == R(x)\n-- INVARIANT I",
+        ),
         ("Assert(x < 5, TLCSet(1, 1))", ""),
         ("LET Test(m) == Assert(x < 5, m) IN Test(TLCSet(1, 1))", ""),
         ("DOMAIN [i \\in 1..3 |-> TLCSet(1, 1)] = 1..3", ""),
@@ -73,6 +79,12 @@ def test_other_uses_are_refused(update, more, tlc):
 @pytest.mark.parametrize("item", ['Assert(x < 2, "high")', "<<1, 2>>[x + 1]"])
 def test_an_error_beside_an_unprintable_item_counts(item, tlc):
     assert tlc(f'PrintT(<<TLCGet("level"), {item}>>)')[0] == tlc(f"PrintT({item})")[0] != 0
+
+
+def test_a_fair_specification_can_keep_a_maximum(tmp_path):
+    text = f"{HEAD}Next == x < 3 /\\ x' = x + 1 /\\ TLCSet(1, Max(TLCGet(1), x))\nPost == TLCGet(1) = 2\n"
+    text += "Spec == Init /\\ [][Next]_x /\\ WF_x(Next)\n-- SPECIFICATION Spec POSTCONDITION Post CHECK_DEADLOCK FALSE"
+    assert run(["tlc", "-workers", "1", str(written(tmp_path, text))]) == 0
 
 
 def test_a_postcondition_does_not_skip_a_printed_assertion(tlc):

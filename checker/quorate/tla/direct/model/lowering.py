@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple, TypeAlias
 
 from quorate.source import Span
@@ -70,6 +70,7 @@ Env: TypeAlias = "Mapping[Binder, Binding]"
 class Lowering:
     """Turns resolved expressions into the nodes of a `graph`.
 
+    `values` has the nodes of which TLC may evaluate other parts than Quorate, so they must set no register.
     `implications` has the place of each implication. The flags say that there is a `TLCGet("level")` or a
     `\\cdot`. Without `effects`, it refuses their operators.
     """
@@ -85,7 +86,7 @@ class Lowering:
         # Within its `ENABLED`, its variables have their own registers.
         self._enabled_instance: Instantiation | None = None
         self._consequences: set[Node] = set()
-        self._writes: set[Node] = set()
+        self.values: set[Node] = set()
         self._expanded: dict[object, Node] = {}
         self._recursions: dict[Definition, dict[tuple[object, ...], Recursion]] = {}
 
@@ -118,19 +119,9 @@ class Lowering:
         g.span = outer
         if has_consequence(e):
             self._consequences.add(node)
-        if is_write(e):
-            self._writes.add(node)
         if e.op not in _FORMULA_OPS:
-            self._refuse_update_in(node)
+            self.values.add(node)
         return node
-
-    def _refuse_update_in(self, value: Node) -> None:
-        """Raise Unsupported if a value sets a register, because TLC evaluates other parts of it than Quorate."""
-        calls = self._effects.register_calls if self._effects else {}
-        for n in walk_nodes([value]) if any(call.value for call in calls.values()) else ():
-            if (call := calls.get(n)) and call.value:
-                hint = "write it as a conjunct of an action or a constraint"
-                raise Unsupported("this `TLCSet` is not supported within a value", call.span, hint)
 
     def _lower_by_op(self, e: Expr, env: Env) -> Node:
         g = self.graph
@@ -258,13 +249,16 @@ class Lowering:
         if e.op in (Op.TUPLE, Op.RECORD):
             items = [self._lower_shown(item, env) for item in e.args]
             return self.graph.node(Code.TUPLE, *items) if e.op is Op.TUPLE else self._lower_operation(e, items)
-        if _may_evaluate(e, env, has_consequence, self._consequences):
+        self.values.update(passed := _passed_nodes(e, env))
+        is_passed_one = not self._consequences.isdisjoint(walk_nodes(passed))
+        if is_passed_one or any(map(has_consequence, walk_reachable(_with_operators(e, env)))):
             raise unprintable_error(error.message, e.span)
         return self.graph.literal(describe_unprinted(error.message))
 
     def _refuse_write_in_message(self, message: Expr, env: Env) -> None:
         """Raise Unsupported if the message of an `Assert` sets a register or writes. Only TLC always evaluates it."""
-        if _may_evaluate(message, env, is_write, self._writes):
+        self.values.update(_passed_nodes(message, env))
+        if any(map(is_write, walk_reachable(_with_operators(message, env)))):
             hint = "move that call out of the message"
             raise Unsupported("a `TLCSet` or a write is not supported in this message", message.span, hint)
 
@@ -497,12 +491,11 @@ def _action_parts(n: Node) -> Sequence[Node]:
     return n.parts if n.code is Code.AND else (*n.parts[1::2], n.parts[-1]) if n.code is Code.CASE else n.parts[2:]
 
 
-def _may_evaluate(e: Expr, env: Env, is_sought: Callable[[Expr | Definition], bool], lowered: set[Node]) -> bool:
-    """Whether an expression reaches one that `is_sought`, or one of the `lowered` nodes in an argument."""
+def _passed_nodes(e: Expr, env: Env) -> list[Node]:
+    """Return the arguments that an expression uses, also within the operators that are passed to it."""
     bindings = [env[name] for name in e.facts.free]
     bindings += [binding for operator in _operators_in(bindings) for binding in operator.captured]
-    passed = walk_nodes(binding for binding in bindings if isinstance(binding, Node)) if lowered else ()
-    return any(map(is_sought, walk_reachable(_with_operators(e, env)))) or not lowered.isdisjoint(passed)
+    return [binding for binding in bindings if isinstance(binding, Node)]
 
 
 def _with_operators(e: Expr, env: Env) -> list[Expr | Definition]:

@@ -45,15 +45,18 @@ class _Update(NamedTuple):
 class RegisterRules:
     """Refuses the uses of registers whose result can depend on the number or the order of evaluations."""
 
-    def __init__(self, calls: Mapping[Node, RegisterCall]) -> None:
+    def __init__(self, calls: Mapping[Node, RegisterCall], values: Iterable[Node]) -> None:
         self._calls = calls
+        self._values = values
 
     def check(self, formulas: Sequence[Node], properties: Sequence[Node], postconditions: Sequence[Expr]) -> None:
         """Raise Unsupported for such a use. `formulas` are all that a search evaluates, also the `properties`."""
-        enabled = (n for n in walk_nodes(formulas) if n.code is Code.ENABLED)
-        for n in walk_nodes([*properties, *enabled]):
-            if (call := self._calls.get(n)) and call.value:
-                raise Unsupported("this `TLCSet` is not supported in a `PROPERTY` or in `ENABLED`", call.span, _HINT)
+        tests = (n for n in walk_nodes(formulas) if n.code in (Code.ENABLED, Code.BOX, Code.ANGLE))
+        forbidden = set(walk_nodes([*properties, *tests, *self._values]))
+        for n, call in self._calls.items():
+            if call.value and n in forbidden:
+                message = "this `TLCSet` is not supported in a value, a `PROPERTY`, `ENABLED`, `[A]_v` or `<<A>>_v`"
+                raise Unsupported(message, call.span, "write it as a conjunct of an action or a constraint")
         updates, reads = self._classify(formulas)
         for read in reads:
             if _updates_of(read.number, updates):

@@ -145,7 +145,7 @@ class System:
         after = [
             model.formula_named(word).expr for word in model.config.postcondition if word.text not in self._left_out
         ]
-        RegisterRules(self.effects.register_calls).check(formulas, properties, after)
+        RegisterRules(self.effects.register_calls, self.lowering.values).check(formulas, properties, after)
 
     @property
     def safety_claims(self) -> list[Claim]:
