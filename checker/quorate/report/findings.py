@@ -17,7 +17,7 @@ from quorate.report.text.exploration import headline, render_result
 from quorate.report.text.look import render_run, run_warning
 from quorate.report.text.trace import View
 from quorate.report.text.unchecked import unchecked_warning
-from quorate.source import Diagnostic, Severity, is_option
+from quorate.source import Diagnostic, Severity, is_module, is_option
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, ObligationResult, Outcome, Place, PropertyResult, Status, Trace, Verdict
 from quorate.verdict.trace import LONG_RUN
@@ -329,6 +329,8 @@ def _file_warnings(file: str, verdicts: list[Verdict], needed: set[Place]) -> It
     scope = "any fully explored instance" if partial else "any instance"
     idle = _intersect_all([{a.name for a in v.census.actions if a.taken == 0} for v in whole])
     idle -= {name for v in partial for name in _taken_actions(v)}
+    if is_module(file):
+        idle.discard("Terminating")  # a translation of PlusCal has it even if the algorithm never ends
     for action in whole[0].census.actions if whole else ():
         if action.name in idle:
             title = f"{action.name} is never taken in {scope}"

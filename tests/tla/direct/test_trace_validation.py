@@ -382,3 +382,10 @@ def test_ci_sees_a_changed_log_and_rerun_watches_it(quorate, monkeypatch):
     monkeypatch.setattr(files, "observers", [(opened := []).append])
     verdict_of(TANK)
     assert "tank.ndjson" in opened
+
+
+def test_the_hint_names_the_module_to_extend():
+    text = 'VARIABLE x\nInit == x = ndJsonDeserialize("log.ndjson")\nNext == x\' = x'
+    with pytest.raises(Refusal) as refusal:
+        DirectCheck(Request(written(Path(), text)))
+    assert refusal.value.diagnostics[0].hint == "add `Json` to `EXTENDS`"

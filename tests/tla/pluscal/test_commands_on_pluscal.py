@@ -400,3 +400,13 @@ def test_a_bad_algorithm_is_not_written(quorate):
     before = Path("Seats.tla").read_bytes()
     code, output = quorate("pluscal Seats.tla")
     assert code == 2 and "Seats.tla:17" in output and Path("Seats.tla").read_bytes() == before
+
+
+@pytest.mark.slow
+def test_an_endless_algorithm_gets_no_warning_about_its_end(quorate):
+    algorithm = "--algorithm Loop { variable x = 0; { a: x := 1 - x; goto a } }"
+    Path("Loop.tla").write_text(f"---- MODULE Loop ----\nEXTENDS Integers\n(* {algorithm} *)\nBit == x < 2\n====")
+    Path("Loop.cfg").write_text("SPECIFICATION Spec INVARIANT Bit")
+    Path("quorate.toml").write_text('deny-warnings = true\n[[module]]\npath = "Loop.tla"\n')
+    code, output = quorate("ci --jobs 1")
+    assert code == 0 and "holds" in output and "never taken" not in output
