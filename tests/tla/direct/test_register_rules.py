@@ -57,6 +57,9 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
         ("ENABLED TLCSet(1, 1)", ""),
         ("~<<TLCSet(1, 1)>>_x", ""),
+        ("TRUE", 'I == \\E s \\in {"a", "b"} : x >= 0 /\\ (s = "b" => TLCSet(1, 1))\n-- INVARIANT I'),
+        ("TRUE", 'Stop == TLCSet("exit", TRUE)\nEnds == x = 1 => Stop\n-- CONSTRAINT Ends'),
+        ("TRUE", 'P == [][TLCSet("exit", x = 1)]_x\n-- PROPERTY P'),
         ("TRUE", "Moves == [TLCSet(1, 1)]_x\n-- ACTION_CONSTRAINT Moves"),
         (
             "TRUE",

@@ -168,7 +168,7 @@ def test_the_ordered_search_of_random_modules_agrees_with_the_usual_one():
     found = set()
     for seed in range(12):
         options, text = Options(threads=1, stop_at_first=False, ends_early=False), random_module(seed)
-        usual, ordered = (verdict_of(text + more, options) for more in ("", "\nK == TLCSet(1, 0)\n-- CONSTRAINT K"))
+        usual, ordered = (verdict_of(text + more, options) for more in ("", "\nK == TLCSet(1, n)\n-- CONSTRAINT K"))
         lengths = [[x.trace and len(x.trace.steps) for x in verdict.properties] for verdict in (usual, ordered)]
         assert ordered.engine == "interpreter" and statuses(usual) == statuses(ordered), seed
         assert (usual.census.states, lengths[0]) == (ordered.census.states, lengths[1]), seed

@@ -137,7 +137,7 @@ def command(
         require_plain_search("--dump", engine, run.route, storage, hashed=options["hash_compact"])
         run = replace(run, formats=run.formats.with_other_output(dump))
     if grow is not None:
-        refuse_for_modules(run.files, {"--grow": True}, "run `quorate hunt` with larger constants, as in `--set NAME=VALUE`")
+        refuse_for_modules(run.files, {"--grow": True}, "run `quorate hunt` with larger constants in `--set`")
         if run.route is not None:
             raise steering_conflict_error("--grow")
         if options["depth"] is not None:

@@ -43,10 +43,10 @@ _SIGNS = {
     "<": Code.LESS, "<=": Code.AT_MOST, ">": Code.GREATER, ">=": Code.AT_LEAST,
 }  # fmt: skip
 _FORMULA_OPS = frozenset({
-    Op.AND, Op.OR, Op.NOT, Op.IMPLIES, Op.IF, Op.FORALL, Op.EXISTS, Op.CALL, Op.BOUND, Op.UNSUPPORTED, Op.COMPOSITION,
+    Op.AND, Op.OR, Op.NOT, Op.IMPLIES, Op.IF, Op.CALL, Op.BOUND, Op.UNSUPPORTED, Op.COMPOSITION,
     Op.ENABLED, Op.BOX, Op.ANGLE, Op.ALWAYS, Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS,
 })  # fmt: skip
-"""The operators within which a register can be set."""
+"""The operators within which a `TLCSet` can stand. A quantifier may stop at another element than in TLC."""
 _BINDERS = {
     Op.FORALL: Code.FORALL, Op.EXISTS: Code.EXISTS, Op.CHOOSE: Code.CHOOSE, Op.FILTER: Code.FILTER,
     Op.FUNCTION: Code.FUNCTION,
@@ -70,7 +70,7 @@ Env: TypeAlias = "Mapping[Binder, Binding]"
 class Lowering:
     """Turns resolved expressions into the nodes of a `graph`.
 
-    `values` has the nodes of which TLC may evaluate other parts than Quorate, so they must set no register.
+    `values` has the nodes of which TLC may evaluate other parts than Quorate, so they must have no `TLCSet`.
     `implications` has the place of each implication. The flags say that there is a `TLCGet("level")` or a
     `\\cdot`. Without `effects`, it refuses their operators.
     """
@@ -361,6 +361,8 @@ class Lowering:
             (key,) = g.fresh_names(1, self.reads(operator.captured))
             return g.node(Code.LET, key, argument, self.lower(definition.body, self.body_env(operator, [key])))
         body = self.lower(definition.body, env)
+        if not (definition.parameters or definition.local or body.reads):
+            self.values.add(body)  # TLC evaluates it once, before the search
         if self._enabled_instance and definition in self._enabled_instance.variables:
             return g.variable(definition, body)
         is_in_java = definition.is_in_java and not definition.local and body.code in _LOGIC

@@ -52,11 +52,12 @@ class RegisterRules:
     def check(self, formulas: Sequence[Node], properties: Sequence[Node], postconditions: Sequence[Expr]) -> None:
         """Raise Unsupported for such a use. `formulas` are all that a search evaluates, also the `properties`."""
         tests = (n for n in walk_nodes(formulas) if n.code in (Code.ENABLED, Code.BOX, Code.ANGLE))
-        forbidden = set(walk_nodes([*properties, *tests, *self._values]))
-        for n, call in self._calls.items():
-            if call.value and n in forbidden:
-                message = "this `TLCSet` is not supported in a value, a `PROPERTY`, `ENABLED`, `[A]_v` or `<<A>>_v`"
-                raise Unsupported(message, call.span, "write it as a conjunct of an action or a constraint")
+        for n in walk_nodes([*properties, *tests, *self._values]):
+            call = self._calls.get(n)
+            if n.code is Code.EXIT or (call and call.value):
+                message = "this `TLCSet` is not supported where it is used, since TLC may evaluate it at other times"
+                hint = "write it as a conjunct of `Next` or of a constraint, outside of quantifiers and values"
+                raise Unsupported(message, call.span if call else n.span, hint)
         updates, reads = self._classify(formulas)
         for read in reads:
             if _updates_of(read.number, updates):

@@ -121,7 +121,7 @@ class System:
             if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
-        if effects.register_calls:
+        if effects.register_calls or effects.exits:
             self._check_registers()
         self.has_level = lowering.uses_level
         self.names = [*model.variables, *[LEVEL] * self.has_level]
