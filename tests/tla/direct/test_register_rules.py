@@ -57,6 +57,11 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
         ("ENABLED TLCSet(1, 1)", ""),
         ("~<<TLCSet(1, 1)>>_x", ""),
+        ("TRUE", 'ASSUME TLCSet("exit", TRUE)'),
+        (
+            'LET RECURSIVE R(_, _) R(n, f) == IF n = 0 THEN x > 9 => f ELSE R(n - 1, f) IN R(1, TLCSet("exit", TRUE))',
+            "",
+        ),
         ("TRUE", 'I == \\E s \\in {"a", "b"} : x >= 0 /\\ (s = "b" => TLCSet(1, 1))\n-- INVARIANT I'),
         ("TRUE", 'Stop == TLCSet("exit", TRUE)\nEnds == x = 1 => Stop\n-- CONSTRAINT Ends'),
         ("TRUE", 'P == [][TLCSet("exit", x = 1)]_x\n-- PROPERTY P'),

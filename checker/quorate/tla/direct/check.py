@@ -61,6 +61,8 @@ class DirectCheck:
                 raise Unavailable("it leaves out a part of the specification")
             assert self.module.host is not None
             self._host = host = self.module.host
+            if host.has_exited and self.module.has_behaviour:
+                raise Unsupported('`TLCSet("exit", TRUE)` is not supported in an `ASSUME`', None, "delete it there")
             self._effects = effects = EffectLowering(self._model, self.module.reference, host)
             self._system = System(self._model, request.without, effects) if self.module.has_behaviour or named else None
             self._postconditions = Postconditions(self.module, host, request.without)

@@ -403,11 +403,12 @@ class Lowering:
             parameters = iter(recursion.parameters)
             env = self.body_env(operator, [each or next(parameters) for each in fixed])
             recursion.body = self.lower(definition.body, env)
-        values = (
+        values = [
             each
             for each, fixed_argument in zip(arguments, fixed, strict=True)
             if fixed_argument is None and isinstance(each, Node)
-        )
+        ]
+        self.values.update(values)
         return g.node(Code.CALL, *values, detail=instances[key])
 
     def _check_nesting(self, definition: Definition) -> None:
