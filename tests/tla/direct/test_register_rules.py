@@ -57,6 +57,7 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
         ("ENABLED TLCSet(1, 1)", ""),
         ("~<<TLCSet(1, 1)>>_x", ""),
+        ('TLCSet("exit", [stop |-> x = 1].stop)', ""),
         ("TRUE", 'ASSUME TLCSet("exit", TRUE)'),
         (
             'LET RECURSIVE R(_, _) R(n, f) == IF n = 0 THEN x > 9 => f ELSE R(n - 1, f) IN R(1, TLCSet("exit", TRUE))',
@@ -87,6 +88,11 @@ def test_other_uses_are_refused(update, more, tlc):
 @pytest.mark.parametrize("item", ['Assert(x < 2, "high")', "<<1, 2>>[x + 1]"])
 def test_an_error_beside_an_unprintable_item_counts(item, tlc):
     assert tlc(f'PrintT(<<TLCGet("level"), {item}>>)')[0] == tlc(f"PrintT({item})")[0] != 0
+
+
+def test_the_initial_predicate_cannot_exit(tmp_path, capsys):
+    text = 'EXTENDS TLC\nVARIABLE x\nInit == x = 0 /\\ (x = 0 \\/ TLCSet("exit", TRUE))\nNext == x\' = x'
+    assert run(["tlc", str(written(tmp_path, text))]) == 255 and "initial predicate" in "".join(capsys.readouterr())
 
 
 def test_a_fair_specification_can_keep_a_maximum(tmp_path):

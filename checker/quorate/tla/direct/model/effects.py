@@ -31,6 +31,8 @@ from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_r
 from quorate.tla.resolve.model import Model
 from quorate.tla.values import Order, Value
 
+_EXIT_TESTS = frozenset({Op.LITERAL, Op.EQUAL, Op.COMPARE, Op.IN, Op.NOT})
+"""TLC exits only for its own `TRUE`, which these give, and not for one that was read from JSON."""
 _READS = frozenset({Effect.READ_JSON, Effect.READ_LOG})
 
 
@@ -75,6 +77,9 @@ class EffectLowering:
             case Effect.GET if isinstance(first, str) and first != ALL_REGISTERS_KEY:
                 raise unknown_statistic(f'TLCGet("{first}")', e.span)
             case Effect.SET if first == "exit":
+                if e.args[1].op not in _EXIT_TESTS:
+                    hint = 'write `IF test THEN TLCSet("exit", TRUE) ELSE TRUE`'
+                    raise Unsupported("the value of an exit must be a literal or a comparison", e.span, hint)
                 self.exits.append(use)
                 return g.node(Code.EXIT, parts[1])
         self.ordered.append(use)

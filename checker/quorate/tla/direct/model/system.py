@@ -11,7 +11,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.configuration import Word
 from quorate.tla.direct.model.actions import Actions
 from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
-from quorate.tla.direct.model.graph import PRIMES, Code, Node, flatten_tuples
+from quorate.tla.direct.model.graph import PRIMES, Code, Node, flatten_tuples, walk_nodes
 from quorate.tla.direct.model.level_bounds import LevelBounds
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.direct.model.registers import RegisterRules
@@ -145,6 +145,9 @@ class System:
         after = [
             model.formula_named(word).expr for word in model.config.postcondition if word.text not in self._left_out
         ]
+        for n in walk_nodes(map(self.lowering.lower_closure, behaviour.inits)):
+            if n.code is Code.EXIT:
+                raise Unsupported("an exit is not supported in the initial predicate", n.span, "move it to `Next`")
         RegisterRules(self.effects.register_calls, self.lowering.values).check(formulas, properties, after)
 
     @property
