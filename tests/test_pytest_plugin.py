@@ -167,12 +167,12 @@ def test_tests_can_be_chosen_and_the_first_failure_ends_the_run(project: Path) -
 def test_an_instance_is_explored_once_for_all_its_tests(project: Path) -> None:
     (project / "conftest.py").write_text(
         "import quorate.ci.run_job as work\n"
-        "perform = work.perform\n"
+        "perform = work.perform_job\n"
         "def counted(job, *rest):\n"
         "    with open('explored', 'a') as file:\n"
         "        file.write(f'{job.name}\\n')\n"
         "    return perform(job, *rest)\n"
-        "work.perform = counted\n"
+        "work.perform_job = counted\n"
     )
     for arguments in (("-n", "2"), ("-n", "2", "--no-spec-cache"), ("--no-spec-cache",)):
         ran = run(project, "-q", *arguments)
@@ -201,11 +201,11 @@ def test_an_inconclusive_result_is_an_error(project: Path, arguments: tuple[str,
     (project / "conftest.py").write_text(
         "import quorate.ci.run_job as work\n"
         "from dataclasses import replace\n"
-        "perform = work.perform\n"
+        "perform = work.perform_job\n"
         "def cut(job, *rest):\n"
         "    job = replace(job, limits=replace(job.limits, timeout=1e-9))\n"
         "    return perform(job, *rest)\n"
-        "work.perform = cut\n"
+        "work.perform_job = cut\n"
     )
     ran = run(project, "-q", *arguments)
     assert ran.returncode == 1 and "Failed: unknown: out of " in ran.stdout

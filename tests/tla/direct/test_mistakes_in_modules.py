@@ -8,7 +8,6 @@ import pytest
 from quorate.check.modules import ModuleInstance
 from quorate.cli import run
 from quorate.export.tla import ExportedModule
-from quorate.hunt.rounds import Hunt
 from quorate.report.text.exploration import answer
 from quorate.search.problem import Options
 from quorate.source import SpecError
@@ -198,7 +197,7 @@ def test_a_refusal_has_the_first_reason(tmp_path):
     module = ModuleInstance(Request(written(tmp_path, text)))
     assert result_of(module.check(Options(threads=1))) == "violated"
     with pytest.raises(Refusal, match="needs a translation, because it has a liveness property"):
-        module.hunt(Hunt(rounds=1), Options(threads=1))
+        module.sample(1, Options(threads=1))
 
 
 @pytest.mark.parametrize(
