@@ -90,6 +90,18 @@ def test_an_error_beside_an_unprintable_item_counts(item, tlc):
     assert tlc(f'PrintT(<<TLCGet("level"), {item}>>)')[0] == tlc(f"PrintT({item})")[0] != 0
 
 
+@pytest.mark.parametrize(
+    "post",
+    [
+        "LET Apply(f(_), k) == f(k) IN Apply(TLCGet, 1) >= 0",
+        '"generated" \\notin DOMAIN TLCGet("stats")',
+        '"depth" \\notin DOMAIN TLCGet("config")',
+    ],
+)
+def test_a_postcondition_cannot_see_what_may_differ_from_tlc(post, tlc):
+    assert tlc("TLCSet(1, x)", post)[0] == 255
+
+
 def test_the_initial_predicate_cannot_exit(tmp_path, capsys):
     text = 'EXTENDS TLC\nVARIABLE x\nInit == x = 0 /\\ (x = 0 \\/ TLCSet("exit", TRUE))\nNext == x\' = x'
     assert run(["tlc", str(written(tmp_path, text))]) == 255 and "initial predicate" in "".join(capsys.readouterr())

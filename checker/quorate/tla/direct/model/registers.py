@@ -150,3 +150,5 @@ def _numbers_read(formulas: Sequence[Expr]) -> Iterator[int | None]:
             key = e.args[0].data if e.args[0].op is Op.LITERAL else ALL_REGISTERS_KEY
             if key == ALL_REGISTERS_KEY or type(key) is int:
                 yield key if isinstance(key, int) else None
+        elif isinstance(e, Expr) and e.op is Op.UNSUPPORTED and not isinstance(e.data, UntranslatedEffect):
+            yield None  # such as `TLCGet` as an argument, which the reference evaluator has
