@@ -24,7 +24,7 @@ SECONDS = 20
 def _files_with_algorithms(directory: Path) -> Iterator[Path]:
     for file in sorted(directory.rglob("*.tla")):
         try:
-            if b"algorithm" in file.read_bytes() and find_algorithm(module_text(file)):
+            if file.is_file() and b"algorithm" in file.read_bytes() and find_algorithm(module_text(file)):
                 yield file
         except (SpecError, IndexError):
             click.echo(f"{file}: not a module", err=True)
