@@ -57,6 +57,7 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
         ("ENABLED TLCSet(1, 1)", ""),
         ("~<<TLCSet(1, 1)>>_x", ""),
+        ('"seed" \\notin DOMAIN TLCGet("config")', ""),
         ('TLCSet("exit", [stop |-> x = 1].stop)', ""),
         ("TRUE", 'ASSUME TLCSet("exit", TRUE)'),
         (
@@ -96,10 +97,16 @@ def test_an_error_beside_an_unprintable_item_counts(item, tlc):
         "LET Apply(f(_), k) == f(k) IN Apply(TLCGet, 1) >= 0",
         '"generated" \\notin DOMAIN TLCGet("stats")',
         '"depth" \\notin DOMAIN TLCGet("config")',
+        'LET s == TLCGet("stats") IN (s @@ [generated |-> 0]).generated = 0',
     ],
 )
 def test_a_postcondition_cannot_see_what_may_differ_from_tlc(post, tlc):
     assert tlc("TLCSet(1, x)", post)[0] == 255
+
+
+def test_a_record_of_tlc_can_be_named_and_printed(tlc):
+    post = 'LET s == TLCGet("stats") IN PrintT(<<s>>) /\\ s.diameter = 4'
+    assert tlc('TLCGet("config").mode = "bfs"', post)[0] == 0
 
 
 def test_the_initial_predicate_cannot_exit(tmp_path, capsys):
