@@ -57,6 +57,7 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
         ("ENABLED TLCSet(1, 1)", ""),
         ("~<<TLCSet(1, 1)>>_x", ""),
+        ("TRUE", 'ASSUME (TLCGet("config") @@ [seed |-> 0]).seed = 0'),
         ('"seed" \\notin DOMAIN TLCGet("config")', ""),
         ('TLCSet("exit", [stop |-> x = 1].stop)', ""),
         ("TRUE", 'ASSUME TLCSet("exit", TRUE)'),
@@ -97,6 +98,8 @@ def test_an_error_beside_an_unprintable_item_counts(item, tlc):
         "LET Apply(f(_), k) == f(k) IN Apply(TLCGet, 1) >= 0",
         '"generated" \\notin DOMAIN TLCGet("stats")',
         '"depth" \\notin DOMAIN TLCGet("config")',
+        'LET key == "stats" IN (TLCGet(key) @@ [generated |-> 0]).generated = 0',
+        "{[a |-> 1], [a |-> TRUE]} = {[a |-> 1]}",
         'LET s == TLCGet("stats") IN (s @@ [generated |-> 0]).generated = 0',
     ],
 )

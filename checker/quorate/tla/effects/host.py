@@ -45,7 +45,7 @@ class Host:
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
         self.statistics: Function | None = None
         self.registers: dict[int, Value] = {}
-        self.has_exited = self.has_drawn = False
+        self.has_exited = self.has_drawn = self.has_read_settings = False
         self.lines_read: set[LogLine] | None = None
         self.printer: Printer | None = None
         self._random = Random(request.seed)
@@ -129,6 +129,7 @@ class Host:
             case int() if type(key) is int and key in self.registers:
                 return self.registers[key]
             case "config":
+                self.has_read_settings = True
                 return self.settings
             case "all":  # each has the value of the only worker
                 return make_function({number: (value,) for number, value in self.registers.items()})

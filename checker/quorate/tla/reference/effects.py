@@ -10,7 +10,7 @@ from typing import Any
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.json_values import write_json
 from quorate.tla.effects.operators import CONVERSIONS, Effect
-from quorate.tla.errors import Refusal, Undefined
+from quorate.tla.errors import Refusal, Undefined, Unsupported
 from quorate.tla.reference.lazy_sets import LazySet, check_size, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import NOW, VOLATILE, Machine, Rule, compile_unsupported, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -81,7 +81,15 @@ def _get_rule(m: Machine, t: Term, loose: bool) -> Code:
         m.reads |= NOW
         return 0 if m.is_initial else m.now[LEVEL] if LEVEL in m.now else compile_unsupported(m, t, loose)(frame)
 
-    return level if (t.parts[0].kind, t.parts[0].detail) == ("literal", "level") else _with_host(_tlc_get)(m, t, loose)
+    if t.parts[0].kind != "literal":
+        return _with_host(_get_by_computed_key)(m, t, loose)
+    return level if t.parts[0].detail == "level" else _with_host(_tlc_get)(m, t, loose)
+
+
+def _get_by_computed_key(m: Machine, host: Host, key: Value) -> Value:
+    if key in ("stats", "config"):  # the check of their uses sees only a key that is written out
+        raise Unsupported("this key of `TLCGet` must be written out", None, f'write `TLCGet("{key}")`')
+    return _tlc_get(m, host, key)
 
 
 def _tlc_get(m: Machine, host: Host, key: Value) -> Value:

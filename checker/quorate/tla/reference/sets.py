@@ -23,7 +23,7 @@ from quorate.tla.reference.lazy_sets import (
 )
 from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place, with_uncertain_errors
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import Function, entries, make_function
+from quorate.tla.values import Function, Value, entries, make_function, mixes_kinds
 
 _SMALL_SET_SIZE = 64
 _EAGERLY_FILTERED = frozenset({"literal", "finite_set_literal", "\\dots_2"})
@@ -242,7 +242,7 @@ def _is_subset(part: AnySet, whole: AnySet) -> bool:
 def _union(m: Machine, *sets: AnySet) -> AnySet:
     if LazySet not in map(type, sets):
         check_size(len(union := frozenset[Any]().union(*sets)))
-        return union
+        return _make_set(m, [*chain(*map(m.elements, sets))]) if m.host and m.host.statistics else union
     return LazySet(
         lambda value: any(contains(each, value) for each in sets),
         lambda: chain.from_iterable(map(m.elements, sets)),
@@ -372,12 +372,29 @@ def _compile_filter(m: Machine, t: Term, loose: bool) -> Code:
 
 def _compile_image(m: Machine, t: Term, loose: bool) -> Code:
     frames, body = binder_frames(m, t), m.compile(t.parts[-1])
-    return _finish_set_code(m, t, False, lambda frame: enumerate_set(LazySet(bool, lambda: map(body, frames(frame)))))
+
+    def run(frame: Frame) -> AnySet:
+        if m.host and m.host.statistics:
+            return _make_set(m, [*map(body, frames(frame))])
+        return enumerate_set(LazySet(bool, lambda: map(body, frames(frame))))
+
+    return _finish_set_code(m, t, False, run)
 
 
 def _compile_enumeration(m: Machine, t: Term, loose: bool) -> Code:
     codes = [m.compile(each) for each in t.parts]
-    return lambda frame: frozenset([code(frame) for code in codes])
+    return lambda frame: _make_set(m, [code(frame) for code in codes])
+
+
+def _make_set(m: Machine, elements: Sequence[Value]) -> frozenset[Value]:
+    """Return their set. Raises Unsupported if a postcondition has two that Python would merge, such as 1 and TRUE.
+
+    Nothing else evaluates a postcondition, so nothing would notice.
+    """
+    members = frozenset(elements)
+    if len(members) < len(elements) and m.host and m.host.statistics and mixes_kinds(elements):
+        raise Unsupported("this set has a number and a Boolean at one place", None, "give its elements one type")
+    return members
 
 
 def _compile_big_union(m: Machine, t: Term, loose: bool) -> Code:

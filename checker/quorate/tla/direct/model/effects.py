@@ -72,7 +72,7 @@ class EffectLowering:
                 return self._input_node(g, use, lambda: self._host.read_file(effect, first))
             case effect if effect in _READS and closure and self._constants.lacks_variable(closure):
                 return g.node(Code.UNDEFINED)
-            case Effect.GET if first == "config":
+            case Effect.GET if first == "config" and e.args[0].op is Op.LITERAL:
                 return self._input_node(g, use, lambda: self._host.settings)
             case Effect.GET if isinstance(first, str) and first != ALL_REGISTERS_KEY:
                 raise unknown_statistic(f'TLCGet("{first}")', e.span)

@@ -124,7 +124,11 @@ class System:
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
         if effects.inputs:
             words = (*config.invariants, *config.properties, *config.constraints, *config.action_constraints)
-            named = (model.formula_named(word) for word in (*words, config.view) if word and word.text not in left_out)
+            named = (
+                model.formula_named(word)
+                for word in (*words, config.view, config.specification)
+                if word and word.text not in left_out
+            )
             refuse_whole_records(formula.expr for formula in (*behaviour.inits, behaviour.next, *named))
         if effects.register_calls or effects.exits:
             self._check_registers()
