@@ -100,11 +100,33 @@ def test_an_error_beside_an_unprintable_item_counts(item, tlc):
         '"depth" \\notin DOMAIN TLCGet("config")',
         'LET key == "stats" IN (TLCGet(key) @@ [generated |-> 0]).generated = 0',
         "{[a |-> 1], [a |-> TRUE]} = {[a |-> 1]}",
+        'PrintT(Assert((TLCGet("stats") @@ [generated |-> 0]).generated = 0, "differs"))',
         'LET s == TLCGet("stats") IN (s @@ [generated |-> 0]).generated = 0',
     ],
 )
 def test_a_postcondition_cannot_see_what_may_differ_from_tlc(post, tlc):
     assert tlc("TLCSet(1, x)", post)[0] == 255
+
+
+@pytest.mark.parametrize(
+    ("post", "more"),
+    [
+        ("(TLCGet(Key) @@ [generated |-> 0]).generated = 0", 'CONSTANT Key\n-- CONSTANT Key = "stats"'),
+        ("Whole!:", 'Whole == (TLCGet("stats") @@ [generated |-> 0]).generated = 0'),
+    ],
+)
+def test_no_other_name_leads_to_the_whole_record(post, more, tmp_path, capsys):
+    definition, _, setting = more.partition("\n-- ")
+    text = f"{HEAD}Next == x' = x\n{definition}\nPost == {post}\n-- POSTCONDITION Post {setting}"
+    assert run(["tlc", str(written(tmp_path, text))]) == 255 and "cannot be evaluated" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    "invariant", ['PrintT(Assert("seed" \\notin DOMAIN TLCGet("config"), "no"))', 'Log(Assert(x < 0, "no"))']
+)
+def test_no_translation_skips_a_printed_assertion(invariant, tmp_path, capsys):
+    text = f"{HEAD.replace('ASSUME', '(* ASSUME').replace('(2, 3)', '(2, 3) *)')}Next == x' = x\nI == {invariant}\n"
+    assert run(["check", str(written(tmp_path, text + "-- INVARIANT I"))]) == 2 and "Q1103" in capsys.readouterr().err
 
 
 def test_a_record_of_tlc_can_be_named_and_printed(tlc):

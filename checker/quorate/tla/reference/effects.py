@@ -81,9 +81,9 @@ def _get_rule(m: Machine, t: Term, loose: bool) -> Code:
         m.reads |= NOW
         return 0 if m.is_initial else m.now[LEVEL] if LEVEL in m.now else compile_unsupported(m, t, loose)(frame)
 
-    if t.parts[0].kind != "literal":
-        return _with_host(_get_by_computed_key)(m, t, loose)
-    return level if t.parts[0].detail == "level" else _with_host(_tlc_get)(m, t, loose)
+    if (t.parts[0].kind, t.parts[0].detail) == ("literal", "level"):
+        return level
+    return _with_host(_tlc_get if t.parts[0].node.type == "string" else _get_by_computed_key)(m, t, loose)
 
 
 def _get_by_computed_key(m: Machine, host: Host, key: Value) -> Value:

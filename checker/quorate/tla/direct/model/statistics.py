@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from quorate.tla.direct.model.effects import is_write
+from quorate.tla.direct.model.effects import has_consequence
 from quorate.tla.effects.operators import Effect
-from quorate.tla.errors import Unsupported, UntranslatedEffect
+from quorate.tla.errors import Unsupported, UntranslatedEffect, UntranslatedLevel
 from quorate.tla.resolve.expressions import Definition, Expr, Op, walk_reachable
 from quorate.tla.values import PRINTING
 
@@ -18,9 +18,11 @@ def refuse_whole_records(formulas: Iterable[Expr]) -> None:
         if (e := todo.pop()) in seen:
             continue
         seen.add(e)
+        if e.op is Op.UNSUPPORTED and not isinstance(e.data, UntranslatedEffect | UntranslatedLevel):
+            raise Unsupported(e.data.message, e.span, "write it in another way")  # it can hide such a use
         definition = e.data if isinstance(e.data, Definition) else None
         is_print = e.op is Op.CALL and definition and definition.span is None and definition.name in PRINTING
-        operands = e.args[1:] if is_print and not any(map(is_write, walk_reachable([e.args[0]]))) else e.args
+        operands = e.args[1:] if is_print and not any(map(has_consequence, walk_reachable([e.args[0]]))) else e.args
         for operand in operands[1:] if e.op is Op.APPLY else operands:
             if _is_record(operand):
                 message = "only a field of this record is supported, because TLC's has other fields"

@@ -18,7 +18,7 @@ from quorate.tla.direct.model.registers import RegisterRules
 from quorate.tla.direct.model.statements import Mode
 from quorate.tla.direct.model.statistics import refuse_whole_records
 from quorate.tla.direct.model.temporal import constant_set, stuttering_value
-from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
+from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, UncheckedEffect, Unsupported
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level
 from quorate.tla.resolve.model import Model
@@ -129,7 +129,10 @@ class System:
                 for word in (*words, config.view, config.specification)
                 if word and word.text not in left_out
             )
-            refuse_whole_records(formula.expr for formula in (*behaviour.inits, behaviour.next, *named))
+            try:
+                refuse_whole_records(formula.expr for formula in (*behaviour.inits, behaviour.next, *named))
+            except Unsupported as error:
+                raise UncheckedEffect.of(error) from None
         if effects.register_calls or effects.exits:
             self._check_registers()
         self.has_level = lowering.uses_level
