@@ -57,6 +57,8 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
         ("ENABLED TLCSet(1, 1)", ""),
         ("~<<TLCSet(1, 1)>>_x", ""),
+        ("TRUE", 'ASSUME (TLCGet("config") @@ [seed |-> 0]).seed = 0'),
+        ('"seed" \\notin DOMAIN TLCGet("config")', ""),
         ('TLCSet("exit", [stop |-> x = 1].stop)', ""),
         ("TRUE", 'ASSUME TLCSet("exit", TRUE)'),
         (
@@ -88,6 +90,48 @@ def test_other_uses_are_refused(update, more, tlc):
 @pytest.mark.parametrize("item", ['Assert(x < 2, "high")', "<<1, 2>>[x + 1]"])
 def test_an_error_beside_an_unprintable_item_counts(item, tlc):
     assert tlc(f'PrintT(<<TLCGet("level"), {item}>>)')[0] == tlc(f"PrintT({item})")[0] != 0
+
+
+@pytest.mark.parametrize(
+    "post",
+    [
+        "LET Apply(f(_), k) == f(k) IN Apply(TLCGet, 1) >= 0",
+        '"generated" \\notin DOMAIN TLCGet("stats")',
+        '"depth" \\notin DOMAIN TLCGet("config")',
+        'LET key == "stats" IN (TLCGet(key) @@ [generated |-> 0]).generated = 0',
+        "{[a |-> 1], [a |-> TRUE]} = {[a |-> 1]}",
+        'PrintT(Assert((TLCGet("stats") @@ [generated |-> 0]).generated = 0, "differs"))',
+        'LET s == TLCGet("stats") IN (s @@ [generated |-> 0]).generated = 0',
+    ],
+)
+def test_a_postcondition_cannot_see_what_may_differ_from_tlc(post, tlc):
+    assert tlc("TLCSet(1, x)", post)[0] == 255
+
+
+@pytest.mark.parametrize(
+    ("post", "more"),
+    [
+        ("(TLCGet(Key) @@ [generated |-> 0]).generated = 0", 'CONSTANT Key\n-- CONSTANT Key = "stats"'),
+        ("Whole!:", 'Whole == (TLCGet("stats") @@ [generated |-> 0]).generated = 0'),
+    ],
+)
+def test_no_other_name_leads_to_the_whole_record(post, more, tmp_path, capsys):
+    definition, _, setting = more.partition("\n-- ")
+    text = f"{HEAD}Next == x' = x\n{definition}\nPost == {post}\n-- POSTCONDITION Post {setting}"
+    assert run(["tlc", str(written(tmp_path, text))]) == 255 and "cannot be evaluated" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    "invariant", ['PrintT(Assert("seed" \\notin DOMAIN TLCGet("config"), "no"))', 'Log(Assert(x < 0, "no"))']
+)
+def test_no_translation_skips_a_printed_assertion(invariant, tmp_path, capsys):
+    text = f"{HEAD.replace('ASSUME', '(* ASSUME').replace('(2, 3)', '(2, 3) *)')}Next == x' = x\nI == {invariant}\n"
+    assert run(["check", str(written(tmp_path, text + "-- INVARIANT I"))]) == 2 and "Q1103" in capsys.readouterr().err
+
+
+def test_a_record_of_tlc_can_be_named_and_printed(tlc):
+    post = 'LET s == TLCGet("stats") IN PrintT(<<s>>) /\\ s.diameter = 4'
+    assert tlc('TLCGet("config").mode = "bfs"', post)[0] == 0
 
 
 def test_the_initial_predicate_cannot_exit(tmp_path, capsys):
