@@ -57,7 +57,6 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet(1, 0)", ""),
         ("ENABLED TLCSet(1, 1)", ""),
         ("~<<TLCSet(1, 1)>>_x", ""),
-        ("TRUE", 'ASSUME (TLCGet("config") @@ [seed |-> 0]).seed = 0'),
         ('"seed" \\notin DOMAIN TLCGet("config")', ""),
         ('TLCSet("exit", [stop |-> x = 1].stop)', ""),
         ("TRUE", 'ASSUME TLCSet("exit", TRUE)'),
@@ -129,9 +128,25 @@ def test_no_translation_skips_a_printed_assertion(invariant, tmp_path, capsys):
     assert run(["check", str(written(tmp_path, text + "-- INVARIANT I"))]) == 2 and "Q1103" in capsys.readouterr().err
 
 
-def test_a_record_of_tlc_can_be_named_and_printed(tlc):
-    post = 'LET s == TLCGet("stats") IN PrintT(<<s>>) /\\ s.diameter = 4'
-    assert tlc('TLCGet("config").mode = "bfs"', post)[0] == 0
+@pytest.mark.parametrize(
+    "assumption",
+    [
+        '(TLCGet("config") @@ [seed |-> 0]).seed = 0',
+        'PrintT(Assert(TLCGet("config") = [mode |-> "bfs", deadlock |-> FALSE, worker |-> 1], "no"))',
+        'LET Show(Op(_)) == PrintT(Op(TLCGet("config"))) IN Show(LAMBDA c : Assert("seed" \\notin DOMAIN c, "no"))',
+        'Print(Assert(JavaTime < 0, "no"), TLCGet("config")).mode = "bfs"',
+        '(IF TRUE THEN TLCGet("config") @@ [seed |-> 0] ELSE TLCGet("config")).seed = 0',
+    ],
+)
+def test_an_assumption_about_a_whole_record_does_not_pass(assumption, tlc):
+    assert tlc("TRUE", more=f"ASSUME {assumption}")[0] == 255
+
+
+@pytest.mark.parametrize(("depth", "code"), [(4, 0), (5, 10)])
+def test_a_field_can_be_selected_through_a_name(depth, code, tlc):
+    post = f'LET s == TLCGet("stats") Depth(r) == r.diameter IN PrintT(<<s>>) /\\ Depth(s) = {depth}'
+    step = 'LET c == TLCGet("config") IN c.mode = "bfs" /\\ Assert(c.worker = 1, JavaTime)'
+    assert tlc(step, post, 'ASSUME PrintT(TLCGet("config")) /\\ ~TLCGet("config").deadlock')[0] == code
 
 
 def test_the_initial_predicate_cannot_exit(tmp_path, capsys):

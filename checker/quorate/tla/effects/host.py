@@ -14,9 +14,9 @@ from quorate.source import SpecError
 from quorate.tla.configuration import Configuration
 from quorate.tla.effects.access import AccessPolicy
 from quorate.tla.effects.json_values import parse_json
-from quorate.tla.effects.operators import Effect
+from quorate.tla.effects.operators import RECORD_KEYS, SETTINGS_KEY, Effect
 from quorate.tla.effects.printing import Printer, on_print
-from quorate.tla.errors import Undefined, Unsupported, unknown_statistic
+from quorate.tla.errors import Undefined, Unsupported, unknown_statistic, whole_record_error
 from quorate.tla.modules import Modules
 from quorate.tla.request import Request
 from quorate.tla.values import Function, Value, make_function
@@ -45,7 +45,7 @@ class Host:
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
         self.statistics: Function | None = None
         self.registers: dict[int, Value] = {}
-        self.has_exited = self.has_drawn = self.has_read_settings = False
+        self.has_exited = self.has_drawn = False
         self.lines_read: set[LogLine] | None = None
         self.printer: Printer | None = None
         self._random = Random(request.seed)
@@ -128,13 +128,10 @@ class Host:
         match key:
             case int() if type(key) is int and key in self.registers:
                 return self.registers[key]
-            case "config":
-                self.has_read_settings = True
-                return self.settings
             case "all":  # each has the value of the only worker
                 return make_function({number: (value,) for number, value in self.registers.items()})
-            case "stats" if self.statistics:
-                return self.statistics
+            case str() if key in RECORD_KEYS:
+                raise whole_record_error(key, None)
             case "diameter" | "distinct" | "queue" if key in statistics:
                 return statistics[key]
             case str():
@@ -149,10 +146,12 @@ class Host:
         else:
             raise Unsupported("this `TLCSet` is not supported", None, 'set a register with a number, or `"exit"`')
 
-    def missing_field_error(self, record: object, key: Value) -> Unsupported | None:
-        """Return the error for a missing field of the settings or the statistics, which TLC may have."""
-        name = "config" if record is self.settings else "stats" if record is self.statistics else None
-        return unknown_statistic(f'TLCGet("{name}").{key}', None) if name else None
+    def read_field(self, key: str, field: Value) -> Value:
+        """Return `TLCGet(key)[field]`, for one of the `RECORD_KEYS`."""
+        record = self.settings if key == SETTINGS_KEY else self.statistics
+        if record is None or field not in record:
+            raise unknown_statistic(f'TLCGet("{key}").{field}', None)
+        return record[field]
 
 
 def _users_code(modules: Modules, config: Configuration) -> str:

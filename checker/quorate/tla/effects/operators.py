@@ -37,3 +37,7 @@ RANDOM = frozenset({Effect.RANDOM_ELEMENT, Effect.RANDOM_SUBSET, Effect.RANDOM_S
 WRITES = frozenset({Effect.SET, Effect.WRITE_JSON, Effect.WRITE_LOG})
 CONVERSIONS = (Effect.TO_JSON, Effect.TO_JSON_ARRAY, Effect.TO_JSON_OBJECT)
 """In the order of `JsonForm` in effects.h."""
+
+SETTINGS_KEY = "config"
+RECORD_KEYS = (SETTINGS_KEY, "stats")
+"""The keys of `TLCGet` for records. TLC's have more fields than ours, so only a field has a value."""

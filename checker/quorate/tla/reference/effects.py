@@ -9,8 +9,9 @@ from typing import Any
 
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.json_values import write_json
-from quorate.tla.effects.operators import CONVERSIONS, Effect
-from quorate.tla.errors import Refusal, Undefined, Unsupported
+from quorate.tla.effects.operators import CONVERSIONS, RECORD_KEYS, SETTINGS_KEY, Effect
+from quorate.tla.errors import Refusal, Undefined
+from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import LazySet, check_size, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import NOW, VOLATILE, Machine, Rule, compile_unsupported, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -81,25 +82,30 @@ def _get_rule(m: Machine, t: Term, loose: bool) -> Code:
         m.reads |= NOW
         return 0 if m.is_initial else m.now[LEVEL] if LEVEL in m.now else compile_unsupported(m, t, loose)(frame)
 
-    if (t.parts[0].kind, t.parts[0].detail) == ("literal", "level"):
-        return level
-    return _with_host(_tlc_get if t.parts[0].node.type == "string" else _get_by_computed_key)(m, t, loose)
-
-
-def _get_by_computed_key(m: Machine, host: Host, key: Value) -> Value:
-    if key in ("stats", "config"):  # the check of their uses sees only a key that is written out
-        raise Unsupported("this key of `TLCGet` must be written out", None, f'write `TLCGet("{key}")`')
-    return _tlc_get(m, host, key)
+    return level if (t.parts[0].kind, t.parts[0].detail) == ("literal", "level") else _with_host(_tlc_get)(m, t, loose)
 
 
 def _tlc_get(m: Machine, host: Host, key: Value) -> Value:
-    if key != "config":
+    if key != SETTINGS_KEY:
         m.reads |= VOLATILE
     if key == "all":
         m.reads = -1  # the bits of all registers
     elif type(key) is int:
         m.use_register(key)
     return host.tlc_get(key)
+
+
+def read_field_of_tlc(m: Machine, selection: Term, field: Code, frame: Frame) -> Value | None:
+    """Return the value of a selection such as `TLCGet("stats").diameter`, or None if it is from another record."""
+    call, _ = unfold(m, selection.parts[0], frame)
+    if m.host is None or call.kind != Effect.GET.value or len(call.parts) != 1:
+        return None
+    if call.parts[0].kind != "literal" or (key := call.parts[0].detail) not in RECORD_KEYS:
+        return None
+    try:
+        return m.host.read_field(key, field(frame))
+    except Refusal as error:
+        raise with_place(error, selection) from None
 
 
 def _set_rule(m: Machine, t: Term, loose: bool) -> Code:

@@ -8,8 +8,9 @@ from itertools import tee
 from typing import Any
 
 from quorate.source import Span
-from quorate.tla.errors import FalseAssertion, PerhapsUndefined, Undefined, Unsupported
+from quorate.tla.errors import FalseAssertion, PerhapsUndefined, Undefined, Unsupported, WholeRecord
 from quorate.tla.reference.calls import compile_operator
+from quorate.tla.reference.effects import read_field_of_tlc
 from quorate.tla.reference.lazy_sets import MAX_ELEMENTS, AnySet, LazyFunction, LazySet, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import (
     Cell,
@@ -257,7 +258,13 @@ def _compile_application(m: Machine, t: Term, loose: bool) -> Code:
             return table
 
     def run(frame: Frame) -> Any:
-        table, key = code(frame), argument(frame)
+        try:
+            table = code(frame)
+        except WholeRecord:
+            if (field := read_field_of_tlc(m, t, argument, frame)) is None:
+                raise
+            return field
+        key = argument(frame)
         if type(table) is Function:
             if (value := table.get(key)) is not None:
                 return value
@@ -268,8 +275,6 @@ def _compile_application(m: Machine, t: Term, loose: bool) -> Code:
             raise with_place(wrong_kind_error("a function or a record", table), t)
         elif contains(table.domain, key):
             return table.at(key)
-        if m.host and (refusal := m.host.missing_field_error(table, key)):
-            raise with_place(refusal, t)
         message = f"`{m.order.text(key)[:80]}` is not in the domain of this function"
         raise with_place(Undefined(message, None, "exclude this case with a guard"), t)
 

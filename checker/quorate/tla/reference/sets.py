@@ -8,7 +8,7 @@ from itertools import chain, combinations, product
 from math import prod
 from typing import Any
 
-from quorate.tla.errors import Refusal, Unsupported, unknown_statistic
+from quorate.tla.errors import Refusal, Unsupported
 from quorate.tla.incomparable import KINDS, IncomparableKinds, have_same_kinds, incomparable_with_element
 from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import (
@@ -424,8 +424,6 @@ def _compile_domain(m: Machine, t: Term, loose: bool) -> Code:
 
     def run(frame: Frame) -> AnySet:
         if type(table := code(frame)) is Function:
-            if m.host and (table is m.host.settings or table is m.host.statistics):  # TLC's have more fields
-                raise unknown_statistic("DOMAIN TLCGet(…)", t.span)
             return frozenset(table)
         if type(table) is tuple:
             return frozenset(range(1, len(table) + 1))

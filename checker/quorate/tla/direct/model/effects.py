@@ -14,7 +14,7 @@ from quorate.source import Span
 from quorate.tla.direct.model.graph import Code, Data, Graph, Node
 from quorate.tla.direct.model.registers import ALL_REGISTERS_KEY, RegisterCall
 from quorate.tla.effects.host import Host
-from quorate.tla.effects.operators import CONVERSIONS, RANDOM, WRITES, Effect
+from quorate.tla.effects.operators import CONVERSIONS, RANDOM, RECORD_KEYS, SETTINGS_KEY, WRITES, Effect
 from quorate.tla.errors import (
     Forbidden,
     Refusal,
@@ -23,6 +23,7 @@ from quorate.tla.errors import (
     Unsupported,
     UntranslatedEffect,
     unknown_statistic,
+    whole_record_error,
 )
 from quorate.tla.reference import Evaluator
 from quorate.tla.resolve.closures import Closure, closure_of_value
@@ -72,8 +73,8 @@ class EffectLowering:
                 return self._input_node(g, use, lambda: self._host.read_file(effect, first))
             case effect if effect in _READS and closure and self._constants.lacks_variable(closure):
                 return g.node(Code.UNDEFINED)
-            case Effect.GET if first == "config" and e.args[0].op is Op.LITERAL:
-                return self._input_node(g, use, lambda: self._host.settings)
+            case Effect.GET if first in RECORD_KEYS:
+                raise whole_record_error(str(first), e.span)
             case Effect.GET if isinstance(first, str) and first != ALL_REGISTERS_KEY:
                 raise unknown_statistic(f'TLCGet("{first}")', e.span)
             case Effect.SET if first == "exit":
@@ -89,6 +90,18 @@ class EffectLowering:
             number, value = first if type(first) is int else None, parts[1] if use.effect is Effect.SET else None
             self.register_calls.setdefault(node, RegisterCall(number, parts[0], value, e.span))
         return node
+
+    def lower_settings(self, g: Graph, record: Expr) -> Node | None:
+        """Return the node for `TLCGet("config")` or a name for it, or None. Only a selection of a field may use it."""
+        while record.op is Op.CALL and not record.args and isinstance(name := record.data, Definition):
+            if name.is_recursive or name.is_variable:
+                return None
+            record = name.body
+        if not isinstance(record.data, UntranslatedEffect) or record.data.effect is not Effect.GET:
+            return None
+        if (record.args[0].op, record.args[0].data) != (Op.LITERAL, SETTINGS_KEY):
+            return None
+        return self._input_node(g, EffectUse(Effect.GET, record.span), lambda: self._host.settings)
 
     def _input_node(self, g: Graph, use: EffectUse, read: Callable[[], Value]) -> Node:
         """Return a node with the data that `read` gives, or an undefined one if that fails.
@@ -142,7 +155,7 @@ def find_unprintable(shown: Sequence[Expr | Definition], effects: EffectLowering
         if not isinstance(part.data, UntranslatedEffect):
             return part.data  # type: ignore[no-any-return]
         key = part.args[0].data if part.data.effect is Effect.GET else None
-        if isinstance(key, str) and key not in ("config", ALL_REGISTERS_KEY):
+        if isinstance(key, str) and key != ALL_REGISTERS_KEY:
             return unknown_statistic(f'TLCGet("{key}")', part.span)
         if effects and (error := effects.find_forbidden(part)):
             return error

@@ -147,6 +147,8 @@ class Lowering:
                 raise e.data
             case Op.BOUND | Op.LAMBDA:
                 raise BadModule("an operator is used as a value here", g.span, "give it its arguments")
+            case Op.APPLY if self._effects and (settings := self._effects.lower_settings(g, e.args[0])):
+                return g.node(Code.APPLY, settings, self.lower(e.args[1], env))
             case Op.ASSERT:
                 self._refuse_write_in_message(e.args[1], env)
                 return g.node(Code.CASE, self.lower(e.args[0], env), g.true, g.node(Code.UNDEFINED))

@@ -16,9 +16,8 @@ from quorate.tla.direct.model.level_bounds import LevelBounds
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.direct.model.registers import RegisterRules
 from quorate.tla.direct.model.statements import Mode
-from quorate.tla.direct.model.statistics import refuse_whole_records
 from quorate.tla.direct.model.temporal import constant_set, stuttering_value
-from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, UncheckedEffect, Unsupported
+from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level
 from quorate.tla.resolve.model import Model
@@ -122,17 +121,6 @@ class System:
             if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
-        if effects.inputs:
-            words = (*config.invariants, *config.properties, *config.constraints, *config.action_constraints)
-            named = (
-                model.formula_named(word)
-                for word in (*words, config.view, config.specification)
-                if word and word.text not in left_out
-            )
-            try:
-                refuse_whole_records(formula.expr for formula in (*behaviour.inits, behaviour.next, *named))
-            except Unsupported as error:
-                raise UncheckedEffect.of(error) from None
         if effects.register_calls or effects.exits:
             self._check_registers()
         self.has_level = lowering.uses_level

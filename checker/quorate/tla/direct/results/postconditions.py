@@ -9,11 +9,10 @@ from typing import NamedTuple
 
 from quorate.interpret.replay import span_place
 from quorate.tla.configuration import Word
-from quorate.tla.direct.model.statistics import refuse_whole_records
 from quorate.tla.effects.host import Host, LogLine
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
 from quorate.tla.loading import LoadedModule
-from quorate.tla.resolve.expressions import Definition, Expr
+from quorate.tla.resolve.expressions import Definition
 from quorate.tla.values import LEVEL, Function, State
 from quorate.verdict import Census, PropertyResult, Status, Trace
 
@@ -38,14 +37,12 @@ class Postconditions:
         self._model = module.model
         self._reference = module.reference
         self._host = host
-        self._formulas: dict[str, Expr] = {}
         self.results = [
             self._undecided_result(word) for word in self._model.config.postcondition if word.text not in left_out
         ]
 
     def _undecided_result(self, word: Word) -> PropertyResult:
         formula = self._model.formula_named(word)
-        self._formulas[word.text] = formula.expr
         config = self._model.config
         if formula.level:
             message = f"the postcondition `{word.text}` reads a variable"
@@ -83,7 +80,6 @@ class Postconditions:
 
     def _evaluate(self, result: PropertyResult) -> PropertyResult:
         try:
-            refuse_whole_records([self._formulas[result.name]])
             with self._host.enable_printing():
                 holds = self._reference.holds(result.name, {})
         except (Undefined, Unsupported, TooLarge) as error:
