@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Container, Iterable, Mapping
 from itertools import pairwise
 from typing import Any, ClassVar, TypeAlias
 
@@ -74,13 +74,35 @@ def entries(value: tuple[Value, ...] | Function) -> Mapping[Value, Value]:
 
 def is_same(first: Any, second: Any) -> bool:
     """Whether two values are equal in TLA+. Unlike Python, it tells 1 from TRUE, also within a value."""
+    if first is second:
+        return True
     if first != second or type(first) is not type(second):
         return False
     if isinstance(first, frozenset | Function) and mixes_kinds([*first, *second]):
         return False
-    return not isinstance(first, tuple | Function) or all(
-        is_same(item, entries(second)[key]) for key, item in entries(first).items()
-    )
+    if isinstance(first, Function):
+        return all(map(is_same, first.values(), map(second.get, first)))
+    return not isinstance(first, tuple) or all(map(is_same, first, second))
+
+
+class _Probe:
+    """Stands for a value in a lookup, so that `is_same` decides whether a key matches."""
+
+    __slots__ = ("_value",)
+
+    def __init__(self, value: Value) -> None:
+        self._value = value
+
+    def __hash__(self) -> int:
+        return hash(self._value)
+
+    def __eq__(self, key: object) -> bool:
+        return is_same(self._value, key)
+
+
+def has_key(keys: Container[Any], value: Value) -> bool:
+    """Whether a set or a dictionary has a value. Unlike `in`, it tells 1 from TRUE, also within the value."""
+    return value in keys and (type(value) is str or type(value) is ModelValue or _Probe(value) in keys)
 
 
 def mixes_kinds(values: Iterable[Value]) -> bool:

@@ -7,7 +7,7 @@ from tests.tla.importing import written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
-HEAD = r"""EXTENDS Integers, TLC
+HEAD = r"""EXTENDS Integers, FiniteSets, TLC
 VARIABLE x
 ASSUME TLCSet(1, 0) /\ TLCSet(2, 3)
 Max(a, b) == IF a < b THEN b ELSE a
@@ -162,3 +162,34 @@ def test_a_fair_specification_can_keep_a_maximum(tmp_path):
 
 def test_a_postcondition_does_not_skip_a_printed_assertion(tlc):
     assert tlc("TRUE", 'PrintT(TLCGet("duration") > 0 /\\ Assert(FALSE, "no"))')[0] != 0
+
+
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "Cardinality({one, TRUE}) = 1",
+        "Cardinality((one..100) \\cup BOOLEAN) = 101",
+        "Cardinality({IF i = 1 THEN one ELSE TRUE : i \\in 1..2}) = 1",
+        "Cardinality(DOMAIN (one :> 1 @@ TRUE :> 2)) = 1",
+        "<<one>> \\in {<<TRUE>>}",
+        "{one} \\in SUBSET {TRUE}",
+        "{one, 2} = {TRUE, 2}",
+        "(0 :> 5 @@ one :> 5)[TRUE] = 5",
+        "[[b \\in BOOLEAN |-> 5] EXCEPT ![one] = 6][TRUE] = 6",
+        "[b \\in BOOLEAN |-> 5] \\in [0..one -> {5}]",
+    ],
+)
+def test_the_reference_alone_does_not_take_one_for_true(formula, tlc):
+    formula = f"LET one == 1 IN {formula}"
+    in_search = tlc("TLCSet(1, 1)", more=f"I == {formula}\n-- INVARIANT I")
+    for code, output in (in_search, tlc("TRUE", formula), tlc("TRUE", more=f"ASSUME {formula}")):
+        assert code in (10, 12, 75) or (code == 255 and ("a number and a Boolean" in output or "Q1109" in output))
+
+
+def test_a_set_with_one_and_true_has_both(tlc):
+    assert tlc("TLCSet(1, 1)", "1 \\in {1, TRUE} /\\ TRUE \\in {0, 1} \\cup BOOLEAN")[0] == 0
+
+
+def test_a_step_from_one_to_true_is_a_change(tmp_path):
+    text = "EXTENDS TLC\nVARIABLE x\nInit == x = 1\nNext == TLCSet(1, 1) /\\ x' = TRUE\nP == [][FALSE]_x\n-- PROPERTY P"
+    assert run(["tlc", str(written(tmp_path, text))]) == 13

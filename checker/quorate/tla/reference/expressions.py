@@ -24,7 +24,7 @@ from quorate.tla.reference.machine import (
 )
 from quorate.tla.reference.sets import binder_frames, cartesian_product, compile_sorted_elements, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import FOLDS, Function, make_function
+from quorate.tla.values import FOLDS, Function, has_key, make_function
 
 _COMPOUND = frozenset, tuple, Function
 
@@ -266,8 +266,8 @@ def _compile_application(m: Machine, t: Term, loose: bool) -> Code:
             return field
         key = argument(frame)
         if type(table) is Function:
-            if (value := table.get(key)) is not None:
-                return value
+            if has_key(table, key):
+                return table[key]
         elif type(table) is tuple:
             if type(key) is int and 0 < key <= len(table):
                 return table[key - 1]
@@ -290,7 +290,7 @@ def _compile_except(m: Machine, t: Term, loose: bool) -> Code:
             return new((*frame, old))
         key = keys[0](frame)
         if type(old) is Function:
-            return Function({**old, key: changed(old[key], keys[1:], new, frame)}) if key in old else old
+            return Function({**old, key: changed(old[key], keys[1:], new, frame)}) if has_key(old, key) else old
         if type(old) is not tuple:
             raise with_place(wrong_kind_error("a function or a record", old), t)
         if type(key) is int and 0 < key <= len(old):

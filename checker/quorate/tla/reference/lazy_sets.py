@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeAlias
 
-from quorate.tla.errors import TooLarge, Undefined
+from quorate.tla.errors import TooLarge, Undefined, Unsupported
 from quorate.tla.incomparable import IncomparableKinds
-from quorate.tla.values import Function, ModelValue, Value
+from quorate.tla.values import Function, ModelValue, Value, mixes_kinds
 
 MAX_ELEMENTS = 1_000_000
 
@@ -59,7 +59,16 @@ def enumerate_set(items: AnySet) -> frozenset[Any]:
     check_size(items.size or 0)
     elements = list(islice(items, MAX_ELEMENTS + 1))
     check_size(len(elements))
-    return frozenset(elements)
+    if len(members := frozenset(elements)) < len(elements):
+        refuse_mixed_kinds(elements)
+    return members
+
+
+def refuse_mixed_kinds(elements: Iterable[Value]) -> None:
+    """Raise Unsupported if Python would merge two elements of a set or a domain, such as 1 and TRUE."""
+    if mixes_kinds(elements):
+        message = "this set or domain has a number and a Boolean at one place"
+        raise Unsupported(message, None, "give its elements one type")
 
 
 def check_size(size: int) -> None:

@@ -23,7 +23,7 @@ from quorate.tla.reference.lazy_sets import (
 )
 from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place, with_uncertain_errors
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import Function, Value, entries, make_function, mixes_kinds
+from quorate.tla.values import Function, entries, has_key, make_function, mixes_kinds
 
 _SMALL_SET_SIZE = 64
 _EAGERLY_FILTERED = frozenset({"literal", "finite_set_literal", "\\dots_2"})
@@ -93,11 +93,7 @@ def cartesian_product(m: Machine, *sets: AnySet) -> LazySet:
 
 
 def contains(items: AnySet, value: Any) -> bool:
-    if isinstance(items, LazySet):
-        return items.has(value)
-    if type(value) is bool:  # Python takes it for a number
-        return any(each is value for each in items)
-    return value in items and not (type(value) is int and items <= _BOOLEANS and bool in map(type, items))
+    return items.has(value) if isinstance(items, LazySet) else has_key(items, value)
 
 
 def _incomparable_kinds(items: AnySet, value: Any) -> IncomparableKinds | None:
@@ -146,7 +142,9 @@ def _functions_with_ranges(m: Machine, ranges: dict[Any, AnySet]) -> LazySet:
         if type(value) is not Function and type(value) is not tuple:
             return False
         table = entries(value)
-        return table.keys() == ranges.keys() and all(map(contains, ranges.values(), map(table.get, ranges)))
+        return len(table) == len(ranges) and all(
+            has_key(table, key) and contains(values, table[key]) for key, values in ranges.items()
+        )
 
     whole = _lazy_product(
         m, list(ranges.values()), has, lambda values: make_function(dict(zip(ranges, values, strict=True)))
@@ -192,7 +190,7 @@ def _sequences(m: Machine, items: AnySet) -> AnySet:
 
 def _subsets(m: Machine, items: AnySet) -> AnySet:
     def has(value: Any) -> bool:
-        return type(value) is frozenset and _is_subset(value, items)
+        return type(value) is frozenset and all(contains(items, each) for each in value)
 
     def elements(way: int = 1) -> Iterator[Any]:
         members = m.sorted(enumerate_set(items))
@@ -235,14 +233,12 @@ def _demanded_size(m: Machine, t: Term) -> Code | None:
     return None
 
 
-def _is_subset(part: AnySet, whole: AnySet) -> bool:
-    return enumerate_set(part) <= whole if isinstance(whole, frozenset) else all(map(whole.has, part))
-
-
 def _union(m: Machine, *sets: AnySet) -> AnySet:
+    """Return their union. It is lazy if one of them is, or if Python would merge two elements, such as 1 and TRUE."""
     if LazySet not in map(type, sets):
-        check_size(len(union := frozenset[Any]().union(*sets)))
-        return _make_set(m, [*chain(*map(m.elements, sets))]) if m.host and m.host.statistics else union
+        check_size(len(union := frozenset(elements := [*chain(*sets)])))
+        if len(union) == len(elements) or not mixes_kinds(elements):
+            return union
     return LazySet(
         lambda value: any(contains(each, value) for each in sets),
         lambda: chain.from_iterable(map(m.elements, sets)),
@@ -374,8 +370,6 @@ def _compile_image(m: Machine, t: Term, loose: bool) -> Code:
     frames, body = binder_frames(m, t), m.compile(t.parts[-1])
 
     def run(frame: Frame) -> AnySet:
-        if m.host and m.host.statistics:
-            return _make_set(m, [*map(body, frames(frame))])
         return enumerate_set(LazySet(bool, lambda: map(body, frames(frame))))
 
     return _finish_set_code(m, t, False, run)
@@ -383,18 +377,14 @@ def _compile_image(m: Machine, t: Term, loose: bool) -> Code:
 
 def _compile_enumeration(m: Machine, t: Term, loose: bool) -> Code:
     codes = [m.compile(each) for each in t.parts]
-    return lambda frame: _make_set(m, [code(frame) for code in codes])
 
+    def run(frame: Frame) -> AnySet:
+        elements = [code(frame) for code in codes]
+        if len(members := frozenset(elements)) == len(elements) or not mixes_kinds(elements):
+            return members
+        return _union(m, *(frozenset([each]) for each in elements))
 
-def _make_set(m: Machine, elements: Sequence[Value]) -> frozenset[Value]:
-    """Return their set. Raises Unsupported if a postcondition has two that Python would merge, such as 1 and TRUE.
-
-    Nothing else evaluates a postcondition, so nothing would notice.
-    """
-    members = frozenset(elements)
-    if len(members) < len(elements) and m.host and m.host.statistics and mixes_kinds(elements):
-        raise Unsupported("this set has a number and a Boolean at one place", None, "give its elements one type")
-    return members
+    return _finish_set_code(m, t, loose, run)
 
 
 def _compile_big_union(m: Machine, t: Term, loose: bool) -> Code:

@@ -22,7 +22,7 @@ from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, with_arity,
 from quorate.tla.reference.scopes import Context, InstanceVariable, is_from_library, name_of
 from quorate.tla.reference.sets import binder_frames, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import State
+from quorate.tla.values import State, is_same
 
 Step: TypeAlias = Callable[[Frame, State], Iterable[State]]
 """From the values that the new state has so far to each way to go on. A mere guard returns the same object."""
@@ -247,7 +247,7 @@ def _tuple_components(m: Machine, t: Term) -> Callable[[Frame], list[tuple[Term,
 
 def _is_unchanged(m: Machine, t: Term, frame: Frame) -> bool:
     code = m.compile(t)
-    return bool(code(frame) == evaluate_primed(m, code, frame))
+    return is_same(code(frame), evaluate_primed(m, code, frame))
 
 
 def _unchanged_step(m: Machine, t: Term) -> Step:
