@@ -10,7 +10,7 @@ from functools import lru_cache
 from itertools import chain, pairwise, starmap
 from typing import Any, TypeAlias
 
-from quorate.tla.values import Function, Order, Value, entries, is_same
+from quorate.tla.values import Function, ModelValue, Order, Value, entries, is_same
 
 KINDS: dict[type, str] = {
     bool: "a Boolean", int: "a number", str: "a string", frozenset: "a set",
@@ -39,10 +39,15 @@ def incomparable_kinds(first: Any, second: Any) -> IncomparableKinds | None:
 
 def incomparable_with_element(items: frozenset[Value], value: Value) -> IncomparableKinds | None:
     """Return the kinds that make a value incomparable with an element of a set that lacks it, or None."""
-    kinds = _element_kinds_by_path(id(items), items)
-    if all(kinds.get(path, {kind}) == {kind} for path, kind in _part_kinds(value, ())):
+    if has_kinds_of_elements(items, value):
         return None  # the usual case, in which a large set is not searched
     return min(filter(None, (incomparable_kinds(value, item) for item in items)), default=None)
+
+
+def has_kinds_of_elements(items: frozenset[Value], value: Value) -> bool:
+    """Whether each part of a value has the only kind that the elements of a set have there. Then all are comparable."""
+    kinds = _element_kinds_by_path(id(items), items)
+    return all(kinds.get(path, {kind}) == {kind} for path, kind in _part_kinds(value, ()))
 
 
 def incomparable_within(value: Value, order: Order) -> IncomparableKinds | None:
@@ -64,6 +69,35 @@ def have_same_kinds(first: frozenset[Value], second: frozenset[Value]) -> bool:
     """Whether each part that the elements of both sets have is of one kind. Then all of them are comparable."""
     left, right = _element_kinds_by_path(id(first), first), _element_kinds_by_path(id(second), second)
     return all(len(left[path] | right[path]) == 1 for path in left.keys() & right.keys())
+
+
+def kind_of(value: object) -> str | None:
+    """Return the kind of a value, or None for a model value without a type, which is comparable with everything."""
+    if isinstance(value, ModelValue) and value.type_letter:
+        return f"a model value of type {value.type_letter}"
+    return KINDS.get(type(value))
+
+
+def may_be_incomparable(first: Any, second: Any, order: Order) -> bool:
+    """Whether the first parts in which two values differ are of different kinds. TLC may then stop."""
+    first_kind, second_kind = kind_of(first), kind_of(second)
+    if first_kind != second_kind:
+        return bool(first_kind and second_kind)
+    if not isinstance(first, frozenset | tuple | Function) or len(first) != len(second):
+        return False
+    if isinstance(first, frozenset):
+        pairs = [*zip(order.sorted(first), order.sorted(second), strict=True)]
+    else:
+        left, right = entries(first), entries(second)
+        pairs = [(frozenset(left), frozenset(right)), *((left[key], right.get(key)) for key in order.sorted(left))]
+    return next((may_be_incomparable(*pair, order) for pair in pairs if not is_same(*pair)), False)
+
+
+def has_incomparable_elements(items: frozenset[Value], order: Order) -> bool:
+    """Whether TLC may stop when it sorts a set."""
+    if len(items) < 2 or all(len(kinds) == 1 for kinds in _element_kinds_by_path(id(items), items).values()):
+        return False
+    return any(may_be_incomparable(*pair, order) for pair in pairwise(order.sorted(items)))
 
 
 def _kinds_if_all_incomparable(pairs: Iterable[tuple[Value, Value]]) -> IncomparableKinds | None:
@@ -90,7 +124,7 @@ def _element_kinds_by_path(identity: int, items: frozenset[Value]) -> dict[_Path
 
 def _part_kinds(value: Value, path: _Path) -> Iterator[tuple[_Path, str]]:
     """Yield the kind of each part, with the keys that lead to it. None leads to the elements of a set or a domain."""
-    if kind := KINDS.get(type(value)):
+    if kind := kind_of(value):
         yield path, kind
     if isinstance(value, tuple | Function):
         for key, item in entries(value).items():

@@ -23,6 +23,11 @@ class ModelValue:
     def __repr__(self) -> str:
         return self.name
 
+    @property
+    def type_letter(self) -> str | None:
+        """In TLC, a name such as `n_1` has the type `n`. It can be compared only with model values of no other type."""
+        return self.name[0] if len(self.name) > 2 and self.name[1] == "_" else None
+
 
 class Function(dict["Value", "Value"]):
     """A record, or another function that is not a sequence. Make it with `make_function`, and do not change it."""
@@ -85,8 +90,8 @@ def is_same(first: Any, second: Any) -> bool:
     return not isinstance(first, tuple) or all(map(is_same, first, second))
 
 
-class _Probe:
-    """Stands for a value in a lookup, so that `is_same` decides whether a key matches."""
+class ExactKey:
+    """Stands for a value as a key or in a lookup, so that `is_same` decides whether another key matches."""
 
     __slots__ = ("_value",)
 
@@ -97,12 +102,12 @@ class _Probe:
         return hash(self._value)
 
     def __eq__(self, key: object) -> bool:
-        return is_same(self._value, key)
+        return is_same(self._value, key._value if isinstance(key, ExactKey) else key)
 
 
 def has_key(keys: Container[Any], value: Value) -> bool:
     """Whether a set or a dictionary has a value. Unlike `in`, it tells 1 from TRUE, also within the value."""
-    return value in keys and (type(value) is str or type(value) is ModelValue or _Probe(value) in keys)
+    return value in keys and (type(value) is str or type(value) is ModelValue or ExactKey(value) in keys)
 
 
 def mixes_kinds(values: Iterable[Value]) -> bool:

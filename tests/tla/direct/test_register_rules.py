@@ -7,7 +7,7 @@ from tests.tla.importing import written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
-HEAD = r"""EXTENDS Integers, FiniteSets, TLC
+HEAD = r"""EXTENDS Integers, FiniteSets, Sequences, TLC
 VARIABLE x
 ASSUME TLCSet(1, 0) /\ TLCSet(2, 3)
 Max(a, b) == IF a < b THEN b ELSE a
@@ -177,19 +177,45 @@ def test_a_postcondition_does_not_skip_a_printed_assertion(tlc):
         "(0 :> 5 @@ one :> 5)[TRUE] = 5",
         "[[b \\in BOOLEAN |-> 5] EXCEPT ![one] = 6][TRUE] = 6",
         "[b \\in BOOLEAN |-> 5] \\in [0..one -> {5}]",
+        "LET f[k \\in {one, TRUE}] == ToString(k) IN f[one] = f[TRUE]",
     ],
 )
 def test_the_reference_alone_does_not_take_one_for_true(formula, tlc):
     formula = f"LET one == 1 IN {formula}"
     in_search = tlc("TLCSet(1, 1)", more=f"I == {formula}\n-- INVARIANT I")
     for code, output in (in_search, tlc("TRUE", formula), tlc("TRUE", more=f"ASSUME {formula}")):
-        assert code in (10, 12, 75) or (code == 255 and ("a number and a Boolean" in output or "Q1109" in output))
+        reasons = ("violated:", "assumption is false", "a number and a Boolean", "cannot be evaluated")
+        assert code == 75 or (code != 0 and any(reason in output for reason in reasons))
 
 
-def test_a_set_with_one_and_true_has_both(tlc):
-    assert tlc("TLCSet(1, 1)", "1 \\in {1, TRUE} /\\ TRUE \\in {0, 1} \\cup BOOLEAN")[0] == 0
+@pytest.mark.parametrize(
+    ("formula", "is_flagged"),
+    [
+        ("[a |-> one] \\notin [a : BOOLEAN]", True),
+        ("<<one>> \\notin Seq(STRING)", True),
+        ("one \\in {1, TRUE}", True),
+        ('one \\in {"a", 1}', True),
+        ("<<one, 2>> # <<TRUE, 3>>", True),
+        ("[i \\in 0..one |-> 0] # [b \\in BOOLEAN |-> 0]", True),
+        ("[<<5>> EXCEPT ![TRUE] = 2] = <<5>>", True),
+        ('("a" :> 2 @@ one :> 3)[one] = 3', True),
+        ('\\A v \\in {<<one>>} \\ Seq({"a"}) : v = v', True),
+        ('<<one, 2>> \\notin {<<2, "a">>, <<3, TRUE>>}', False),
+        ('[a |-> one] \\notin [a : BOOLEAN, b : BOOLEAN] \\cup {[c |-> "a"]}', False),
+    ],
+)
+def test_the_reference_alone_warns_of_values_of_different_kinds(formula, is_flagged, tlc):
+    formula = f"LET one == 1 IN {formula}"
+    in_search = tlc("TLCSet(1, 1)", more=f"I == {formula}\n-- INVARIANT I")
+    for code, output in (in_search, tlc("TRUE", formula), tlc("TRUE", more=f"ASSUME {formula}")):
+        assert (code, "Q1113" in output) == (255 * is_flagged, is_flagged)
+
+
+def test_a_printed_field_of_the_settings_is_evaluated(tlc):
+    code, output = tlc('PrintT(<<TLCGet("config").mode, x>>)')
+    assert code == 0 and '<<"bfs", 2>>' in output
 
 
 def test_a_step_from_one_to_true_is_a_change(tmp_path):
     text = "EXTENDS TLC\nVARIABLE x\nInit == x = 1\nNext == TLCSet(1, 1) /\\ x' = TRUE\nP == [][FALSE]_x\n-- PROPERTY P"
-    assert run(["tlc", str(written(tmp_path, text))]) == 13
+    assert run(["check", str(written(tmp_path, text))]) == 1

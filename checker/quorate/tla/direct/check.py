@@ -75,7 +75,7 @@ class DirectCheck:
         return (
             *self.module.warnings(),
             *CompatibilityWarning.TIE.at_places(ties),
-            *CompatibilityWarning.INCOMPARABLE.at_places(incomparable),
+            *CompatibilityWarning.INCOMPARABLE.at_places([*incomparable, *self._host.incomparable]),
         )
 
     @property

@@ -73,7 +73,7 @@ class OrderedSearch:
         errors = list[PropertyResult]()
         self._host.has_exited = False
         try:
-            with self._host.enable_printing():
+            with self._host.deciding_by_reference():
                 end = self._search(progress, has_deadlock=DEADLOCK_RESULT in verdict.properties)
         except STOPS as stop:
             end = End.from_exception(stop)

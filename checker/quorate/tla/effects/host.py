@@ -10,7 +10,7 @@ from random import Random
 from typing import NamedTuple
 
 from quorate.files import STANDARD_INPUT, read_text
-from quorate.source import SpecError
+from quorate.source import Span, SpecError
 from quorate.tla.configuration import Configuration
 from quorate.tla.effects.access import AccessPolicy
 from quorate.tla.effects.json_values import parse_json
@@ -32,7 +32,8 @@ class Host:
     """Serves files, environment variables, registers and random values. Its methods raise a Refusal without a place.
 
     `statistics` are those of a search that has ended. While `lines_read` is a set, the reference evaluator adds each
-    line of a log of which it reads a field. It has a `printer` only while it evaluates something in TLC's place.
+    line of a log of which it reads a field. `incomparable` has the places at which it has met values of different
+    kinds, in their order.
     """
 
     def __init__(self, request: Request, modules: Modules, config: Configuration) -> None:
@@ -45,7 +46,8 @@ class Host:
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
         self.statistics: Function | None = None
         self.registers: dict[int, Value] = {}
-        self.has_exited = self.has_drawn = False
+        self.has_exited = self.has_drawn = self.is_deciding = False
+        self.incomparable: dict[Span, None] = {}
         self.lines_read: set[LogLine] | None = None
         self.printer: Printer | None = None
         self._random = Random(request.seed)
@@ -57,13 +59,16 @@ class Host:
         return self._request.seed
 
     @contextmanager
-    def enable_printing(self) -> Iterator[None]:
-        """A block in which the reference evaluator prints. A replay does not, because it has an order of its own."""
-        self.printer = on_print.get()
+    def deciding_by_reference(self) -> Iterator[None]:
+        """A block in which the reference evaluator takes TLC's place: it prints, and notes `incomparable` values.
+
+        A replay does neither, because the evaluator in C has done so.
+        """
+        self.printer, self.is_deciding = on_print.get(), True
         try:
             yield
         finally:
-            self.printer = None
+            self.printer, self.is_deciding = None, False
 
     @contextmanager
     def restoring_registers(self) -> Iterator[None]:

@@ -133,7 +133,7 @@ class Evaluator:
         for scope, node in self._root.context.assumptions:
             if (whole := read_term(node, scope)).span in known_true:
                 continue
-            with host.enable_printing() if host else nullcontext():
+            with host.deciding_by_reference() if host else nullcontext():
                 are_checked = [self._check_assumption(conjunct, work) for conjunct in _conjuncts_in(whole)]
             if not all(are_checked):
                 unknown.append(whole.span)
@@ -323,6 +323,9 @@ class Evaluator:
             raise with_place(error, t) from None
         except RecursionError:
             raise with_place(calls.too_deep_error(), t) from None
+        finally:
+            if m.met_incomparable:  # in a lazy set, after its own term had ended
+                m.flag_incomparable(t)
 
     def _term_for_name(self, name: str) -> Term:
         if name not in self._terms:

@@ -24,7 +24,7 @@ from quorate.tla.reference.machine import (
 )
 from quorate.tla.reference.sets import binder_frames, cartesian_product, compile_sorted_elements, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import FOLDS, Function, has_key, make_function
+from quorate.tla.values import FOLDS, ExactKey, Function, entries, has_key, make_function
 
 _COMPOUND = frozenset, tuple, Function
 
@@ -233,12 +233,12 @@ def _compile_function(m: Machine, t: Term, loose: bool) -> Code:
     sets = [m.compile_set(each, True) for each in domains]
 
     def unlisted(frame: Frame) -> LazyFunction:
-        cells: dict[Any, Cell] = {}
+        cells: dict[ExactKey, Cell] = {}
 
         def at(key: Any) -> Any:
-            if (cell := cells.get(key)) is None:
+            if (cell := cells.get(exact := ExactKey(key))) is None:
                 m.spend_work(1)
-                cell = cells[key] = Cell(body, (*frame, key) if count == 1 else frame + key)
+                cell = cells[exact] = Cell(body, (*frame, key) if count == 1 else frame + key)
             return cell.get(m, False)
 
         return LazyFunction(sets[0](frame) if count == 1 else cartesian_product(m, *[each(frame) for each in sets]), at)
@@ -273,7 +273,7 @@ def _compile_application(m: Machine, t: Term, loose: bool) -> Code:
                 return table[key - 1]
         elif type(table) is not LazyFunction:
             raise with_place(wrong_kind_error("a function or a record", table), t)
-        elif contains(table.domain, key):
+        elif contains(m, table.domain, key):
             return table.at(key)
         message = f"`{m.order.text(key)[:80]}` is not in the domain of this function"
         raise with_place(Undefined(message, None, "exclude this case with a guard"), t)
@@ -289,12 +289,14 @@ def _compile_except(m: Machine, t: Term, loose: bool) -> Code:
         if not keys:
             return new((*frame, old))
         key = keys[0](frame)
-        if type(old) is Function:
-            return Function({**old, key: changed(old[key], keys[1:], new, frame)}) if has_key(old, key) else old
-        if type(old) is not tuple:
+        if type(old) is not Function and type(old) is not tuple:
             raise with_place(wrong_kind_error("a function or a record", old), t)
-        if type(key) is int and 0 < key <= len(old):
+        if type(old) is Function and has_key(old, key):
+            return Function({**old, key: changed(old[key], keys[1:], new, frame)})
+        if type(old) is tuple and type(key) is int and 0 < key <= len(old):
             return (*old[: key - 1], changed(old[key - 1], keys[1:], new, frame), *old[key:])
+        if m.may_stop_tlc(key, entries(old)):
+            m.flag_incomparable(t)
         return old
 
     def run(frame: Frame) -> Any:

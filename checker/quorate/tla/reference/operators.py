@@ -7,11 +7,11 @@ from collections.abc import Callable
 from typing import Any
 
 from quorate.tla.errors import Refusal, TooLarge, Undefined
-from quorate.tla.incomparable import incomparable_kinds
+from quorate.tla.incomparable import has_incomparable_elements, incomparable_kinds
 from quorate.tla.reference.lazy_sets import check_size, incomparable_error, refuse_mixed_kinds, wrong_kind_error
 from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import Function, entries, is_same, make_function
+from quorate.tla.values import Function, entries, make_function
 
 _MAX_BITS = 63
 _SEQUENCES, _FUNCTIONS = (tuple, str), (tuple, Function)
@@ -121,9 +121,14 @@ def _concatenate(a: Any, b: Any) -> Any:
     return a + b
 
 
-def _merge(a: Any, b: Any) -> Any:
-    refuse_mixed_kinds([*entries(a), *entries(b)])
-    return make_function({**entries(b), **entries(a)})
+def _compile_merge(m: Machine, t: Term, loose: bool) -> Code:
+    def merge(a: Any, b: Any) -> Any:
+        refuse_mixed_kinds(keys := [*entries(a), *entries(b)])
+        if m.is_deciding and has_incomparable_elements(frozenset(keys), m.order):
+            m.flag_incomparable(t)
+        return make_function({**entries(b), **entries(a)})
+
+    return _strict_rule(merge, "two functions", _FUNCTIONS, _FUNCTIONS)(m, t, loose)
 
 
 def _equality_rule(wanted: bool) -> Rule:
@@ -133,7 +138,7 @@ def _equality_rule(wanted: bool) -> Rule:
         def run(frame: Frame) -> bool:
             if kinds := incomparable_kinds(a := left(frame), b := right(frame)):
                 raise with_place(incomparable_error(kinds), t)
-            return is_same(a, b) is wanted
+            return m.are_equal(t, a, b) is wanted
 
         return run
 
@@ -162,7 +167,7 @@ RULES: dict[str, Rule] = {
     "\\negative": _with_overflow_check(_strict_rule(operator.neg, "a number", (int,))),
     "\\circ": _strict_rule(_concatenate, "two sequences", _SEQUENCES, _SEQUENCES),
     "\\map_to": _strict_rule(lambda key, value: make_function({key: value}), "two values", None, None),
-    "\\compose": _strict_rule(_merge, "two functions", _FUNCTIONS, _FUNCTIONS),
+    "\\compose": _compile_merge,
     "Len": _strict_rule(len, "a sequence", _SEQUENCES),
     "Head": _strict_rule(_head, "a sequence", (tuple,)),
     "Tail": _strict_rule(_tail, "a sequence", _SEQUENCES),

@@ -4,12 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import chain, combinations, product
 from math import prod
 from typing import Any
 
 from quorate.tla.errors import Refusal, Unsupported
-from quorate.tla.incomparable import KINDS, IncomparableKinds, have_same_kinds, incomparable_with_element
+from quorate.tla.incomparable import (
+    KINDS,
+    IncomparableKinds,
+    has_incomparable_elements,
+    has_kinds_of_elements,
+    have_same_kinds,
+    incomparable_with_element,
+    kind_of,
+)
 from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import (
     MAX_ELEMENTS,
@@ -23,7 +32,7 @@ from quorate.tla.reference.lazy_sets import (
 )
 from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place, with_uncertain_errors
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import Function, entries, has_key, make_function, mixes_kinds
+from quorate.tla.values import Function, entries, has_key, is_same, make_function, mixes_kinds
 
 _SMALL_SET_SIZE = 64
 _EAGERLY_FILTERED = frozenset({"literal", "finite_set_literal", "\\dots_2"})
@@ -87,13 +96,20 @@ def binder_frames(m: Machine, t: Term, loose: bool = False) -> Callable[[Frame],
 
 def cartesian_product(m: Machine, *sets: AnySet) -> LazySet:
     def has(value: Any) -> bool:
-        return type(value) is tuple and len(value) == len(sets) and all(map(contains, sets, value))
+        return type(value) is tuple and len(value) == len(sets) and all(map(partial(contains, m), sets, value))
 
     return _lazy_product(m, sets, has, tuple)
 
 
-def contains(items: AnySet, value: Any) -> bool:
-    return items.has(value) if isinstance(items, LazySet) else has_key(items, value)
+def contains(m: Machine, items: AnySet, value: Any) -> bool:
+    """Whether a set has a value. If not, the machine may have `met_incomparable` values."""
+    if items.has(value) if isinstance(items, LazySet) else has_key(items, value):
+        return True
+    if m.is_deciding and isinstance(items, frozenset):
+        m.met_incomparable |= not has_kinds_of_elements(items, value) and m.may_stop_tlc(value, items)
+    elif m.is_deciding and isinstance(items, LazySet) and (kind := kind_of(value)):
+        m.met_incomparable |= any(kind != KINDS[each] for each in items.kinds)
+    return False
 
 
 def _incomparable_kinds(items: AnySet, value: Any) -> IncomparableKinds | None:
@@ -103,9 +119,9 @@ def _incomparable_kinds(items: AnySet, value: Any) -> IncomparableKinds | None:
     return next(((kind, KINDS[each]) for each in items.kinds if kind and kind != KINDS[each]), None)
 
 
-def _is_element(items: AnySet, value: Any) -> bool:
+def _is_element(m: Machine, items: AnySet, value: Any) -> bool:
     """Like `contains`, but a value that is missing must be comparable with the elements."""
-    if not (is_inside := contains(items, value)) and (kinds := _incomparable_kinds(items, value)):
+    if not (is_inside := contains(m, items, value)) and (kinds := _incomparable_kinds(items, value)):
         raise incomparable_error(kinds)
     return is_inside
 
@@ -117,7 +133,7 @@ def _is_checked_subset(m: Machine, part: AnySet, whole: AnySet) -> bool:
     """
     kinds = None
     for each in m.sorted(part) if isinstance(part, frozenset) else m.count_as_work(part):
-        if not contains(whole, each) and not (kinds := _incomparable_kinds(whole, each)):
+        if not contains(m, whole, each) and not (kinds := _incomparable_kinds(whole, each)):
             return False
     if kinds:
         raise incomparable_error(kinds)
@@ -138,13 +154,16 @@ def _lazy_product(
 
 
 def _functions_with_ranges(m: Machine, ranges: dict[Any, AnySet]) -> LazySet:
+    keys = frozenset(ranges)
+
     def has(value: Any) -> bool:
         if type(value) is not Function and type(value) is not tuple:
             return False
         table = entries(value)
-        return len(table) == len(ranges) and all(
-            has_key(table, key) and contains(values, table[key]) for key, values in ranges.items()
-        )
+        if not is_same(domain := frozenset(table), keys):
+            m.met_incomparable |= m.may_stop_tlc(domain, [keys])
+            return False
+        return all(contains(m, values, table[key]) for key, values in ranges.items())
 
     whole = _lazy_product(
         m, list(ranges.values()), has, lambda values: make_function(dict(zip(ranges, values, strict=True)))
@@ -185,12 +204,12 @@ def _is_infinite(items: AnySet) -> bool:
 def _sequences(m: Machine, items: AnySet) -> AnySet:
     if items == frozenset():
         return frozenset({()})
-    return _infinite_set(tuple, lambda value: all(contains(items, each) for each in value))
+    return _infinite_set(tuple, lambda value: all(contains(m, items, each) for each in value))
 
 
 def _subsets(m: Machine, items: AnySet) -> AnySet:
     def has(value: Any) -> bool:
-        return type(value) is frozenset and all(contains(items, each) for each in value)
+        return type(value) is frozenset and all(contains(m, items, each) for each in value)
 
     def elements(way: int = 1) -> Iterator[Any]:
         members = m.sorted(enumerate_set(items))
@@ -239,8 +258,9 @@ def _union(m: Machine, *sets: AnySet) -> AnySet:
         check_size(len(union := frozenset(elements := [*chain(*sets)])))
         if len(union) == len(elements) or not mixes_kinds(elements):
             return union
+        m.met_incomparable |= m.is_deciding
     return LazySet(
-        lambda value: any(contains(each, value) for each in sets),
+        lambda value: any(contains(m, each, value) for each in sets),
         lambda: chain.from_iterable(map(m.elements, sets)),
         is_infinite=any(map(_is_infinite, sets)),
         backwards=lambda: chain.from_iterable(map(m.reversed_elements, sets[::-1])),
@@ -262,25 +282,28 @@ def _filter_set(m: Machine, items: AnySet, keeps: Callable[[Any], bool]) -> AnyS
 
 def _intersection(m: Machine, a: AnySet, b: AnySet) -> AnySet:
     if isinstance(a, frozenset) and isinstance(b, frozenset):
-        return a & b if have_same_kinds(a, b) else frozenset(each for each in m.sorted(a) if _is_element(b, each))
+        return a & b if have_same_kinds(a, b) else frozenset(each for each in m.sorted(a) if _is_element(m, b, each))
     a, b = (b, a) if isinstance(b, frozenset) or _is_infinite(a) else (a, b)
-    return _filter_set(m, a, lambda each: _is_element(b, each))
+    return _filter_set(m, a, lambda each: _is_element(m, b, each))
 
 
 def _difference(m: Machine, a: AnySet, b: AnySet) -> AnySet:
-    if isinstance(a, frozenset) and isinstance(b, frozenset):
-        return a - b if have_same_kinds(a, b) else frozenset(each for each in m.sorted(a) if not _is_element(b, each))
-    return _filter_set(m, a, lambda each: not _is_element(b, each))
+    if isinstance(a, frozenset) and isinstance(b, frozenset) and have_same_kinds(a, b):
+        return a - b
+    return _filter_set(m, a, lambda each: not _is_element(m, b, each))
 
 
 def _finish_set_code(m: Machine, t: Term, loose: bool, code: Code) -> Code:
-    """Wrap a closure so that it lists its result unless that may be loose, and gives errors their place."""
+    """Wrap a closure so that it lists its result unless that may be loose, and gives errors and flags their place."""
 
     def run(frame: Frame) -> Any:
         try:
             result = code(frame)
             if not loose and type(result) is LazySet:
                 m.spend_work(len(result := enumerate_set(result)))
+            is_listed = m.is_deciding and type(result) is frozenset
+            if m.met_incomparable or (is_listed and has_incomparable_elements(result, m.order)):
+                m.flag_incomparable(t)
             return result
         except Refusal as error:
             raise with_place(error, t) from None
@@ -431,7 +454,7 @@ def _membership_rule(wanted: bool) -> Rule:
 
         def run(frame: Frame) -> bool:
             value = element(frame)
-            return _is_element(items(frame), value) is wanted
+            return _is_element(m, items(frame), value) is wanted
 
         return _finish_set_code(m, t, True, run)
 

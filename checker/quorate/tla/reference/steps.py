@@ -22,7 +22,7 @@ from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, with_arity,
 from quorate.tla.reference.scopes import Context, InstanceVariable, is_from_library, name_of
 from quorate.tla.reference.sets import binder_frames, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import State, is_same
+from quorate.tla.values import State
 
 Step: TypeAlias = Callable[[Frame, State], Iterable[State]]
 """From the values that the new state has so far to each way to go on. A mere guard returns the same object."""
@@ -136,7 +136,7 @@ def _application_step(m: Machine, t: Term) -> Step:
             return guard(frame, assigned)
         _set_new_state(m, assigned)
         m.spend_work(1)
-        if not contains(m.compile(whole, True)(inner).domain, key := argument(frame)):
+        if not contains(m, m.compile(whole, True)(inner).domain, key := argument(frame)):
             return guard(frame, assigned)
         return compile_step(m, whole.parts[-1])((*inner, key) if len(whole.parts) == 2 else inner + key, assigned)
 
@@ -247,7 +247,7 @@ def _tuple_components(m: Machine, t: Term) -> Callable[[Frame], list[tuple[Term,
 
 def _is_unchanged(m: Machine, t: Term, frame: Frame) -> bool:
     code = m.compile(t)
-    return is_same(code(frame), evaluate_primed(m, code, frame))
+    return m.are_equal(t, code(frame), evaluate_primed(m, code, frame))
 
 
 def _unchanged_step(m: Machine, t: Term) -> Step:

@@ -37,7 +37,7 @@ from quorate.tla.direct.model.graph import Node
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.effects.printing import Printer, describe_unprinted, format_line, on_print
 from quorate.tla.errors import Difference, TooLarge
-from quorate.tla.values import Atom, ModelValue, Order, Value
+from quorate.tla.values import Atom, Order, Value
 
 Row: TypeAlias = "tuple[Value, ...]"
 """A state as the values of the variables, in their order."""
@@ -132,7 +132,8 @@ class Runtime:
         self._state_words = 64 if kernel is Kernel.WALKS else 4  # as in sizes.h
         self._tables: object = None  # the library reads them
         strings = array("I", [n for each in self.atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
-        atoms = Atoms(bytes([0, *map(_model_value_type, lowering.model_values)]), strings.tobytes())
+        types = (value.type_letter.encode()[0] if value.type_letter else 0 for value in lowering.model_values)
+        atoms = Atoms(bytes([0, *types]), strings.tobytes())
         self.evaluator = Evaluator(library, atoms, _known_order(order))
         self.accelerator = Accelerator(self.evaluator)
         self._printer = None if (printer := on_print.get()) is None else self._wrap_printer(printer, order)
@@ -432,14 +433,6 @@ def _known_order(order: Order) -> KnownOrder:
         return KnownOrder(None, order.has_lazy_unions, order.has_k_subsets)
     ranks = array("I", [order.other_ranks.get(word, 0) for word in order.words])
     return KnownOrder(ranks.tobytes(), order.has_lazy_unions, order.has_k_subsets)
-
-
-def _model_value_type(value: ModelValue) -> int:
-    """Return the type letter of a model value, or 0.
-
-    In TLC, a name such as `n_1` has the type `n`. It can be compared only with model values of no other type.
-    """
-    return value.name.encode()[0] if len(value.name) > 2 and value.name[1] == "_" else 0
 
 
 def _aligned_copy(packed: bytes) -> ctypes.Array[c_uint64]:

@@ -93,15 +93,9 @@ class EffectLowering:
 
     def lower_settings(self, g: Graph, record: Expr) -> Node | None:
         """Return the node for `TLCGet("config")` or a name for it, or None. Only a selection of a field may use it."""
-        while record.op is Op.CALL and not record.args and isinstance(name := record.data, Definition):
-            if name.is_recursive or name.is_variable:
-                return None
-            record = name.body
-        if not isinstance(record.data, UntranslatedEffect) or record.data.effect is not Effect.GET:
+        if (call := _settings_call(record)) is None:
             return None
-        if (record.args[0].op, record.args[0].data) != (Op.LITERAL, SETTINGS_KEY):
-            return None
-        return self._input_node(g, EffectUse(Effect.GET, record.span), lambda: self._host.settings)
+        return self._input_node(g, EffectUse(Effect.GET, call.span), lambda: self._host.settings)
 
     def _input_node(self, g: Graph, use: EffectUse, read: Callable[[], Value]) -> Node:
         """Return a node with the data that `read` gives, or an undefined one if that fails.
@@ -151,7 +145,11 @@ def refuse_uses(uses: Sequence[EffectUse], where: str, hint: str) -> None:
 
 def find_unprintable(shown: Sequence[Expr | Definition], effects: EffectLowering | None) -> Refusal | None:
     """Return the error for a part of a printed value that a search lacks. The level would change the search."""
+    selections = (e for e in walk_reachable([*shown]) if isinstance(e, Expr) and e.op is Op.APPLY)
+    selected = {_settings_call(selection.args[0]) for selection in selections}
     for part in _unsupported_parts(shown):
+        if part in selected:
+            continue
         if not isinstance(part.data, UntranslatedEffect):
             return part.data  # type: ignore[no-any-return]
         key = part.args[0].data if part.data.effect is Effect.GET else None
@@ -170,6 +168,16 @@ def has_consequence(e: Expr | Definition) -> bool:
 def is_write(e: Expr | Definition) -> bool:
     """Whether it changes a register or a file."""
     return isinstance(e, Expr) and isinstance(e.data, UntranslatedEffect) and e.data.effect in WRITES
+
+
+def _settings_call(e: Expr) -> Expr | None:
+    """Return the `TLCGet("config")` that an expression is or names, or None."""
+    while e.op is Op.CALL and not e.args and isinstance(name := e.data, Definition):
+        if name.is_recursive or name.is_variable:
+            return None
+        e = name.body
+    is_get = isinstance(e.data, UntranslatedEffect) and e.data.effect is Effect.GET
+    return e if is_get and (e.args[0].op, e.args[0].data) == (Op.LITERAL, SETTINGS_KEY) else None
 
 
 def _unsupported_parts(roots: Sequence[Expr | Definition]) -> Iterable[Expr]:

@@ -80,7 +80,7 @@ class Postconditions:
 
     def _evaluate(self, result: PropertyResult) -> PropertyResult:
         try:
-            with self._host.enable_printing():
+            with self._host.deciding_by_reference():
                 holds = self._reference.holds(result.name, {})
         except (Undefined, Unsupported, TooLarge) as error:
             at = f" at {error.span.place}" if error.span else ""
