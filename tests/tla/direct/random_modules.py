@@ -96,6 +96,21 @@ def random_module(seed):
     return f"{_DEFINITIONS}{steps}Next == A0 \\/ A1 \\/ A2\nInv == {terms.term('B', 4)}\n-- INVARIANT Inv"
 
 
+def random_comparison(seed):
+    """A formula that compares small values. Their parts can be of different kinds, and `x` is 1."""
+    chance = Random(seed)
+    shapes = ["<<%, %>>", "{%, %}", "{%}", "[a |-> %, b |-> %]", "(0 :> %)", "%"]
+    shape = re.sub("%", lambda _: chance.choice(["%", "%", *shapes]), chance.choice(shapes))
+
+    def value():
+        return re.sub("%", lambda _: chance.choice(["x", "x", "x", "2", "2", "TRUE", '"a"']), shape)
+
+    tests = ["% = %", "% \\in {%, %}", "{%} \\subseteq {%} \\cup {%}", "{%} \\cap {%} = {}", "<<%>> \\in Seq({%})"]
+    tests += ["[a |-> %] \\in [a : {%}]", "% \\in DOMAIN (% :> 1 @@ % :> 2)", "[(% :> 1) EXCEPT ![%] = 2] = (% :> 1)"]
+    test = re.sub("%", lambda _: value(), chance.choice(tests))
+    return chance.choice([test, f"~({test})"])
+
+
 def random_temporal_module(seed):
     """A text with three states, random fairness, and a random temporal property `P`."""
     chance = Random(seed)

@@ -3,6 +3,7 @@
 import pytest
 from quorate.cli import run
 
+from tests.tla.direct.random_modules import random_comparison
 from tests.tla.importing import written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
@@ -180,12 +181,13 @@ def test_a_postcondition_does_not_skip_a_printed_assertion(tlc):
         "LET f[k \\in {one, TRUE}] == ToString(k) IN f[one] = f[TRUE]",
     ],
 )
-def test_the_reference_alone_does_not_take_one_for_true(formula, tlc):
-    formula = f"LET one == 1 IN {formula}"
-    in_search = tlc("TLCSet(1, 1)", more=f"I == {formula}\n-- INVARIANT I")
-    for code, output in (in_search, tlc("TRUE", formula), tlc("TRUE", more=f"ASSUME {formula}")):
-        reasons = ("violated:", "assumption is false", "a number and a Boolean", "cannot be evaluated")
-        assert code == 75 or (code != 0 and any(reason in output for reason in reasons))
+@pytest.mark.parametrize("section", ["INVARIANT", "POSTCONDITION"])
+def test_the_reference_alone_does_not_take_one_for_true(formula, section, tmp_path, capsys):
+    text = f"{HEAD}Next == TLCSet(1, 1) /\\ x' = x\nF == LET one == 1 IN {formula}\n-- {section} F"
+    code, output = run(["check", written(tmp_path, text)]), " ".join("".join(capsys.readouterr()).split())
+    assert code == 1 or (
+        code and any(reason in output for reason in ("a number and a Boolean", "Q1105", "be evaluated"))
+    )
 
 
 @pytest.mark.parametrize(
@@ -209,6 +211,19 @@ def test_the_reference_alone_warns_of_values_of_different_kinds(formula, is_flag
     in_search = tlc("TLCSet(1, 1)", more=f"I == {formula}\n-- INVARIANT I")
     for code, output in (in_search, tlc("TRUE", formula), tlc("TRUE", more=f"ASSUME {formula}")):
         assert (code, "Q1113" in output) == (255 * is_flagged, is_flagged)
+
+
+@pytest.mark.every_commit
+def test_a_register_does_not_change_whether_a_random_comparison_passes(tmp_path):
+    passed = set()
+    for seed in range(80):
+        text = f"VARIABLE x\nInit == x = 1\nNext == x' = x\nI == x = 1 => {random_comparison(seed)}\n-- INVARIANT I\n"
+        usual, ordered = (
+            run(["tlc", written(tmp_path, text + more)]) for more in ("", "K == TLCSet(1, x)\n-- CONSTRAINT K")
+        )
+        assert usual == ordered or {usual, ordered} == {75, 255}, seed  # an error, or perhaps one
+        passed.add(usual == 0)
+    assert passed == {True, False}
 
 
 def test_a_printed_field_of_the_settings_is_evaluated(tlc):
