@@ -37,7 +37,7 @@ def edit(*changes, file="Seats.tla"):
 def stale(quorate):
     """The translation is that of the repaired algorithm, and the algorithm has the bug again."""
     edit((BUG, REPAIR))
-    assert quorate("pluscal Seats.tla") == (0, "Seats.tla: translated")
+    assert quorate("pluscal -nocfg Seats.tla") == (0, "Seats.tla: translated")
     edit((f"\n{REPAIR} :=", f"\n{BUG} :="))
 
 

@@ -18,6 +18,7 @@ from quorate.source import Diagnostic, SpecError, printable
 
 @click.command("pluscal")
 @click.argument("files", nargs=-1, required=True, type=click.Path(), metavar="FILE...")
+@click.option("-nocfg", is_flag=True, hidden=True, expose_value=False)  # for scripts; no configuration is ever written
 @console_options
 def command(files: tuple[str, ...], console: Console) -> Exit:
     """Translate the PlusCal in each FILE, and write the result between its BEGIN and END TRANSLATION lines.
