@@ -143,6 +143,28 @@ def test_a_postcondition_is_open_if_tlc_may_exit_at_a_smaller_depth(register):
     assert statuses(verdict_of(text)) == {"Post": Status.UNKNOWN}
 
 
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("sections", "status"),
+    [
+        ("CONSTRAINT End", Status.HOLDS),
+        ("INVARIANT End", Status.HOLDS),
+        ("CONSTRAINT End VIEW WithLevel", Status.HOLDS),
+        ("CONSTRAINT End Cut", Status.UNKNOWN),
+        ("CONSTRAINT End VIEW Merged", Status.UNKNOWN),
+        ("ACTION_CONSTRAINT Back", Status.UNKNOWN),
+        ("CONSTRAINT Late", Status.UNKNOWN),
+    ],
+)
+def test_a_postcondition_is_decided_if_the_state_that_exits_is_a_deepest_one(sections, status):
+    text = f"{COUNTER}Next == x' \\in IF x = 0 THEN {{1, 2}} ELSE IF x = 1 THEN {{0, 3}} ELSE {{x + 2}}\n"
+    text += 'End == x = 3 => TLCSet("exit", TRUE)\nCut == x # 3\nMerged == IF x = 3 THEN 0 ELSE x\n'
+    text += 'WithLevel == <<x, TLCGet("level")>>\n'
+    text += 'Back == x\' = 0 => TLCSet("exit", TRUE)\nLate == TLCGet("level") = 3 /\\ x = 0 => TLCSet("exit", TRUE)\n'
+    text += f'Post == TLCGet("diameter") = 3\n-- POSTCONDITION Post {sections}'
+    assert statuses(verdict_of(text))["Post"] is status
+
+
 def test_a_name_that_two_bases_define_matters_only_if_the_module_uses_it(quorate):
     text = "EXTENDS SequencesExt, First, Second\nVARIABLE x\nInit == x = Both(1, 2)\nNext == x' = {}\n"
     text += "++ First\nRemove(a, b) == a\nBoth(a, b) == Remove(a, b)\n++ Second\nBoth(a) == a"

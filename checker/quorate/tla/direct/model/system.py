@@ -158,6 +158,18 @@ class System:
     def liveness_claims(self) -> list[Claim]:
         return [each for each in self.claims if each.level is ClaimLevel.IN_RUNS]
 
+    def exits_in_deepest_state(self) -> bool:
+        """Whether an exit can only be caused by a successor that is deeper than all states of the earlier levels.
+
+        A constraint also sees successors that are known. Only a view or the level can make it exit for one of them.
+        """
+        of_steps = [self.actions.statement, *(each.formula for each in self.constraints if each.is_of_steps)]
+        if any(n.code is Code.EXIT for n in walk_nodes(of_steps)):
+            return False
+        if self.has_level:
+            return any(n.code is Code.OPAQUE and n.parts[0] is self.variables[-1] for n in self.view)
+        return not (self.model.config.view or self.model.config.symmetry)
+
     def depth_limit(self, *, has_deadlock: bool) -> str | None:
         """Return the formula that bounds the level, if the module reads the level only in upper bounds.
 

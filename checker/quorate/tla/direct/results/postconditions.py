@@ -54,12 +54,15 @@ class Postconditions:
             word.text, POSTCONDITION_KIND, Status.UNKNOWN, span_place(span or word.span), message=_NOT_CHECKED
         )
 
-    def evaluate(self, census: Census, find_deepest: Callable[[], DeepestRun], *, may_exit: bool = False) -> None:
+    def evaluate(
+        self, census: Census, find_deepest: Callable[[], DeepestRun], *, may_exit: bool, has_final_depth: bool = False
+    ) -> None:
         """Decide them after a search of all states, or one that the module has ended, if it `may_exit`.
 
         TLC then stops after the steps from one state, but this search after those from all states of its depth.
+        So TLC may get less far, unless there is only one such state, or a stored state that `has_final_depth` exits.
         """
-        if census.frontier and census.states - census.frontier != census.depth:
+        if census.frontier and census.states - census.frontier != census.depth and not has_final_depth:
             self.results = [replace(result, message=_AFTER_EXIT) for result in self.results]
             return
         statistics = Function(diameter=census.depth + 1, worker=0)  # only those that are known to have TLC's value
