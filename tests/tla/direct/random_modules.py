@@ -96,18 +96,28 @@ def random_module(seed):
     return f"{_DEFINITIONS}{steps}Next == A0 \\/ A1 \\/ A2\nInv == {terms.term('B', 4)}\n-- INVARIANT Inv"
 
 
+_COMPARISONS = {
+    "V": ["x", "x", "2", "TRUE", '"a"', "<<>>", "<<$V>>", "<<$V, $V>>", "{$V}", "{$V, $V}", "[a |-> $V]",
+          "[a |-> $V, b |-> $V]", "(0 :> $V)"],
+    "S": ["Nat", "(x..70)", "BOOLEAN", "STRING", "{}", "{$V}", "{$V, $V}", "Seq($S)", "(SUBSET $S)", "[a : $S]",
+          "[a : $S, b : $S]", "($S \\X $S)", "[{0} -> $S]", "($S \\cup $S)", "($S \\ {$V})", "{e \\in $S : x = 1}"],
+}  # fmt: skip
+
+
 def random_comparison(seed):
     """A formula that compares small values. Their parts can be of different kinds, and `x` is 1."""
     chance = Random(seed)
-    shapes = ["<<%, %>>", "{%, %}", "{%}", "[a |-> %, b |-> %]", "(0 :> %)", "%"]
-    shape = re.sub("%", lambda _: chance.choice(["%", "%", *shapes]), chance.choice(shapes))
 
-    def value():
-        return re.sub("%", lambda _: chance.choice(["x", "x", "x", "2", "2", "TRUE", '"a"']), shape)
+    def fill(text, depth):
+        def part(match):
+            return fill(chance.choice(_COMPARISONS[match[1]][: None if depth else 5]), depth - 1)
 
-    tests = ["% = %", "% \\in {%, %}", "{%} \\subseteq {%} \\cup {%}", "{%} \\cap {%} = {}", "<<%>> \\in Seq({%})"]
-    tests += ["[a |-> %] \\in [a : {%}]", "% \\in DOMAIN (% :> 1 @@ % :> 2)", "[(% :> 1) EXCEPT ![%] = 2] = (% :> 1)"]
-    test = re.sub("%", lambda _: value(), chance.choice(tests))
+        return re.sub(r"\$(.)", part, text)
+
+    shape = re.sub(r'x|2|TRUE|"a"', "$V", fill("$V", 2))  # values of one shape differ only in their leaves
+    tests = ["% = %", "% \\in {%, %}", "{%} \\subseteq {%} \\cup {%}", "{%} \\cap {%} = {}"]
+    tests += ["% \\in DOMAIN (% :> 1 @@ % :> 2)", "[(% :> 1) EXCEPT ![%] = 2] = (% :> 1)", *["$V \\in $S"] * 6]
+    test = fill(re.sub("%", lambda _: fill(shape, 0), chance.choice(tests)), 2)
     return chance.choice([test, f"~({test})"])
 
 

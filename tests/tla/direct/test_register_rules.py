@@ -202,6 +202,9 @@ def test_the_reference_alone_does_not_take_one_for_true(formula, section, tmp_pa
         ("[<<5>> EXCEPT ![TRUE] = 2] = <<5>>", True),
         ('("a" :> 2 @@ one :> 3)[one] = 3', True),
         ('\\A v \\in {<<one>>} \\ Seq({"a"}) : v = v', True),
+        ("[a |-> one] \\in Seq(Nat) \\cup [a : Nat]", True),
+        ("[a |-> one] \\notin Seq({})", True),
+        ("TRUE \\notin (one..100) \\ {5}", True),
         ('<<one, 2>> \\notin {<<2, "a">>, <<3, TRUE>>}', False),
         ('[a |-> one] \\notin [a : BOOLEAN, b : BOOLEAN] \\cup {[c |-> "a"]}', False),
     ],
@@ -214,16 +217,27 @@ def test_the_reference_alone_warns_of_values_of_different_kinds(formula, is_flag
 
 
 @pytest.mark.every_commit
-def test_a_register_does_not_change_whether_a_random_comparison_passes(tmp_path):
+def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
     passed = set()
-    for seed in range(80):
+    for seed in range(150):
         text = f"VARIABLE x\nInit == x = 1\nNext == x' = x\nI == x = 1 => {random_comparison(seed)}\n-- INVARIANT I\n"
         usual, ordered = (
             run(["tlc", written(tmp_path, text + more)]) for more in ("", "K == TLCSet(1, x)\n-- CONSTRAINT K")
         )
-        assert usual == ordered or {usual, ordered} == {75, 255}, seed  # an error, or perhaps one
-        passed.add(usual == 0)
+        assert ordered in (usual, 255) or (usual, ordered) == (255, 75), seed  # 255 is perhaps an error
+        passed.add(ordered == 0)
     assert passed == {True, False}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        'Init == x \\in (1..70) \\cup {"a"}\nNext == TLCSet(1, 1) /\\ UNCHANGED x',
+        "Drawn == IF <<1, 2>> # <<TRUE, 3>> THEN RandomElement({1}) ELSE 1\nInit == x = Drawn\nNext == UNCHANGED x",
+    ],
+)
+def test_a_listed_union_and_a_drawn_constant_get_the_warning(text, tmp_path, capsys):
+    assert run(["tlc", written(tmp_path, f"VARIABLE x\n{text}")]) == 255 and "Q1113" in capsys.readouterr().err
 
 
 def test_a_printed_field_of_the_settings_is_evaluated(tlc):

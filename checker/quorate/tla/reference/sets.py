@@ -98,7 +98,7 @@ def cartesian_product(m: Machine, *sets: AnySet) -> LazySet:
     def has(value: Any) -> bool:
         return type(value) is tuple and len(value) == len(sets) and all(map(partial(contains, m), sets, value))
 
-    return _lazy_product(m, sets, has, tuple)
+    return replace(_lazy_product(m, sets, has, tuple), kinds=(tuple,))
 
 
 def contains(m: Machine, items: AnySet, value: Any) -> bool:
@@ -108,7 +108,8 @@ def contains(m: Machine, items: AnySet, value: Any) -> bool:
     if m.is_deciding and isinstance(items, frozenset):
         m.met_incomparable |= not has_kinds_of_elements(items, value) and m.may_stop_tlc(value, items)
     elif m.is_deciding and isinstance(items, LazySet) and (kind := kind_of(value)):
-        m.met_incomparable |= any(kind != KINDS[each] for each in items.kinds)
+        is_no_sequence = type(value) is Function and tuple in items.kinds
+        m.met_incomparable |= is_no_sequence or any(kind != KINDS[each] for each in items.kinds)
     return False
 
 
@@ -161,7 +162,7 @@ def _functions_with_ranges(m: Machine, ranges: dict[Any, AnySet]) -> LazySet:
             return False
         table = entries(value)
         if not is_same(domain := frozenset(table), keys):
-            m.met_incomparable |= m.may_stop_tlc(domain, [keys])
+            m.met_incomparable |= any(m.may_stop_tlc(key, keys) for key in domain)
             return False
         return all(contains(m, values, table[key]) for key, values in ranges.items())
 
@@ -202,9 +203,8 @@ def _is_infinite(items: AnySet) -> bool:
 
 
 def _sequences(m: Machine, items: AnySet) -> AnySet:
-    if items == frozenset():
-        return frozenset({()})
-    return _infinite_set(tuple, lambda value: all(contains(m, items, each) for each in value))
+    whole = _infinite_set(tuple, lambda value: all(contains(m, items, each) for each in value))
+    return replace(whole, elements=lambda: [()], size=1, is_infinite=False) if items == frozenset() else whole
 
 
 def _subsets(m: Machine, items: AnySet) -> AnySet:
@@ -259,9 +259,17 @@ def _union(m: Machine, *sets: AnySet) -> AnySet:
         if len(union) == len(elements) or not mixes_kinds(elements):
             return union
         m.met_incomparable |= m.is_deciding
+
+    def elements_in_turn() -> Iterator[Any]:
+        for position, items in enumerate(sets):
+            for element in m.elements(items):
+                for earlier in sets[:position] if m.is_deciding else ():
+                    contains(m, earlier, element)  # TLC does so, and may stop
+                yield element
+
     return LazySet(
         lambda value: any(contains(m, each, value) for each in sets),
-        lambda: chain.from_iterable(map(m.elements, sets)),
+        elements_in_turn,
         is_infinite=any(map(_is_infinite, sets)),
         backwards=lambda: chain.from_iterable(map(m.reversed_elements, sets[::-1])),
         kinds=tuple(kind for each in sets if isinstance(each, LazySet) for kind in each.kinds),
@@ -273,7 +281,7 @@ def _filter_set(m: Machine, items: AnySet, keeps: Callable[[Any], bool]) -> AnyS
         m.spend_work(len(items))
         return frozenset([each for each in m.sorted(items) if keeps(each)])
     return LazySet(
-        lambda v: items.has(v) and keeps(v),
+        lambda v: contains(m, items, v) and keeps(v),
         lambda: filter(keeps, m.count_as_work(items)),
         backwards=lambda: filter(keeps, m.count_as_work(m.reversed_elements(items))),
         kinds=items.kinds if items.is_infinite else (),  # TLC may list the result, which can be empty

@@ -132,7 +132,7 @@ class EffectLowering:
         needed = [part.data for part in _unsupported_parts([definition])]
         effects = {error.effect if isinstance(error, UntranslatedEffect) else None for error in needed}
         if effects & RANDOM and effects <= {*RANDOM, *_READS, *CONVERSIONS, Effect.ENVIRONMENT}:
-            with suppress(Undefined, Unsupported, TooLarge):
+            with suppress(Undefined, Unsupported, TooLarge), self._host.deciding_by_reference():
                 return self._reference.value(definition.name, {})
         return None
 
