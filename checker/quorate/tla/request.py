@@ -24,7 +24,8 @@ class Request:
     and `saved_without` is the part of `without` that only they have.
     With `retranslate`, an algorithm of PlusCal is checked in place of a translation that differs from it.
     The `seed` is for the random values of the module, which can also ask whether the command `simulates`. If the
-    command `replaces_tlc`, the module may use more files and variables; see `effects/access.py`.
+    command `replaces_tlc`, the module may use more files and variables; see `effects/access.py`. If it
+    `asks_depth_first`, TLC would search in that order.
     """
 
     path: str
@@ -51,6 +52,7 @@ class Request:
     seed: int = 0
     simulates: bool = False
     replaces_tlc: bool = False
+    asks_depth_first: bool = False
 
     @property
     def config_path(self) -> Path:

@@ -165,6 +165,14 @@ def test_a_postcondition_is_decided_if_the_state_that_exits_is_a_deepest_one(sec
     assert statuses(verdict_of(text))["Post"] is status
 
 
+@pytest.mark.parametrize("limit", ['TLCGet("level") <= 3', 'TLCSet("exit", TLCGet("level") >= 3)'])
+def test_the_diameter_is_unknown_with_a_symmetry_and_a_view(limit):
+    text = "CONSTANT N\nVARIABLE x\nInit == x \\in N\nNext == x' \\in N \\ {x}\nSym == Permutations(N)\n"
+    text += f'V == <<x, TLCGet("level")>>\nStop == {limit}\nPost == TLCGet("stats").diameter = 3\n'
+    text += "-- CONSTANT N = {a, b} SYMMETRY Sym VIEW V CONSTRAINT Stop POSTCONDITION Post"
+    assert statuses(verdict_of(text)) == {"Post": Status.UNKNOWN}
+
+
 def test_a_name_that_two_bases_define_matters_only_if_the_module_uses_it(quorate):
     text = "EXTENDS SequencesExt, First, Second\nVARIABLE x\nInit == x = Both(1, 2)\nNext == x' = {}\n"
     text += "++ First\nRemove(a, b) == a\nBoth(a, b) == Remove(a, b)\n++ Second\nBoth(a) == a"

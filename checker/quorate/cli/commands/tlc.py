@@ -180,6 +180,7 @@ def _print_verdict(
 ) -> None:
     """Print TLC's lines around the report."""
     from quorate.report.text.verdicts import report
+    from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND
 
     # Scripts search for words such as "deadlock", which the table of a success also has.
     is_brief = result.code is TlcExit.SUCCESS and not arguments.shows_coverage
@@ -190,6 +191,8 @@ def _print_verdict(
     if arguments.asks_depth_first and not arguments.simulates:
         assumption = f", {verdict.assumption}" if verdict.assumes_view else ""
         text += f"\nnote: `StateDeque` has no effect: the search was breadth-first{assumption}"
+        if any(result.kind == POSTCONDITION_KIND for result in verdict.properties):
+            text += "\nnote: the postcondition has the diameter of that search; a depth-first one may go deeper"
     console.print_result("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
 
 

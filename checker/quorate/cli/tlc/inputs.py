@@ -34,7 +34,8 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
         raise BadConfiguration(message, None, f"add `-config {Path(path).name}` to use the one in the module's file")
     request = Request(path, config, libraries, invariants=arguments.invariants, deadlock=arguments.checks_deadlock)
     seed = fresh_seed() if arguments.seed is None else arguments.seed
-    model = ModuleInstance(replace(request, seed=seed, simulates=arguments.simulates, replaces_tlc=True))
+    request = replace(request, seed=seed, simulates=arguments.simulates, asks_depth_first=arguments.asks_depth_first)
+    model = ModuleInstance(replace(request, replaces_tlc=True))
     if model.name != (name := Path(path).stem):
         raise BadModule(f"`{path}` has the module `{model.name}`, so TLC refuses it", None, f"name it `{name}`")
     read_files = [source.name for source in model.module.sources]

@@ -40,6 +40,7 @@ class Host:
         code = "\n".join([_users_code(modules, config), *request.invariants])
         self._access = AccessPolicy(request, code)
         self._request = request
+        self.asks_depth_first = request.asks_depth_first
         self.may_draw = "Random" in code
         self.may_read_logs = Effect.READ_LOG.value in code
         mode = "simulate" if request.simulates else "bfs"

@@ -65,10 +65,13 @@ class Postconditions:
         if census.frontier and census.states - census.frontier != census.depth and not has_final_depth:
             self.results = [replace(result, message=_AFTER_EXIT) for result in self.results]
             return
-        statistics = Function(diameter=census.depth + 1, worker=0)  # only those that are known to have TLC's value
+        config = self._model.config
+        statistics = Function(worker=0)  # only those that are known to have TLC's value
+        if not (config.symmetry and config.view):  # TLC's view of a permuted state has the level 1
+            statistics["diameter"] = census.depth + 1
         if not may_exit:
             statistics["queue"] = 0
-        if not census.frontier and not self._model.config.symmetry:
+        if not census.frontier and not config.symmetry:
             statistics["distinct"] = census.states
         self._host.statistics = statistics
         results = [*map(self._evaluate, self.results)]
