@@ -307,8 +307,8 @@ def test_a_depth_first_queue_with_a_view_needs_a_postcondition(tlc: Tlc) -> None
 def test_a_depth_first_queue_leaves_the_diameter_open_if_runs_go_on_after_an_exit(
     last: int, code: int, tlc: Tlc
 ) -> None:
-    add_to_module(f"Fork == step' \\in IF step = 0 THEN {{1, 2}} ELSE {{step + 2}} \\cap 0..{last}")
-    add_to_module('End == step = 3 => TLCSet("exit", TRUE)\nAccepted == TLCGet("stats").diameter = 3')
+    fork = f"Fork == step' \\in IF step = 0 THEN {{1, 2}} ELSE {{step + 2}} \\cap 0..{last}\n"
+    add_to_module(fork + 'End == step = 3 => TLCSet("exit", TRUE)\nAccepted == TLCGet("stats").diameter = 3')
     config = "INIT Init NEXT Fork CONSTRAINT End POSTCONDITION Accepted CHECK_DEADLOCK FALSE"
     assert tlc("Stairs", config)[0] == 0
     assert tlc("-Dtlc2.tool.queue.IStateQueue=StateDeque Stairs", config)[0] == code

@@ -166,11 +166,17 @@ def test_a_postcondition_is_decided_if_the_state_that_exits_is_a_deepest_one(sec
 
 
 @pytest.mark.parametrize("limit", ['TLCGet("level") <= 3', 'TLCSet("exit", TLCGet("level") >= 3)'])
-def test_the_diameter_is_unknown_with_a_symmetry_and_a_view(limit):
+def test_the_diameter_is_unknown_with_a_symmetry(limit):
     text = "CONSTANT N\nVARIABLE x\nInit == x \\in N\nNext == x' \\in N \\ {x}\nSym == Permutations(N)\n"
     text += f'V == <<x, TLCGet("level")>>\nStop == {limit}\nPost == TLCGet("stats").diameter = 3\n'
     text += "-- CONSTANT N = {a, b} SYMMETRY Sym VIEW V CONSTRAINT Stop POSTCONDITION Post"
     assert statuses(verdict_of(text)) == {"Post": Status.UNKNOWN}
+
+
+def test_the_number_of_states_is_unknown_if_the_module_can_exit():
+    text = f'{COUNTER}Next == IF x = 0 THEN x\' \\in 1..2 ELSE TLCSet("exit", TRUE) /\\ UNCHANGED x\n'
+    text += 'Count == TLCGet("distinct") = 3\nDepth == TLCGet("diameter") = 2\n-- POSTCONDITION Count Depth'
+    assert statuses(verdict_of(text)) == {"Count": Status.UNKNOWN, "Depth": Status.HOLDS}
 
 
 def test_a_name_that_two_bases_define_matters_only_if_the_module_uses_it(quorate):

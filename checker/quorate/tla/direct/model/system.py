@@ -164,11 +164,11 @@ class System:
         A constraint also sees successors that are known. Only a view or the level can make it exit for one of them.
         """
         of_steps = [self.actions.statement, *(each.formula for each in self.constraints if each.is_of_steps)]
-        if any(n.code is Code.EXIT for n in walk_nodes(of_steps)):
+        if self.model.config.symmetry or any(n.code is Code.EXIT for n in walk_nodes(of_steps)):
             return False
         if self.has_level:
             return any(n.code is Code.OPAQUE and n.parts[0] is self.variables[-1] for n in self.view)
-        return not (self.model.config.view or self.model.config.symmetry)
+        return not self.model.config.view
 
     def depth_limit(self, *, has_deadlock: bool) -> str | None:
         """Return the formula that bounds the level, if the module reads the level only in upper bounds.

@@ -62,17 +62,15 @@ class Postconditions:
         TLC then stops after the steps from one state, but this search after those from all states of its depth.
         So TLC may get less far, unless there is only one such state, or a stored state that `has_final_depth` exits.
         """
-        if census.frontier and census.states - census.frontier != census.depth and not has_final_depth:
+        is_single_run = census.states - census.frontier == census.depth and not self._model.config.symmetry
+        if census.frontier and not (is_single_run or has_final_depth):
             self.results = [replace(result, message=_AFTER_EXIT) for result in self.results]
             return
-        config = self._model.config
         statistics = Function(worker=0)  # only those that are known to have TLC's value
-        if not (config.symmetry and config.view):  # TLC's view of a permuted state has the level 1
+        if not self._model.config.symmetry:  # TLC may merge other states
             statistics["diameter"] = census.depth + 1
-        if not may_exit:
-            statistics["queue"] = 0
-        if not census.frontier and not config.symmetry:
-            statistics["distinct"] = census.states
+            if not may_exit:
+                statistics.update(distinct=census.states, queue=0)
         self._host.statistics = statistics
         results = [*map(self._evaluate, self.results)]
         self._host.statistics = None
