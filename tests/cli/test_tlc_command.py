@@ -299,7 +299,24 @@ def test_a_depth_first_queue_with_a_view_needs_a_postcondition(tlc: Tlc) -> None
     assert code == 255 and "Q0712" in output
     code, output = tlc(words, f"{config} POSTCONDITION Accepted")
     assert code == 0 and "breadth-first, assuming that `VIEW Parity` hides nothing" in output
-    assert "the postcondition has the diameter of that search" in output
+    assert "the postcondition is about that search" in output
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    ("option", "step", "post"),
+    [
+        ("-nowarning", 'Circle /\\ (step < 9 \\/ TLCSet("exit", step = 1))', 'TLCGet("diameter") = 4'),
+        ("-nowarning", "Circle /\\ (step < 9 \\/ TLCSet(1, 1))", "TLCGet(1) = 0"),
+        ("-Dtlc2.tool.queue.IStateQueue=StateDeque", "Circle", 'TLCGet("distinct") = 4'),
+    ],
+)
+def test_an_option_that_can_change_a_postcondition_in_tlc_gives_no_success(
+    option: str, step: str, post: str, tlc: Tlc
+) -> None:
+    add_to_module(f"ASSUME TLCSet(1, 0)\nMove == {step}\nPost == {post}")
+    config = "INIT Init NEXT Move POSTCONDITION Post"
+    assert (tlc("Stairs", config)[0], tlc(f"{option} Stairs", config)[0]) == (0, 255)
 
 
 @pytest.mark.compiler

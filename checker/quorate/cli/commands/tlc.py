@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from quorate.check.modules import ModuleInstance
     from quorate.search.progress import OnProgress
     from quorate.tla.direct.search.stored_states import StoredStates
+    from quorate.tla.resolve.expressions import Definition, Expr
 
 
 class _RawCommand(click.Command):
@@ -124,6 +125,9 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
 def _refuse_unfit_options(arguments: TlcArguments, model: ModuleInstance) -> None:
     """Raise SpecError if an option cannot do for this configuration what it does in TLC."""
     config = model.module.model.config
+    if not arguments.shows_warnings and (write := _find_write_in_steps(model)):
+        message = "with `-nowarning`, TLC may evaluate this call more often, so it is not supported"
+        raise errors.Unsupported(message, write.span, "delete `-nowarning`")
     if arguments.simulates:
         if not model.module.has_behaviour:
             hint = "add `SPECIFICATION`, or `INIT` and `NEXT`"
@@ -131,6 +135,16 @@ def _refuse_unfit_options(arguments: TlcArguments, model: ModuleInstance) -> Non
     elif arguments.asks_depth_first and config.view and not config.postcondition:
         message = f"`StateDeque` can change which states `VIEW {config.view.text}` hides, and is not supported with it"
         raise usage_error("Q0712", message, "delete the option to search breadth-first, or delete the view")
+
+
+def _find_write_in_steps(model: ModuleInstance) -> Expr | Definition | None:
+    """Return a call in the specification that changes a register or a file."""
+    from quorate.tla.direct.model.effects import is_write
+    from quorate.tla.resolve.expressions import walk_reachable
+
+    resolved = model.module.model
+    words = filter(None, (resolved.config.specification, resolved.config.init, resolved.config.next))
+    return next(filter(is_write, walk_reachable([resolved.formula_named(word).expr for word in words])), None)
 
 
 def _search(
@@ -192,7 +206,7 @@ def _print_verdict(
         assumption = f", {verdict.assumption}" if verdict.assumes_view else ""
         text += f"\nnote: `StateDeque` has no effect: the search was breadth-first{assumption}"
         if any(result.kind == POSTCONDITION_KIND for result in verdict.properties):
-            text += "\nnote: the postcondition has the diameter of that search; a depth-first one may go deeper"
+            text += "\nnote: the postcondition is about that search; a depth-first one may give it another value"
     console.print_result("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
 
 

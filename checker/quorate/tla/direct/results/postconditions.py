@@ -69,7 +69,7 @@ class Postconditions:
         statistics = Function(worker=0)  # only those that are known to have TLC's value
         if not self._model.config.symmetry:  # TLC may merge other states
             statistics["diameter"] = census.depth + 1
-            if not may_exit:
+            if not (may_exit or self._host.asks_depth_first):
                 statistics.update(distinct=census.states, queue=0)
         self._host.statistics = statistics
         results = [*map(self._evaluate, self.results)]
