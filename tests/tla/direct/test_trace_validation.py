@@ -179,6 +179,14 @@ def test_the_number_of_states_is_unknown_if_the_module_can_exit():
     assert statuses(verdict_of(text)) == {"Count": Status.UNKNOWN, "Depth": Status.HOLDS}
 
 
+def test_a_register_is_unknown_with_a_symmetry():
+    text = "CONSTANTS a, b\nVARIABLE x\nASSUME TLCSet(1, 0)\nInit == x \\in {a, b}\nSym == Permutations({a, b})\n"
+    text += "Next == UNCHANGED x /\\ (x = b => TLCSet(1, 1))\nPost == TLCGet(1) = 1\n"
+    text += "-- CONSTANTS a = a b = b POSTCONDITION Post"
+    assert statuses(verdict_of(text)) == {"Post": Status.HOLDS}
+    assert statuses(verdict_of(text + " SYMMETRY Sym")) == {"Post": Status.UNKNOWN}
+
+
 def test_a_name_that_two_bases_define_matters_only_if_the_module_uses_it(quorate):
     text = "EXTENDS SequencesExt, First, Second\nVARIABLE x\nInit == x = Both(1, 2)\nNext == x' = {}\n"
     text += "++ First\nRemove(a, b) == a\nBoth(a, b) == Remove(a, b)\n++ Second\nBoth(a) == a"

@@ -38,6 +38,7 @@ from quorate.verdict import ActionCount, Census, PropertyResult, Status, Step, T
 
 ENGINE = "interpreter"
 _NOTE = "the steps use registers, random values or files, so the search is slow: it has one thread and no symmetry"
+_WITH_SYMMETRY = "not checked: TLC takes other steps with a `SYMMETRY`, so its registers can differ; remove it"
 
 
 class _Visit(NamedTuple):
@@ -87,7 +88,9 @@ class OrderedSearch:
         reach = extent_after_errors(search_extent(answer, replace(self._options, depth=None)), results)
         verdict = with_view(with_safety_results(verdict, results, reach, self._statistics(answer)), self._system)
         verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
-        if self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
+        if self._config.symmetry:
+            post.leave_open(_WITH_SYMMETRY)
+        elif self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
             post.evaluate(verdict.census, self._find_deepest_run, may_exit=has_exited)
         return mark_if_violated(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
 

@@ -64,7 +64,7 @@ class Postconditions:
         """
         is_single_run = census.states - census.frontier == census.depth and not self._model.config.symmetry
         if census.frontier and not (is_single_run or has_final_depth):
-            self.results = [replace(result, message=_AFTER_EXIT) for result in self.results]
+            self.leave_open(_AFTER_EXIT)
             return
         statistics = Function(worker=0)  # only those that are known to have TLC's value
         if not self._model.config.symmetry:  # TLC may merge other states
@@ -81,6 +81,9 @@ class Postconditions:
                 for result in results
             ]
         self.results = results
+
+    def leave_open(self, reason: str) -> None:
+        self.results = [replace(result, message=reason) for result in self.results]
 
     def _evaluate(self, result: PropertyResult) -> PropertyResult:
         try:
