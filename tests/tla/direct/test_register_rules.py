@@ -74,6 +74,9 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
             "RECURSIVE R(_)\nR(n) == IF n = 0 THEN TLCSet(1, 1) ELSE <<TRUE, R(n - 1)>>[1]\nI == R(x)\n-- INVARIANT I",
         ),
         ("Assert(x < 5, TLCSet(1, 1))", ""),
+        ("LET Both(p) == IF p THEN p ELSE FALSE IN Both(x >= 0 \\/ TLCSet(1, 7))", ""),
+        ('LET Both(p) == ~~p /\\ p IN Both(x >= 0 \\/ TLCSet("exit", TRUE))', ""),
+        ("TLCSet(3, {s \\in SUBSET {1} : TLCGet(2) = 3})", ""),
         ("LET Test(m) == Assert(x < 5, m) IN Test(TLCSet(1, 1))", ""),
         ("DOMAIN [i \\in 1..3 |-> TLCSet(1, 1)] = 1..3", ""),
         ("LET First(a) == <<TRUE, a>>[1] IN First(TLCSet(1, 1))", ""),
@@ -136,10 +139,11 @@ def test_no_translation_skips_a_printed_assertion(invariant, tmp_path, capsys):
         'PrintT(Assert(TLCGet("config") = [mode |-> "bfs", deadlock |-> FALSE, worker |-> 1], "no"))',
         'LET Show(Op(_)) == PrintT(Op(TLCGet("config"))) IN Show(LAMBDA c : Assert("seed" \\notin DOMAIN c, "no"))',
         'Print(Assert(JavaTime < 0, "no"), TLCGet("config")).mode = "bfs"',
+        "LET f[i \\in 0..1] == IF i = 0 THEN TLCGet(1) ELSE f[0] IN TLCSet(2, f)",
         '(IF TRUE THEN TLCGet("config") @@ [seed |-> 0] ELSE TLCGet("config")).seed = 0',
     ],
 )
-def test_an_assumption_about_a_whole_record_does_not_pass(assumption, tlc):
+def test_an_assumption_that_may_differ_from_tlc_does_not_pass(assumption, tlc):
     assert tlc("TRUE", more=f"ASSUME {assumption}")[0] == 255
 
 

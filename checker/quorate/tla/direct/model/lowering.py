@@ -138,7 +138,9 @@ class Lowering:
             case Op.CALL if isinstance(e.data, Definition) and e.data.span is None and e.data.name in PRINTING:
                 return self._lower_print(e, env)
             case Op.CALL:
-                return self.lower_call(self.resolve_operator(e, env), [self.lower_argument(arg, env) for arg in e.args])
+                operator, arguments = self.resolve_operator(e, env), [self.lower_argument(arg, env) for arg in e.args]
+                self.values.update(each for each in arguments if isinstance(each, Node))  # TLC may keep their values
+                return self.lower_call(operator, arguments)
             case Op.UNSUPPORTED if isinstance(e.data, UntranslatedLevel):
                 return g.node(Code.OPAQUE, self.level_variable())  # no formula can assign it
             case Op.UNSUPPORTED if isinstance(e.data, UntranslatedEffect) and self._effects:
