@@ -103,6 +103,8 @@ def test_an_error_beside_an_unprintable_item_counts(item, tlc):
         '"depth" \\notin DOMAIN TLCGet("config")',
         'LET key == "stats" IN (TLCGet(key) @@ [generated |-> 0]).generated = 0',
         "{[a |-> 1], [a |-> TRUE]} = {[a |-> 1]}",
+        "\\E S \\in {{s \\in SUBSET {1} : TLCGet(2) = 3}} : TLCSet(2, 1) /\\ {} \\in S",
+        "{} \\in <<{s \\in SUBSET {1} : TLCGet(2) = 3}, TLCSet(2, 1)>>[1]",
         'PrintT(Assert((TLCGet("stats") @@ [generated |-> 0]).generated = 0, "differs"))',
         'LET s == TLCGet("stats") IN (s @@ [generated |-> 0]).generated = 0',
     ],

@@ -42,6 +42,7 @@ class Host:
         self._request = request
         self.asks_depth_first = request.asks_depth_first
         self.may_draw = "Random" in code
+        self.may_set_registers = Effect.SET.value in code
         self.may_read_logs = Effect.READ_LOG.value in code
         mode = "simulate" if request.simulates else "bfs"
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)

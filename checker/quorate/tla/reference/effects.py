@@ -10,7 +10,7 @@ from typing import Any
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.json_values import write_json
 from quorate.tla.effects.operators import CONVERSIONS, RECORD_KEYS, SETTINGS_KEY, Effect
-from quorate.tla.errors import Refusal, Undefined, Unsupported
+from quorate.tla.errors import Refusal, Undefined
 from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import LazySet, check_size, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import NOW, VOLATILE, Machine, Rule, compile_unsupported, with_arity, with_place
@@ -110,24 +110,10 @@ def read_field_of_tlc(m: Machine, selection: Term, field: Code, frame: Frame) ->
 
 def _set_rule(m: Machine, t: Term, loose: bool) -> Code:
     """Compile `TLCSet`. Without a host it is just true, because nothing can read a register."""
-    if m.host is None:
-        return lambda frame: True
-    store = _with_host(_tlc_set)(m, t, loose)
-
-    def run(frame: Frame) -> Any:
-        outer, m.reads = m.reads, 0  # so that `_tlc_set` sees what its operands read
-        try:
-            return store(frame)
-        finally:
-            m.reads |= outer
-
-    return run
+    return _with_host(_tlc_set)(m, t, loose) if m.host else lambda frame: True
 
 
 def _tlc_set(m: Machine, host: Host, key: Value, value: Value) -> bool:
-    if m.reads & ~VOLATILE and isinstance(value, frozenset | tuple | Function):
-        message = "this stores a set or a function that reads a register, which TLC may evaluate only later"
-        raise Unsupported(message, None, "fix the register's value first, as in `\\E old \\in {TLCGet(1)} : …`")
     m.reads |= VOLATILE
     if type(key) is int:
         m.use_register(key, is_changed=key not in host.registers or not is_same(host.registers[key], value))

@@ -21,6 +21,7 @@ from quorate.tla.reference.machine import (
     with_arity,
     with_place,
     with_uncertain_errors,
+    without_registers,
 )
 from quorate.tla.reference.sets import binder_frames, cartesian_product, compile_sorted_elements, contains
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -226,7 +227,7 @@ def _compile_function(m: Machine, t: Term, loose: bool) -> Code:
     count = len(domains)
     if not loose or t.scope.module.in_library:
         frames = binder_frames(m, t)
-        code = with_uncertain_errors(m.compile(body))
+        code = with_uncertain_errors(without_registers(m, t, m.compile(body)))
         return lambda frame: make_function(
             {each[-1] if count == 1 else each[-count:]: code(each) for each in frames(frame)}
         )
@@ -241,7 +242,10 @@ def _compile_function(m: Machine, t: Term, loose: bool) -> Code:
                 cell = cells[exact] = Cell(body, (*frame, key) if count == 1 else frame + key)
             return cell.get(m, False)
 
-        return LazyFunction(sets[0](frame) if count == 1 else cartesian_product(m, *[each(frame) for each in sets]), at)
+        return LazyFunction(
+            sets[0](frame) if count == 1 else cartesian_product(m, *[each(frame) for each in sets]),
+            without_registers(m, t, at),
+        )
 
     return unlisted
 

@@ -30,7 +30,14 @@ from quorate.tla.reference.lazy_sets import (
     incomparable_error,
     wrong_kind_error,
 )
-from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place, with_uncertain_errors
+from quorate.tla.reference.machine import (
+    Machine,
+    Rule,
+    with_arity,
+    with_place,
+    with_uncertain_errors,
+    without_registers,
+)
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import Function, entries, has_key, is_same, make_function, mixes_kinds
 
@@ -381,7 +388,7 @@ def _compile_interval(m: Machine, t: Term, loose: bool) -> Code:
 
 def _compile_filter(m: Machine, t: Term, loose: bool) -> Code:
     items = m.compile_set(t.parts[0], True)
-    test = m.compile_test(t.parts[-1])
+    test = without_registers(m, t, m.compile_test(t.parts[-1]))
     size = _demanded_size(m, t)
 
     def run(frame: Frame) -> AnySet:
