@@ -103,6 +103,8 @@ def test_an_error_beside_an_unprintable_item_counts(item, tlc):
         '"depth" \\notin DOMAIN TLCGet("config")',
         'LET key == "stats" IN (TLCGet(key) @@ [generated |-> 0]).generated = 0',
         "{[a |-> 1], [a |-> TRUE]} = {[a |-> 1]}",
+        "DOMAIN [i \\in {1} |-> TLCSet(2, 7)] = {1} /\\ TLCGet(2) = 3",
+        "(CHOOSE s \\in {{1}, {1, 2}} : s = {1} \\/ ~TLCSet(2, 7)) = {1} /\\ TLCGet(2) = 7",
         "\\E S \\in {{s \\in SUBSET {1} : TLCGet(2) = 3}} : TLCSet(2, 1) /\\ {} \\in S",
         "{} \\in <<{s \\in SUBSET {1} : TLCGet(2) = 3}, TLCSet(2, 1)>>[1]",
         'PrintT(Assert((TLCGet("stats") @@ [generated |-> 0]).generated = 0, "differs"))',
@@ -142,6 +144,7 @@ def test_no_translation_skips_a_printed_assertion(invariant, tmp_path, capsys):
         'LET Show(Op(_)) == PrintT(Op(TLCGet("config"))) IN Show(LAMBDA c : Assert("seed" \\notin DOMAIN c, "no"))',
         'Print(Assert(JavaTime < 0, "no"), TLCGet("config")).mode = "bfs"',
         "LET f[i \\in 0..1] == IF i = 0 THEN TLCGet(1) ELSE f[0] IN TLCSet(2, f)",
+        "1 \\in {i \\in 1..2000 : i = 1 \\/ TLCSet(2, 7)} /\\ TLCGet(2) = 3",
         '(IF TRUE THEN TLCGet("config") @@ [seed |-> 0] ELSE TLCGet("config")).seed = 0',
     ],
 )
@@ -244,6 +247,11 @@ def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
 )
 def test_a_listed_union_and_a_drawn_constant_get_the_warning(text, tmp_path, capsys):
     assert run(["tlc", written(tmp_path, f"VARIABLE x\n{text}")]) == 255 and "Q1113" in capsys.readouterr().err
+
+
+def test_an_assumption_can_set_registers_in_a_loop(tlc):
+    more = "Clear(i) == TLCSet(i, i)\nASSUME \\A i \\in 3..5 : IF i = 4 THEN TRUE ELSE Clear(i)"
+    assert tlc("TRUE", "TLCGet(3) + TLCGet(5) = 8", more)[0] == 0
 
 
 def test_a_printed_field_of_the_settings_is_evaluated(tlc):

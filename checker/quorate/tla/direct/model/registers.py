@@ -14,10 +14,34 @@ from quorate.source import Span
 from quorate.tla.direct.model.graph import Code, Node, walk_nodes
 from quorate.tla.effects.operators import Effect
 from quorate.tla.errors import Unsupported, UntranslatedEffect
-from quorate.tla.resolve.expressions import Expr, Op, walk_reachable
+from quorate.tla.resolve.expressions import Definition, Expr, Op, walk_reachable
 
 ALL_REGISTERS_KEY = "all"
 _HINT = "keep a flag or a maximum, as in `IF n > TLCGet(1) THEN TLCSet(1, n) ELSE TRUE`, for a `POSTCONDITION` to read"
+_CONNECTIVES = frozenset({Op.AND, Op.OR, Op.NOT, Op.IMPLIES, Op.IF})
+
+
+def refuse_updates_in_values(formulas: Iterable[Expr]) -> None:
+    """Raise Unsupported unless each `TLCSet` of some assumptions or postconditions is in their plain formulas.
+
+    Within a value, TLC evaluates other parts than Quorate.
+    """
+    todo, seen = [*formulas], set[Expr]()
+    while todo:
+        if (e := todo.pop()) in seen:
+            continue
+        seen.add(e)
+        values = e.args
+        if e.op in _CONNECTIVES:
+            todo, values = [*todo, *e.args], ()
+        elif e.op in (Op.FORALL, Op.EXISTS):
+            todo, values = [*todo, e.args[-1]], e.args[:-1]
+        elif e.op is Op.CALL and isinstance(e.data, Definition):
+            todo.append(e.data.body)
+        for part in walk_reachable([*values]):
+            if isinstance(part, Expr) and isinstance(part.data, UntranslatedEffect) and part.data.effect is Effect.SET:
+                message = "this `TLCSet` is not supported within a value, since TLC may evaluate it at other times"
+                raise Unsupported(message, part.span, "write it as a conjunct")
 
 
 class RegisterCall(NamedTuple):

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from quorate.interpret.replay import span_place
 from quorate.tla.configuration import Word
+from quorate.tla.direct.model.registers import refuse_updates_in_values
 from quorate.tla.effects.host import Host, LogLine
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
 from quorate.tla.loading import LoadedModule
@@ -49,6 +50,7 @@ class Postconditions:
             raise BadConfiguration(message, word.span, "list it under `INVARIANT` or `PROPERTY`")
         if any(word.text == other.text for other in (*config.invariants, *config.properties)):
             raise BadConfiguration(f"`{word.text}` is in two sections", word.span, "delete one of them")
+        refuse_updates_in_values([formula.expr])
         span = formula.expr.data.span if isinstance(formula.expr.data, Definition) else None
         return PropertyResult(
             word.text, POSTCONDITION_KIND, Status.UNKNOWN, span_place(span or word.span), message=_NOT_CHECKED
