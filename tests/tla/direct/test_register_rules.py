@@ -103,6 +103,7 @@ def test_an_error_beside_an_unprintable_item_counts(item, tlc):
         '"depth" \\notin DOMAIN TLCGet("config")',
         'LET key == "stats" IN (TLCGet(key) @@ [generated |-> 0]).generated = 0',
         "{[a |-> 1], [a |-> TRUE]} = {[a |-> 1]}",
+        'LET Ap(F(_, _), v) == F(2, v) IN (CHOOSE p \\in {"u", "w"} : Ap(TLCSet, p)) = "u" /\\ TLCGet(2) = "w"',
         "DOMAIN [i \\in {1} |-> TLCSet(2, 7)] = {1} /\\ TLCGet(2) = 3",
         "(CHOOSE s \\in {{1}, {1, 2}} : s = {1} \\/ ~TLCSet(2, 7)) = {1} /\\ TLCGet(2) = 7",
         "\\E S \\in {{s \\in SUBSET {1} : TLCGet(2) = 3}} : TLCSet(2, 1) /\\ {} \\in S",
@@ -252,6 +253,13 @@ def test_a_listed_union_and_a_drawn_constant_get_the_warning(text, tmp_path, cap
 def test_an_assumption_can_set_registers_in_a_loop(tlc):
     more = "Clear(i) == TLCSet(i, i)\nASSUME \\A i \\in 3..5 : IF i = 4 THEN TRUE ELSE Clear(i)"
     assert tlc("TRUE", "TLCGet(3) + TLCGet(5) = 8", more)[0] == 0
+
+
+def test_assumptions_of_two_modules_cannot_set_registers(tmp_path, capsys):
+    text = "EXTENDS Second, Third\nVARIABLE x\nInit == x = 0\nNext == x' = x\nI == TLCGet(1) = 1\n-- INVARIANT I\n"
+    text += "++ First\nEXTENDS TLC\nASSUME TLCSet(1, 0)\n++ Second\nEXTENDS First\nASSUME TLCSet(1, 1)\n"
+    assert run(["tlc", written(tmp_path, text + "++ Third\nEXTENDS First")]) == 255
+    assert "assumptions of one module" in capsys.readouterr().err
 
 
 def test_a_printed_field_of_the_settings_is_evaluated(tlc):

@@ -20,7 +20,7 @@ from quorate.support.resource_limits import strict_guard
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
 from quorate.tla.direct.evaluator.interface import FlaggedPlaces, Kernel, NodeFlag, NoValue, open_runtime
 from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
-from quorate.tla.direct.model.registers import refuse_updates_in_values
+from quorate.tla.direct.model.registers import refuse_updates_in_several_modules, refuse_updates_in_values
 from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.ordered import OrderedSearch
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
@@ -66,6 +66,7 @@ class DirectCheck:
                 raise Unsupported('`TLCSet("exit", TRUE)` is not supported in an `ASSUME`', None, "delete it there")
             if host.may_set_registers:
                 refuse_updates_in_values(assumption.body for assumption in self._model.assumptions)
+                refuse_updates_in_several_modules(self._model.assumptions)
             self._effects = effects = EffectLowering(self._model, self.module.reference, host)
             self._system = System(self._model, request.without, effects) if self.module.has_behaviour or named else None
             self._postconditions = Postconditions(self.module, host, request.without)

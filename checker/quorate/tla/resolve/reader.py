@@ -170,9 +170,9 @@ class Reader(ABC):
                 if len(arguments) == count:
                     return Expr(op, tuple(arguments), span, scope.mapped if op is Op.ENABLED else data)
                 if not arguments:
-                    binders = tuple(Binder(each) for each in "abc"[:count])
-                    body = self.read_use(name, [Expr(Op.BOUND, (), span, each) for each in binders], scope, span)
-                    return Expr(Op.LAMBDA, (), span, Definition("LAMBDA", binders, lambda: body, span, True))
+                    return self._read_as_operator(name, count, scope, span)
+            case "TLCSet" if not arguments and _is_visible("TLCSet", scope):  # so that the rules for its calls see it
+                return self._read_as_operator(name, 2, scope, span)
             case "TLCGet" if [(each.op, each.data) for each in arguments] == [(Op.LITERAL, "level")]:
                 return unsupported_expr(UntranslatedLevel("`TLCGet` is not supported", span, HINTS["TLCGet"]))
             case str(word) if word in EFFECTS and len(arguments) == EFFECTS[word].arity and _is_visible(word, scope):
@@ -182,6 +182,12 @@ class Reader(ABC):
                 return _unknown_name_expr(word, scope, span)
         message = f"`{name}` does not take {plurals.count(len(arguments), 'argument')}"
         return unsupported_expr(BadModule(message, span, "correct the call"))
+
+    def _read_as_operator(self, name: str, count: int, scope: Scope, span: Span | None) -> Expr:
+        """Return a `LAMBDA` that calls a built-in operator with so many arguments."""
+        binders = tuple(Binder(each) for each in "abc"[:count])
+        body = self.read_use(name, [Expr(Op.BOUND, (), span, each) for each in binders], scope, span)
+        return Expr(Op.LAMBDA, (), span, Definition("LAMBDA", binders, lambda: body, span, True))
 
     def _read_operation(self, node: Node, scope: Scope) -> Expr:
         name = symbol_name(child(node, "symbol"))

@@ -38,10 +38,26 @@ def refuse_updates_in_values(formulas: Iterable[Expr]) -> None:
             todo, values = [*todo, e.args[-1]], e.args[:-1]
         elif e.op is Op.CALL and isinstance(e.data, Definition):
             todo.append(e.data.body)
-        for part in walk_reachable([*values]):
-            if isinstance(part, Expr) and isinstance(part.data, UntranslatedEffect) and part.data.effect is Effect.SET:
-                message = "this `TLCSet` is not supported within a value, since TLC may evaluate it at other times"
-                raise Unsupported(message, part.span, "write it as a conjunct")
+        if update := _find_update(values):
+            message = "this `TLCSet` is not supported within a value, since TLC may evaluate it at other times"
+            raise Unsupported(message, update.span, "write it as a conjunct")
+
+
+def refuse_updates_in_several_modules(assumptions: Iterable[Definition]) -> None:
+    """Raise Unsupported if assumptions of two files set registers. TLC repeats those of a module for each `EXTENDS`."""
+    spans = [each.span for each in assumptions if each.span and _find_update([each.body])]
+    for span in spans:
+        if span.source.name != spans[0].source.name:
+            message = "only the assumptions of one module can use `TLCSet`, since TLC may repeat some"
+            raise Unsupported(message, span, f"move this one to `{spans[0].source.name}`")
+
+
+def _find_update(formulas: Iterable[Expr]) -> Expr | None:
+    """Return a `TLCSet` that formulas can evaluate, or None."""
+    for e in walk_reachable([*formulas]):
+        if isinstance(e, Expr) and isinstance(e.data, UntranslatedEffect) and e.data.effect is Effect.SET:
+            return e
+    return None
 
 
 class RegisterCall(NamedTuple):
