@@ -146,6 +146,7 @@ def test_no_translation_skips_a_printed_assertion(invariant, tmp_path, capsys):
         'Print(Assert(JavaTime < 0, "no"), TLCGet("config")).mode = "bfs"',
         "LET f[i \\in 0..1] == IF i = 0 THEN TLCGet(1) ELSE f[0] IN TLCSet(2, f)",
         "1 \\in {i \\in 1..2000 : i = 1 \\/ TLCSet(2, 7)} /\\ TLCGet(2) = 3",
+        'DOMAIN TLCGet("all") = {1, 2}',
         '(IF TRUE THEN TLCGet("config") @@ [seed |-> 0] ELSE TLCGet("config")).seed = 0',
     ],
 )
@@ -260,6 +261,12 @@ def test_assumptions_of_two_modules_cannot_set_registers(tmp_path, capsys):
     text += "++ First\nEXTENDS TLC\nASSUME TLCSet(1, 0)\n++ Second\nEXTENDS First\nASSUME TLCSet(1, 1)\n"
     assert run(["tlc", written(tmp_path, text + "++ Third\nEXTENDS First")]) == 255
     assert "assumptions of one module" in capsys.readouterr().err
+
+
+def test_tlc_does_not_translate_a_module_whose_update_is_refused(tmp_path):
+    text = "VARIABLE x\nAp(F(_, _)) == F(-1, 0)\nASSUME Ap(TLCSet)\nInit == x = 0\nNext == x' = x\nI == x = 0\n"
+    path = written(tmp_path, text + "-- INVARIANT I")
+    assert (run(["tlc", path]), run(["check", path])) == (255, 0)
 
 
 def test_a_printed_field_of_the_settings_is_evaluated(tlc):

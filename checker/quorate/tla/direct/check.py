@@ -28,7 +28,7 @@ from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
 from quorate.tla.direct.results.verdicts import as_random_sample, mark_if_violated
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.walks.stepping import Stepper
-from quorate.tla.errors import Unsupported
+from quorate.tla.errors import UncheckedEffect, Unsupported
 from quorate.tla.loading import CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
@@ -65,12 +65,19 @@ class DirectCheck:
             if host.has_exited and self.module.has_behaviour:
                 raise Unsupported('`TLCSet("exit", TRUE)` is not supported in an `ASSUME`', None, "delete it there")
             if host.may_set_registers:
-                refuse_updates_in_values(assumption.body for assumption in self._model.assumptions)
-                refuse_updates_in_several_modules(self._model.assumptions)
+                self._check_updates_in_assumptions()
             self._effects = effects = EffectLowering(self._model, self.module.reference, host)
             self._system = System(self._model, request.without, effects) if self.module.has_behaviour or named else None
             self._postconditions = Postconditions(self.module, host, request.without)
         self.name = self._model.modules.root.name
+
+    def _check_updates_in_assumptions(self) -> None:
+        """Raise a Refusal if TLC may set other registers. In TLC's place, no translation may then ignore them."""
+        try:
+            refuse_updates_in_values(assumption.body for assumption in self._model.assumptions)
+            refuse_updates_in_several_modules(self._model.assumptions)
+        except Unsupported as error:
+            raise UncheckedEffect.of(error) if self._request.replaces_tlc else error from None
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:

@@ -10,7 +10,7 @@ from typing import Any
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.json_values import write_json
 from quorate.tla.effects.operators import CONVERSIONS, RECORD_KEYS, SETTINGS_KEY, Effect
-from quorate.tla.errors import Refusal, Undefined
+from quorate.tla.errors import Refusal, Undefined, Unsupported
 from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import LazySet, check_size, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import NOW, VOLATILE, Machine, Rule, compile_unsupported, with_arity, with_place
@@ -88,6 +88,8 @@ def _get_rule(m: Machine, t: Term, loose: bool) -> Code:
 def _tlc_get(m: Machine, host: Host, key: Value) -> Value:
     if key != SETTINGS_KEY:
         m.reads |= VOLATILE
+    if key == "all" and m.is_in_assumption:  # TLC may evaluate an assumption again, when more registers are set
+        raise Unsupported('`TLCGet("all")` is not supported in an assumption', None, "read the registers one by one")
     if key == "all":
         m.reads = -1  # the bits of all registers
     elif type(key) is int:
