@@ -147,6 +147,7 @@ def test_no_translation_skips_a_printed_assertion(invariant, tmp_path, capsys):
         "LET f[i \\in 0..1] == IF i = 0 THEN TLCGet(1) ELSE f[0] IN TLCSet(2, f)",
         "1 \\in {i \\in 1..2000 : i = 1 \\/ TLCSet(2, 7)} /\\ TLCGet(2) = 3",
         'DOMAIN TLCGet("all") = {1, 2}',
+        "TLCEval(TLCGet(1)) = 0",
         '(IF TRUE THEN TLCGet("config") @@ [seed |-> 0] ELSE TLCGet("config")).seed = 0',
     ],
 )

@@ -10,7 +10,17 @@ from quorate.tla.effects.operators import EFFECTS, RANDOM, WRITES
 from quorate.tla.effects.printing import describe_unprinted, format_line
 from quorate.tla.errors import EarlyRead, Forbidden, Refusal, TooLarge, Unsupported, unprintable_error
 from quorate.tla.reference.lazy_sets import LazyFunction, LazySet, wrong_kind_error
-from quorate.tla.reference.machine import AFTER, NOW, Cell, Machine, Rule, compile_unsupported, with_arity, with_place
+from quorate.tla.reference.machine import (
+    AFTER,
+    NOW,
+    Cell,
+    Machine,
+    Rule,
+    compile_unsupported,
+    with_arity,
+    with_place,
+    without_registers,
+)
 from quorate.tla.reference.scopes import InstanceVariable, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import PRINTING, State, make_function
@@ -19,6 +29,7 @@ Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
 
 TRANSPARENT = frozenset({"definition", "parameter", "let_in"})
 """The kinds of terms that stand for another term."""
+_CACHED_BY_TLC = ("TLCEval", "TLCCache")
 
 
 def compile_entry(m: Machine, t: Term) -> Entry:
@@ -159,6 +170,9 @@ def _compile_definition(m: Machine, t: Term, loose: bool) -> Code:
         return cell.get(m, loose)
 
     code = _compile_call(m, t, loose) if t.parts else cached
+
+    if t.path and t.path[-1][0] in _CACHED_BY_TLC and is_from_library(target):
+        code = without_registers(m, t, code)
 
     def mapped(frame: Frame) -> Any:
         m.reads |= NOW
