@@ -148,6 +148,7 @@ def test_no_translation_skips_a_printed_assertion(invariant, tmp_path, capsys):
         "1 \\in {i \\in 1..2000 : i = 1 \\/ TLCSet(2, 7)} /\\ TLCGet(2) = 3",
         'DOMAIN TLCGet("all") = {1, 2}',
         "TLCEval(TLCGet(1)) = 0",
+        "0 \\in UNION TLCEval({{TLCGet(1)}})",
         '(IF TRUE THEN TLCGet("config") @@ [seed |-> 0] ELSE TLCGet("config")).seed = 0',
     ],
 )
@@ -268,6 +269,11 @@ def test_tlc_does_not_translate_a_module_whose_update_is_refused(tmp_path):
     text = "VARIABLE x\nAp(F(_, _)) == F(-1, 0)\nASSUME Ap(TLCSet)\nInit == x = 0\nNext == x' = x\nI == x = 0\n"
     path = written(tmp_path, text + "-- INVARIANT I")
     assert (run(["tlc", path]), run(["check", path])) == (255, 0)
+
+
+def test_a_setting_does_not_hide_an_operator_that_tlc_caches(tlc):
+    more = "CONSTANT Op(_)\nASSUME Op({}) = 3\n-- CONSTANT Op <- TLCEval"
+    assert [tlc("TRUE", more=more.format(operand))[0] for operand in ("3", "TLCGet(2)")] == [0, 255]
 
 
 def test_a_printed_field_of_the_settings_is_evaluated(tlc):

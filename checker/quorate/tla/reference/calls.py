@@ -29,7 +29,6 @@ Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
 
 TRANSPARENT = frozenset({"definition", "parameter", "let_in"})
 """The kinds of terms that stand for another term."""
-_CACHED_BY_TLC = ("TLCEval", "TLCCache")
 
 
 def compile_entry(m: Machine, t: Term) -> Entry:
@@ -171,9 +170,6 @@ def _compile_definition(m: Machine, t: Term, loose: bool) -> Code:
 
     code = _compile_call(m, t, loose) if t.parts else cached
 
-    if t.path and t.path[-1][0] in _CACHED_BY_TLC and is_from_library(target):
-        code = without_registers(m, t, code)
-
     def mapped(frame: Frame) -> Any:
         m.reads |= NOW
         return m.now[target.key] if target.key in m.now else code(frame)
@@ -303,6 +299,7 @@ RULES: dict[str, Rule] = {
     "definition": _compile_definition,
     "parameter": _compile_parameter,
     "let_in": _compile_let,
+    "cached": lambda m, t, loose: without_registers(m, t, m.compile(t.parts[0], loose)),
     "bound": _compile_bound_name,
     "variable": _compile_variable,
     "literal": _compile_literal,
