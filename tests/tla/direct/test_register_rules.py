@@ -276,6 +276,10 @@ def test_a_setting_does_not_hide_an_operator_that_tlc_caches(tlc):
     assert [tlc("TRUE", more=more.format(operand))[0] for operand in ("3", "TLCGet(2)")] == [0, 255]
 
 
+def test_a_property_within_tlc_eval_is_checked_beside_a_register(tlc):
+    assert tlc("TRUE", more="P == TLCEval([](x < 2))\n-- PROPERTY P")[0] == 12
+
+
 def test_a_printed_field_of_the_settings_is_evaluated(tlc):
     code, output = tlc('PrintT(<<TLCGet("config").mode, x>>)')
     assert code == 0 and '<<"bfs", 2>>' in output

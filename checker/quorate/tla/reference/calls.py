@@ -52,11 +52,16 @@ def compile_entry(m: Machine, t: Term) -> Entry:
     return lambda frame: (body, home(frame) + arguments(frame))
 
 
-def unfold(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
-    """Follow calls, parameters and `LET` to the term that they stand for, and return it with its frame."""
+def unfold(m: Machine, t: Term, frame: Frame, *, enters_cached: bool = True) -> tuple[Term, Frame]:
+    """Follow calls, parameters and `LET` to the term that they stand for, and return it with its frame.
+
+    If it `enters_cached`, the term can be within a `TLCEval`, and then lacks the guard against registers.
+    """
+    if t.kind == "cached" and enters_cached:
+        t = t.parts[0]
     if t.kind not in TRANSPARENT or variable_key(m, t):
         return t, frame
-    return unfold(m, *compile_entry(m, t)(frame))
+    return unfold(m, *compile_entry(m, t)(frame), enters_cached=enters_cached)
 
 
 def argument_cells(m: Machine, t: Term, frame: Frame, seen: set[Term]) -> Iterator[Cell]:

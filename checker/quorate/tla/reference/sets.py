@@ -429,7 +429,7 @@ def _compile_big_union(m: Machine, t: Term, loose: bool) -> Code:
     whole = m.compile_set(t.parts[0])
 
     def run(frame: Frame) -> AnySet:
-        inner, home = unfold(m, t.parts[0], frame) if loose else (t, frame)
+        inner, home = unfold(m, t.parts[0], frame, enters_cached=False) if loose else (t, frame)
         if inner.kind == "finite_set_literal":
             return _union(m, *[m.compile_set(each, True)(home) for each in inner.parts])
         if inner.kind == "set_map":
