@@ -58,4 +58,4 @@ def test_a_limit_is_also_advised_if_the_time_ends_in_the_compiler(output, monkey
 def test_ci_shows_a_false_lemma_once_for_each_job(output) -> None:
     text = "spec S\nstate x: 0..20 = 0\naction up\n    x := min(x + 1, 20)\nlemma Low\n    x < 17\ninstance one\n"
     shown = output(text, "ci", "--jobs", "1")
-    assert shown.count("Key steps") == 2 and "only a lemma is violated" in shown
+    assert shown.count("* marks the key steps") == 2 and "only a lemma is violated" in shown
