@@ -12,6 +12,7 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event_text
 from quorate.search.check import check
+from quorate.source import SpecError
 from quorate.verdict import Assurance, Status, Verdict
 
 from tests.edits import replaced
@@ -290,17 +291,17 @@ instance one
 HANDLER = "on Ack\n        skip"
 
 
-@pytest.mark.parametrize("handler", ["", HANDLER])
 @pytest.mark.parametrize("network", ["reordering", "fifo"])
-def test_equal_messages_that_no_role_handles_wait_as_one_with_a_warning(network: str, handler: str) -> None:
-    text = REPLIES.format(network=network, handler=handler, claim="late <= 1")
-    assert bool(explored(text).violations) is bool(handler)
-    assert ("Q0818" in [each.code for each in loaded(text).warnings]) is not bool(handler)
+def test_a_ghost_update_counts_equal_messages_only_if_a_role_handles_them(network: str) -> None:
+    assert explored(REPLIES.format(network=network, handler=HANDLER, claim="late <= 1")).violations
+    with pytest.raises(SpecError, match="no role handles `Ack`"):
+        loaded(REPLIES.format(network=network, handler="", claim="late <= 1"))
 
 
 @pytest.mark.parametrize("handler", ["", HANDLER])
 def test_messages_that_wait_keep_their_order_if_a_role_handles_them(handler: str) -> None:
     text = REPLIES.format(network="fifo", handler=handler, claim="sent Done => sent Ack")
+    text = replaced(text, ("after Node.send Ack(n, m)\n    if n.writes >= 2\n        late := late + 1\n", ""))
     assert bool(explored(text).violations) is not bool(handler)
 
 

@@ -95,12 +95,20 @@ POPS = "spec Base\nstate s: Seq[0..2, Bool] = [true]\naction pop\n    require s 
 TAIL = "define tail(q in Seq[0..2, Bool]) = q\n"
 
 
-def test_a_declaration_that_takes_a_built_in_word_from_a_base_gets_a_warning(tmp_path):
+def error_codes(load, *arguments, **options):
+    try:
+        load(*arguments, **options)
+    except quorate.SpecError as error:
+        return [each.code for each in error.diagnostics]
+    return []
+
+
+def test_a_declaration_that_takes_a_built_in_word_from_a_base_is_an_error(tmp_path):
     for name, text in {"base": POPS, "one": f"spec One extends base\n{TAIL}", "two": "spec Two extends one\n"}.items():
         (tmp_path / f"{name}.spec").write_text(text)
     for name in ("one", "two"):
-        assert [each.code for each in quorate.load(tmp_path / f"{name}.spec").warnings].count("Q0218") == 1
-    assert "Q0218" not in [each.code for each in quorate.loads(POPS + TAIL).warnings]
+        assert error_codes(quorate.load, tmp_path / f"{name}.spec") == ["Q0817"]
+    assert not error_codes(quorate.loads, POPS + TAIL)
 
 
 def test_a_private_proof_cannot_take_a_built_in_word():
@@ -109,12 +117,12 @@ def test_a_private_proof_cannot_take_a_built_in_word():
 
 
 @pytest.mark.parametrize("word", OVERRIDABLE_FUNCTIONS)
-def test_each_function_that_a_spec_can_declare_gets_the_warning(tmp_path, word):
+def test_each_function_that_a_spec_can_declare_gets_the_error(tmp_path, word):
     base, own = replaced(POPS, ("tail", word)), replaced(TAIL, ("tail", word))
     (tmp_path / "base.spec").write_text(base)
     (tmp_path / "one.spec").write_text(f"spec One extends base\n{own}")
-    assert "Q0218" in [each.code for each in quorate.load(tmp_path / "one.spec").warnings]
-    assert "Q0218" not in [each.code for each in quorate.loads(base + own).warnings]
+    assert error_codes(quorate.load, tmp_path / "one.spec") == ["Q0817"]
+    assert not error_codes(quorate.loads, base + own)
 
 
 @pytest.mark.parametrize("word", ["ahead", "keys", "merge", "positions", "queued", "updated"])
@@ -214,14 +222,15 @@ def test_a_new_field_of_a_message_hides_no_field_of_the_node_in_a_base():
         ("state flag: Bool = any\ninitially Start\n    flag", 0),
     ],
 )
-def test_a_word_that_does_not_mean_its_declaration_gets_a_warning(text, count):
-    assert [each.code for each in quorate.loads(f"spec S\n{text}\n").warnings].count("Q0817") == count
+def test_a_word_that_does_not_mean_its_declaration_is_an_error(text, count):
+    assert error_codes(quorate.loads, f"spec S\n{text}\n") == ["Q0817"] * count
 
 
-def test_an_extension_is_warned_of_a_field_that_the_neighbour_hides():
+def test_an_extension_cannot_read_a_field_that_the_neighbour_hides():
     base = "spec Base\norder N\nrole N\n    durable next: N = self\n"
-    found = loaded("spec Main extends base\ninvariant Moved\n    forall n in N: n.next != n\n", base=base).warnings
-    assert [each.span.text for each in found if each.code == "Q0816"] == ["n.next"]
+    with pytest.raises(quorate.SpecError) as error:
+        loaded("spec Main extends base\ninvariant Moved\n    forall n in N: n.next != n\n", base=base)
+    assert [(each.code, each.span.text) for each in error.value.diagnostics] == [("Q0816", "n.next")]
 
 
 @pytest.mark.parametrize(
@@ -236,9 +245,8 @@ def test_an_extension_is_warned_of_a_field_that_the_neighbour_hides():
         ("roles", f"sort C\nrole C\n    {TAIL}", 0),
     ],
 )
-def test_a_word_that_changes_its_meaning_in_a_base_gets_a_warning(head, more, count):
+def test_a_word_that_changes_its_meaning_in_a_base_is_an_error(head, more, count):
     step = "    durable s: Seq[0..2, Bool] = [true]\n    action pop\n        s := tail(s)\n"
     roles = f"spec Roles\nsort A\nsort B\nrole A\n    {TAIL}{step}role B\n{step}"
     bases = {"pops": POPS, "own": f"spec Own\n{TAIL}", "both": POPS + TAIL, "roles": roles}
-    found = loaded(f"spec Main extends {head}\n{more}", **bases).warnings
-    assert [each.code for each in found].count("Q0218") == count
+    assert error_codes(loaded, f"spec Main extends {head}\n{more}", **bases) == ["Q0817"] * count

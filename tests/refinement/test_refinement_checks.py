@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.report.text.exploration import render_result
 from quorate.report.text.style import Style
+from quorate.source import SpecError
 from quorate.verdict import Assurance, Verdict
 
 from tests.edits import replaced
@@ -196,6 +197,9 @@ def test_abstract_liveness_is_checked_with_the_fair_steps_of_this_spec(fair: str
 
 
 @pytest.mark.parametrize("line", ["assuming no add\n        eventually true", "always eventually taken add"])
-def test_liveness_about_abstract_steps_is_left_out_with_a_warning(line: str) -> None:
-    found = loaded(halves(), COUNTER + f"    liveness Goes\n        {line}\n")
-    assert not found.spec.liveness and "Q0815" in [warning.code for warning in found.warnings]
+def test_liveness_about_abstract_steps_must_be_stated_again(line: str) -> None:
+    abstract = COUNTER + f"    liveness Goes\n        {line}\n"
+    with pytest.raises(SpecError, match="`Goes` of the abstract spec cannot be checked"):
+        loaded(halves(), abstract)
+    found = loaded(halves() + "    liveness Goes\n        eventually true\n", abstract)
+    assert [p.name for p in found.spec.liveness] == ["Goes"]

@@ -6,7 +6,8 @@ The page of a code has a title, an explanation, a `spec` block with exactly this
 repaired spec. For an error of the command line, it has a command in an `sh` block.
 
 The first two digits are the group: 01 syntax; 02 names; 03 types; 04 roles, networks and ghost state; 05 instances;
-06 undefined operations; 07 files, options and settings; 08 warnings; 09 proofs; 10 traces and histories; 11 TLA+.
+06 undefined operations; 07 files, options and settings; 08 likely mistakes; 09 proofs; 10 traces and histories;
+11 TLA+.
 """
 
 from __future__ import annotations

@@ -28,8 +28,6 @@ def lint_warnings(spec: ir.Spec) -> tuple[Diagnostic, ...]:
     parts = (
         *idle,
         _warn_of_crashes_without_effect,
-        _warn_of_shadowed_members,
-        _warn_of_merged_messages,
         _warn_of_many_byzantine_messages,
     )
     found = [diagnostic for part in parts for diagnostic in part(spec)]
@@ -58,32 +56,6 @@ def _warn_of_missing_parts(spec: ir.Spec) -> Iterator[Diagnostic]:
         yield _warning("Q0803", f"`{spec.name}` has no `reachable` property", spec.span, hint)
     if not spec.instances:
         yield _warning("Q0804", f"`{spec.name}` has no instance to explore", spec.span, "add an `instance` block")
-
-
-def _warn_of_shadowed_members(spec: ir.Spec) -> Iterator[Diagnostic]:
-    orders = {order.name for order in spec.orders}
-    for member in (*spec.variables, *spec.definitions):
-        role, _, name = member.name.rpartition(".")
-        if role not in orders or name not in ("next", "prev"):
-            continue
-        message = f"`n.{name}` is the neighbour of `n` in the order `{role}`, and never"
-        if member.span.source is spec.source:
-            yield _warning("Q0816", f"{message} this `{name}`", member.span, "rename it")
-            continue
-        uses = (part for part in walk_parts(spec) if isinstance(part, ir.Next if name == "next" else ir.Previous))
-        spans = (use.span for use in uses if use.type == t.Order(role))
-        for place in dict.fromkeys(span if span.source is spec.source else spec.span for span in spans):
-            yield _warning("Q0816", f"{message} the `{name}` that a base declares", place, "rename that declaration")
-
-
-def _warn_of_merged_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
-    handled = {action.message for action in spec.actions if action.kind == "on"}
-    for action in spec.actions:
-        counts_copies = action.sends_queued_message and spec.network_of(action.message).kind != "set"
-        if counts_copies and action.ghost_updates and action.message not in handled:
-            message = f"no role handles `{action.message}`, so equal ones that wait for a sync leave in one step"
-            hint = f"for a ghost update after each copy, give the receiver a handler `on {action.message}` with `skip`"
-            yield _warning("Q0818", message, action.span, hint)
 
 
 def _warn_of_many_byzantine_messages(spec: ir.Spec) -> Iterator[Diagnostic]:

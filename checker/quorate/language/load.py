@@ -13,11 +13,12 @@ from quorate.language.analyses.expanded_size import expanded_size_errors
 from quorate.language.elaborate.spec import elaborate, make_expression_elaborator
 from quorate.language.ir import Entries, Expr, OfSize, Refinement, Spec
 from quorate.language.lint import lint_warnings
+from quorate.language.misread import merged_message_errors, shadowed_member_errors
 from quorate.language.name_uses import NameUses
 from quorate.language.passes.sparse_maps.selection import has_sparse_maps, rewrite_expression, with_sparse_maps
-from quorate.language.refinement.abstract_specs import load_abstract_specs, unchecked_liveness_warnings
+from quorate.language.refinement.abstract_specs import load_abstract_specs, unchecked_liveness_errors
 from quorate.language.syntax.added_invariants import named_invariants, with_invariants
-from quorate.language.syntax.ambiguous_words import ambiguous_word_warnings
+from quorate.language.syntax.ambiguous_words import ambiguous_word_errors
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse, parse_expression, read_source
 from quorate.language.syntax.tree import File
@@ -86,17 +87,19 @@ def load_composed(
     syntax_errors = [each for each in problems if each.severity is Severity.ERROR]
     spec, errors = elaborate(file, network, uses, abstracts)
     errors += evaluation_size_errors(spec) if spec is not None else ()
+    if spec is not None and not (syntax_errors or errors or unloaded):
+        errors = (
+            *ambiguous_word_errors(file),
+            *shadowed_member_errors(spec),
+            *merged_message_errors(spec),
+            *unchecked_liveness_errors(spec, abstracts),
+        )
     if spec is None or syntax_errors or errors or unloaded:
         own_errors = sorted({*syntax_errors, *errors}, key=lambda diagnostic: diagnostic.order)
         assert own_errors or unloaded, "a part of the spec was left out without an error"
         raise SpecError((*unloaded, *(_with_extension_note(diagnostic, file) for diagnostic in own_errors)))
     spec = replace(spec, oversized=expanded_size_errors(spec))
-    all_warnings = (
-        *problems,
-        *ambiguous_word_warnings(file),
-        *lint_warnings(spec),
-        *unchecked_liveness_warnings(spec, abstracts),
-    )
+    all_warnings = (*problems, *lint_warnings(spec))
     return LoadedSpec(spec, tuple(warning for warning in all_warnings if _is_in_source(warning, file.source)))
 
 

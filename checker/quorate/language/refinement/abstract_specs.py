@@ -11,7 +11,7 @@ from quorate.language import ir
 from quorate.language.analyses.expanded_size import require_expandable
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.compose import Reader, base_file
-from quorate.source import Diagnostic, Risky, Severity, Source, SpecError
+from quorate.source import Diagnostic, Risky, Source, SpecError
 from quorate.support.nesting import stack_limit
 
 
@@ -60,12 +60,12 @@ def _load_abstract_spec(
         raise SpecError([replace(each, notes=(*each.notes, note)) for each in error.diagnostics]) from None
 
 
-def unchecked_liveness_warnings(spec: ir.Spec, abstracts: Mapping[str, ir.Spec]) -> Iterator[Diagnostic]:
-    """A warning for each liveness property of an abstract spec that cannot be checked through the mapping."""
+def unchecked_liveness_errors(spec: ir.Spec, abstracts: Mapping[str, ir.Spec]) -> Iterator[Diagnostic]:
+    """Yield an error for each liveness property of an abstract spec that is neither inherited nor stated again."""
+    stated = {p.name for p in spec.liveness}
     for refinement in spec.refinements:
         for p in abstracts[refinement.name].liveness:
-            if p.name not in refinement.inherited:
-                message = f"`{p.name}` of the abstract spec is not checked: it names steps, or needs ghost state here"
-                hint = "state it as a liveness property of this spec"
-                notes = (("it is declared here", p.span),)
-                yield Diagnostic("Q0815", message, refinement.span, hint, notes, severity=Severity.WARNING)
+            if p.name not in refinement.inherited and (name := p.name.rpartition(".")[2]) not in stated:
+                message = f"`{p.name}` of the abstract spec cannot be checked: it names steps, or needs ghost state"
+                hint = f"state it in this spec as `liveness {name}`"
+                yield Diagnostic("Q0815", message, refinement.span, hint, (("it is declared here", p.span),))

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.inherited_proofs import private_proof_index
 from quorate.language.syntax.visible_names import VisibleNames, declared_names
-from quorate.source import Diagnostic, Severity, Span
+from quorate.source import Diagnostic, Severity
 
 _TOLERATED = frozenset({"ahead", "keys", "merge", "positions", "queued", "updated"})
 """Specs of earlier releases may use these above the private proof that declares them, so that is only a warning.
@@ -22,8 +22,7 @@ _WORDS = _TOLERATED | {"any", "copies", "head", "moved", "reaches", "restart", "
 def captured_word_diagnostics(files: Sequence[s.File], visible: VisibleNames) -> Iterator[Diagnostic]:
     """Reports the words that have another meaning in the whole spec than at their own place.
 
-    `files` are those that the last one inherits. Its head gets the warnings about its bases, which would not be shown
-    at their own place.
+    `files` are those that the last one inherits. Its head gets the messages about its bases.
     """
     if _WORDS.isdisjoint(name.rpartition(".")[2] for name in visible.all_declared_names):
         return
@@ -42,17 +41,16 @@ def captured_word_diagnostics(files: Sequence[s.File], visible: VisibleNames) ->
         message = f"the declaration of `{use.text}` changes the meaning of this built-in word"
         if not now:
             message = f"`{use.text}` is not inherited, so a base gets the built-in word"
-            yield _warning(message, head or use.span, "inherit it, or declare it again", notes)
-        elif name in private and use.text not in _TOLERATED:
-            yield Diagnostic("Q0221", f"{message} above `private proof`", words[name].span, "rename it", notes)
+            yield Diagnostic("Q0817", message, head or use.span, "inherit it, or declare it again", notes)
+            continue
+        place = (words[name].span if words[name].span.source is last.source else head) or use.span
+        if name not in private:
+            yield Diagnostic("Q0817", f"{message} in a base", place, "rename it", notes)
+        elif use.text in _TOLERATED:
+            message += " above `private proof`"
+            yield Diagnostic("Q0218", message, place, "rename it", notes, severity=Severity.WARNING)
         else:
-            place = words[name].span if words[name].span.source is last.source else head
-            where = "above `private proof`" if name in private else "in a base"
-            yield _warning(f"{message} {where}", place or use.span, "rename it", notes)
-
-
-def _warning(message: str, span: Span, hint: str, notes: tuple[tuple[str, Span], ...]) -> Diagnostic:
-    return Diagnostic("Q0218", message, span, hint, notes, severity=Severity.WARNING)
+            yield Diagnostic("Q0221", f"{message} above `private proof`", words[name].span, "rename it", notes)
 
 
 def _built_in_word_uses(items: Iterable[s.Tree], roles: Sequence[str]) -> Iterator[tuple[s.Word | s.Name, list[str]]]:
