@@ -27,11 +27,11 @@ def quorate(capsys, monkeypatch, tmp_path):
 
 def test_each_report_has_the_open_run(quorate):
     code, printed = quorate("check late.spec --watch delay+7 --json=a.json --html a.html --sarif a.sarif")
-    assert code == 0 and "warning: a run may violate L" in printed and "delay: 1 → 2" in printed
-    assert "L may be violated" in Path("a.html").read_text() and '"ruleId": "open-run"' in Path("a.sarif").read_text()
+    assert code == 4 and "L may be violated" in printed and "delay: 1 → 2" in printed
+    assert "L may be violated" in Path("a.html").read_text() and '"ruleId": "unknown"' in Path("a.sarif").read_text()
     document = json.loads(Path("a.json").read_text())
     jsonschema.validate(document, json.loads((ROOT / "docs" / "verdict.schema.json").read_text()))
-    assert read_document(document)[0].open_runs[0].trace.watched
+    assert read_document(document)[0].doubts[0].trace.watched
     assert "misses the goal" in quorate("check late.spec --json --brief")[1]
 
 
@@ -39,20 +39,20 @@ def test_the_command_of_an_open_run_decides_it(quorate):
     Path("late.spec").write_text(f"spec Late{LATE}".replace("require not done", "require not done and delay <= 3000"))
     quorate("check late.spec --engine interpreter --set Count=9 --json=a.json")
     (verdict,) = read_document(json.loads(Path("a.json").read_text()))
-    assert verdict.open_runs[0].message.count("--set") == 1
-    code, printed = quorate(verdict.open_runs[0].message.partition("run: quorate ")[2] + " --engine interpreter")
+    assert verdict.doubts[0].message.count("--set") == 1
+    code, printed = quorate(verdict.doubts[0].message.partition("run: quorate ")[2] + " --engine interpreter")
     assert code == 0 and "holds on all fair runs" in printed and "may violate" not in printed
 
 
 @pytest.mark.slow
 @pytest.mark.every_commit
-def test_an_open_run_fails_a_build_that_denies_warnings(quorate):
+def test_an_open_run_fails_a_build_unless_the_baseline_lists_it(quorate):
     text = backoff("delay := delay + 1", "done := delay / 100 > 30", more="reachable Done\n    done")
     Path("late.spec").write_text(f"spec Late{text}")
     code, printed = quorate("ci late.spec")
-    assert code == 0 and "delay: 1 → 2" in printed
-    Path("quorate.toml").write_text("deny-warnings = true\n")
-    assert quorate("ci late.spec")[0] != 0
+    assert code == 4 and "delay: 1 → 2" in printed
+    Path("quorate.toml").write_text('baseline = ["late.spec:*:L"]\n')
+    assert quorate("ci late.spec")[0] == 0
 
 
 def test_the_late_stages_have_names_and_can_be_skipped(quorate, monkeypatch):

@@ -284,8 +284,8 @@ instance two
 """
 
 
-def test_the_verdict_line_shows_a_vacuous_property() -> None:
-    assert "L: vacuous: no fair run satisfies the assumptions" in answer(verdict_of(VACUOUS))[0]
+def test_a_property_without_a_fair_run_is_unknown() -> None:
+    assert answer(verdict_of(VACUOUS))[0].startswith("unknown: no fair run satisfies the assumptions")
 
 
 @pytest.mark.every_commit

@@ -139,7 +139,7 @@ def test_vacuous_properties_are_reported() -> None:
             ),
         )
     )
-    assert liveness(found).message == "vacuous: no fair run satisfies the assumptions"
+    assert liveness(found).message == "no fair run satisfies the assumptions" and found.outcome is Outcome.UNKNOWN
     found = verdict_of(
         replaced(LOCK, ("phase[p] == waiting leads", "phase[p] == waiting and phase[p] == inside leads"))
     )

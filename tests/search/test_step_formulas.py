@@ -52,12 +52,17 @@ def test_a_line_has_its_documented_meaning(fairness: str, lines: str, holds: boo
     assert (found.status, found.vacuous) == (Status.HOLDS if holds else Status.VIOLATED, False)
 
 
-def test_the_verdict_names_assumptions_that_no_fair_run_satisfies() -> None:
+def test_assumptions_that_no_fair_run_satisfies_leave_the_property_unknown() -> None:
     verdict = verdict_of(claiming("assuming n > old(n); assuming always eventually taken turn; eventually false"))
-    assert result(verdict, "L").message == "vacuous: no fair run satisfies the assumptions"
-    assert {"L assumes, from some point on: `n > old(n)`", "L assumes `always eventually taken turn`"} <= {
-        *verdict.notes
-    }
+    assert result(verdict, "L").message == "no fair run satisfies the assumptions"
+    assert result(verdict, "L").status is Status.UNKNOWN
+
+
+
+
+def test_the_verdict_names_the_assumptions_about_steps() -> None:
+    verdict = verdict_of(claiming("assuming n >= 0; assuming always eventually taken turn; eventually true"))
+    assert {"L assumes, from some point on: `n >= 0`", "L assumes `always eventually taken turn`"} <= {*verdict.notes}
 
 
 def test_a_counterexample_satisfies_the_assumptions_with_steps_of_the_spec() -> None:

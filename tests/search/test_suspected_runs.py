@@ -23,16 +23,16 @@ from tests.search.exploring import engine_named, first, result, spec_of, verdict
 
 pytestmark = pytest.mark.every_commit
 
-Answer = Enum("Answer", "VIOLATED UNKNOWN WARNING CLEAN")
-VIOLATED, UNKNOWN, WARNING, CLEAN = Answer
+Answer = Enum("Answer", "VIOLATED UNKNOWN CLEAN")
+VIOLATED, UNKNOWN, CLEAN = Answer
 
 
 def answer(text, engine="interpreter"):
-    """CLEAN: no run is shown. The three other answers have one."""
+    """CLEAN: no run is shown. The two other answers have one."""
     found = result(verdict_of(text, engine_named(engine), threads=1), "L")
     if found.trace is not None:
         return VIOLATED if found.status is Status.VIOLATED else UNKNOWN
-    return CLEAN if found.open_run is None else WARNING
+    return CLEAN
 
 
 BACKOFF = """
@@ -97,9 +97,9 @@ def test_numbers_can_grow_at_different_rates(total):
         ("delay > 100", CLEAN),
         ("delay > 1000000000", CLEAN),
         ("delay / 1000 > 1000", CLEAN),
-        ("delay > 1000 * total", WARNING),  # no recurrent set shows that these two stay enabled
-        ("delay % 1048576 == 0", WARNING),
-        ("delay / 1000000000 > 1000000000", WARNING),
+        ("delay > 1000 * total", UNKNOWN),  # no recurrent set shows that these two stay enabled
+        ("delay % 1048576 == 0", UNKNOWN),
+        ("delay / 1000000000 > 1000000000", UNKNOWN),
         ("delay == 1048576", VIOLATED),  # it is enabled only once
         ("delay % 3 == 0", VIOLATED),
         ("delay < total", VIOLATED),
@@ -122,7 +122,7 @@ def test_a_backoff_can_count_its_attempts_with_an_order():
 def test_a_run_whose_rounds_get_longer_is_shown():
     wait = "action wait\n    fair\n    require total > 0\n    total := total - 1"
     text = backoff("delay := delay * 2", "total := delay", more=wait)
-    assert answer(replaced(text, ("not done", "not done and total == 0"))) is WARNING
+    assert answer(replaced(text, ("not done", "not done and total == 0"))) is UNKNOWN
 
 
 @pytest.mark.parametrize("period", [5, 10, 45])
@@ -134,7 +134,7 @@ def test_a_loop_must_be_fair_for_a_whole_period(period):
 @pytest.mark.parametrize(
     ("clause", "expected"),
     [
-        ("eventually always done or delay > 20", WARNING),
+        ("eventually always done or delay > 20", UNKNOWN),
         ("eventually always done or delay < 20", VIOLATED),
         ("eventually always done or delay % 16 != 0", VIOLATED),
         ("delay > 20 leads to done", VIOLATED),
@@ -160,7 +160,7 @@ def test_each_choice_after_the_end_of_a_loop_is_tried(good):
 
 
 def test_a_choice_below_a_growing_number_keeps_that_number_small():
-    (run,) = verdict_of(backoff("pick jitter in 0..delay", "delay := 2 * delay + jitter")).open_runs
+    (run,) = verdict_of(backoff("pick jitter in 0..delay", "delay := 2 * delay + jitter")).doubts
     assert "for 7 rounds" in run.message
 
 
@@ -310,7 +310,7 @@ def test_the_steps_before_a_loop_keep_their_choices(test):
 
 def test_a_bound_that_cannot_be_lifted_refutes_no_run():
     text = replaced(ATTEMPTS, ("Count = 0..", "Count = -1.."), ("if ok", "if true"), (" or n > 20", ""))
-    assert answer(text) is answer(replaced(text, ("    timeouts <= 1\n", ""))) is WARNING
+    assert answer(text) is answer(replaced(text, ("    timeouts <= 1\n", ""))) is UNKNOWN
 
 
 def test_a_limit_on_sent_messages_hides_no_run():
@@ -318,7 +318,7 @@ def test_a_limit_on_sent_messages_hides_no_run():
     assert answer(replaced(RETRIES, *edits, ("timeouts <= 2", "messages <= 2"))) is VIOLATED
 
 
-@pytest.mark.parametrize(("stride", "expected"), [(3, VIOLATED), (9, WARNING)])
+@pytest.mark.parametrize(("stride", "expected"), [(3, VIOLATED), (9, UNKNOWN)])
 def test_a_replay_that_uses_up_an_order_refutes_no_run(stride, expected):
     order = ("type Count = 0..", "order Count from zero"), ("= 20", "= zero"), ("Count <= 22", "Count = 3")
     edits = ("if ok", "if true"), (" or n > 20", ""), ("        n := n + 1\n", "        n := n.next\n" * stride)
@@ -461,7 +461,7 @@ instance i
 
 @pytest.mark.parametrize(
     ("text", "expected"),
-    [(TWO_ELEMENTS, VIOLATED), (TWO_MESSAGES, WARNING), (IDLE_AT_FIRST, WARNING)],
+    [(TWO_ELEMENTS, VIOLATED), (TWO_MESSAGES, UNKNOWN), (IDLE_AT_FIRST, UNKNOWN)],
     ids=["step", "on", "idle"],
 )
 def test_a_replay_that_neglects_one_choice_refutes_no_run(text, expected, monkeypatch):
@@ -479,7 +479,7 @@ def test_a_finite_run_of_the_wider_system_is_replayed():
 @pytest.mark.parametrize("guard", ["exists k in seen: k % 20 == 0", "size(seen) > 12"])
 def test_a_set_of_numbers_can_end_a_loop_late(guard):
     more = f"state seen: Set[Count] = {{}}\n{rescue(guard)}"
-    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is WARNING
+    assert answer(backoff("delay := delay + 1", "seen := seen union {delay}", more=more)) is UNKNOWN
 
 
 UPLOAD = """
@@ -520,7 +520,7 @@ instance i
     ],
 )
 def test_a_run_past_an_observed_end_is_neither_refuted_nor_confirmed(clause):
-    assert answer(UPLOAD.format(clause)) is WARNING
+    assert answer(UPLOAD.format(clause)) is UNKNOWN
 
 
 @pytest.mark.parametrize(("more", "expected"), [("", {"Count"}), ("action put(a, b in Count)\n    total := a", set())])
@@ -540,7 +540,7 @@ def test_an_undefined_clause_does_not_hide_the_run_of_another(engine):
 
 
 def test_two_readings_of_an_order_do_not_both_refute_a_run():
-    assert answer(replaced(UPLOAD.format("eventually done"), ("require copied and", "require"))) is WARNING
+    assert answer(replaced(UPLOAD.format("eventually done"), ("require copied and", "require"))) is UNKNOWN
 
 
 def test_a_limit_of_zero_excludes_a_run_of_the_wider_system():
@@ -571,10 +571,9 @@ instance small
 """
 
 
-def test_a_run_with_more_faults_than_the_limit_is_a_warning():
-    verdict = verdict_of(RESTARTS)
-    assert verdict.outcome is Outcome.PASSED
-    assert verdict.open_runs[0].message.endswith("quorate check t.spec -i small --set crashes=3")
+def test_a_run_with_more_faults_than_the_limit_is_a_violation():
+    (violation,) = verdict_of(RESTARTS).failures
+    assert "needs crashes=3" in violation.message
     assert answer(replaced(RESTARTS, ("crashes <= 1", "crashes <= 3"))) is VIOLATED
 
 
@@ -671,7 +670,7 @@ instance i
 )
 def test_a_wider_run_is_replayed_with_its_copies_of_actions(edit):
     text = replaced(THIRD_START, edit)
-    assert (answer(text), answer(replaced(text, ("crashes <= 1", "crashes <= 2")))) == (WARNING, VIOLATED)
+    assert answer(text) is answer(replaced(text, ("crashes <= 1", "crashes <= 2"))) is VIOLATED
     assert answer(replaced(text, ("boots < 3", "boots < 4"))) is CLEAN
 
 
@@ -717,8 +716,8 @@ single role B
 )
 def test_a_message_to_another_node_refutes_no_wider_run(other, bound):
     text = other + replaced(THIRD_START, ("up := true", "up := true\n        send M to B")) + bound
-    (run,) = verdict_of(text).open_runs
-    assert "--set crashes=2" in run.message
+    (run,) = verdict_of(text).failures
+    assert "needs crashes=2" in run.message
     assert answer(replaced(text, ("crashes <= 1", "crashes <= 2"))) is VIOLATED
     assert answer(replaced(text, ("boots < 3", "boots < 4"))) is CLEAN
 
@@ -769,7 +768,7 @@ def test_an_unfair_wider_run_does_not_hide_a_real_one():
             crashes <= 1
             allow deadlock
         """
-    assert (answer(text), answer(replaced(text, ("crashes <= 1", "crashes <= 2")))) == (WARNING, VIOLATED)
+    assert (answer(text), answer(replaced(text, ("crashes <= 1", "crashes <= 2")))) == (UNKNOWN, VIOLATED)
     assert answer(replaced(text, ("boots < 3", "boots < 4"))) is CLEAN
 
 
@@ -811,7 +810,7 @@ def test_random_arithmetic_is_violated_only_if_its_run_misses_the_goal():
     for seed in range(300 if THOROUGH else 12):
         text, is_reached = random_counting(Random(seed))
         answers.append(answer(text))
-        assert answers[-1] in ((CLEAN, WARNING) if is_reached else (VIOLATED, UNKNOWN, WARNING)), text
+        assert answers[-1] in ((CLEAN, UNKNOWN) if is_reached else (VIOLATED, UNKNOWN)), text
     assert {VIOLATED, CLEAN} <= {*answers}
 
 
@@ -850,7 +849,7 @@ WITH_ORDER = (
 
 @pytest.mark.parametrize("edits", [(), [("timeout abort", "action abort\n    fair")], [("<= 100", "<= 5")], WITH_ORDER])
 def test_a_constraint_that_stops_a_loop_does_not_refute_it(edits):
-    assert answer(replaced(CONSTRAINED, *edits)) is WARNING
+    assert answer(replaced(CONSTRAINED, *edits)) is UNKNOWN
 
 
 def test_a_loop_that_ends_before_its_constraint_is_refuted():
@@ -886,7 +885,7 @@ def test_a_wider_run_is_open_if_the_bounds_cannot_be_lifted():
     branches = "".join(f"    if k == {n + 1}\n        k := {n}\n" for n in range(13))
     assert (
         answer(replaced(WEARING_OUT, ("liveness", f"state k: 0..13 = 0\naction sort_out\n{branches}liveness")))
-        is WARNING
+        is UNKNOWN
     )
 
 
@@ -895,13 +894,13 @@ def test_a_wider_run_is_open_if_its_replay_cannot_begin(part, monkeypatch):
     monkeypatch.setattr(UnboundedRunSearch, "find", lambda *_: None)
     with patch.object(find, part, side_effect=TooCostly):
         found = result(verdict_of(WEARING_OUT, engine_named("interpreter"), threads=1), "L")
-    assert "was not replayed" in found.open_run.message
+    assert "was not replayed" in found.message and found.status is Status.UNKNOWN
 
 
 def test_a_run_with_too_many_stops_hides_none_with_restarts():
     assert (
         answer(replaced(WEARING_OUT, ("Server = 1", "Server = 2"), ("fault crash", "fault crash\n    fault stop")))
-        is WARNING
+        is VIOLATED
     )
 
 
@@ -933,7 +932,7 @@ def test_a_wider_run_is_open_if_the_real_one_needs_more_sends():
             messages <= 2
             allow deadlock
         """
-    advice = result(verdict_of(text, engine_named("interpreter"), threads=1), "L").open_run.message
+    advice = result(verdict_of(text, engine_named("interpreter"), threads=1), "L").message
     assert answer(replaced(text, ("messages <= 2", f"messages <= {advice.rpartition('messages=')[2]}"))) is VIOLATED
 
 
@@ -952,7 +951,7 @@ def test_some_rounds_do_not_refute_a_loop_with_a_longer_period(more, formula, mo
     text = "type Count = 0..\nstate n: Count = 0\nstate bit: Bool = false\nstate done: Bool = false\n"
     text += "action tick\n    fair\n    require not done\n    n := n + 1\n"
     text += "action end\n    require n == 0\n    done := true\n"
-    assert answer(f"{text}{more}liveness L\n    {formula}\ninstance i\n    Count <= 3\n    allow deadlock") is WARNING
+    assert answer(f"{text}{more}liveness L\n    {formula}\ninstance i\n    Count <= 3\n    allow deadlock") is UNKNOWN
 
 
 @pytest.mark.parametrize(("guard", "expected"), [("n >= 100 and n < 100000", VIOLATED), ("n >= 100", CLEAN)])
@@ -996,7 +995,7 @@ def test_a_fair_step_that_ends_the_retries_refutes_their_loop(guard):
     assert answer(replaced(backoff("delay := delay + 1", more=rescue("delay > 20")), ("not done", guard))) is CLEAN
 
 
-@pytest.mark.parametrize(("reset", "expected"), [("", WARNING), ("\n    delay := 1", CLEAN)])
+@pytest.mark.parametrize(("reset", "expected"), [("", UNKNOWN), ("\n    delay := 1", CLEAN)])
 def test_a_loop_has_not_ended_if_it_can_begin_again_with_its_numbers(reset, expected):
     ask = f"action ask\n    fair\n    require done\n    done := false{reset}"
     text = backoff("done := delay > 30 and delay < 500", "delay := delay * 2", more=ask)

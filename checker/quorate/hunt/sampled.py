@@ -31,7 +31,7 @@ def run_sample_hunt(
 
 def accept_as_sample(verdict: Verdict, rounds: int, known: Collection[str]) -> Verdict:
     """The verdict of a hunt. It passes if the hunt has had all its rounds, and has only `known` violations."""
-    is_suspected = any(p.is_error for p in verdict.doubts)
+    is_suspected = bool(verdict.open_runs) or any(p.is_error for p in verdict.doubts)
     if verdict.cut not in ("", "states") or is_suspected or any(p.name not in known for p in verdict.failures):
         return verdict
     note = f"a hunt of at most {count(rounds, 'round')} proves nothing about the states that it has not seen"

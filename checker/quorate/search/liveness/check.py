@@ -36,7 +36,7 @@ from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.liveness.queries import FairRuns, FoundRun, GraphUnfinished, RunQuery, RunsOf, UndefinedFormula
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.results import LivenessResults, liveness_result, result_of_error, undecided_result
-from quorate.search.liveness.vacuity import contradiction_reason, dead_end_note, vacuity_reason
+from quorate.search.liveness.vacuity import dead_end_note, missing_run_reason, vacuity_reason
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.forecast import command_line
@@ -200,7 +200,7 @@ def _decide_on_graph(
 class _PropertyChecker:
     """Decides one property. `vacuous` has its clauses whose premise is never true.
 
-    If it holds only within the bounds, and has no open run, it gets an `obstacle`.
+    If it holds only within the bounds, it gets an `obstacle`.
     """
 
     confirmation: RunClassifier
@@ -277,7 +277,7 @@ class _PropertyChecker:
             return shown(suspected)
         result = self.result_without_violation(all_runs=False)
         if (open_run := unbounded_search.open_run(property_)) is not None:
-            return replace(result, open_run=shown(open_run))
+            return shown(open_run) if result.status is Status.HOLDS else replace(result, open_run=shown(open_run))
         if result.status is Status.HOLDS:
             self.obstacle = self.obstacle or self.diagnosis.find_unproved(property_, failure)
         return result
@@ -320,9 +320,11 @@ class _PropertyChecker:
         if stopped and not self.over_approx.has_headroom(property_.name, self.runs.states):
             used_up = self.diagnosis.find_used_up(self.property_, stopped[1])
             return undecided_result(property_, note_text(describe_used_up(used_up, self.confirmation.command)))
-        vacuous = vacuity_reason(self.runs, property_)
-        if vacuous and (why := contradiction_reason(self.runs, self.confirmation.steps.interpreter.spec, property_)):
+        if why := missing_run_reason(self.runs, self.confirmation.steps.interpreter.spec, property_):
+            if not self.has_all_runs_itself() and (bound := self.diagnosis.find_vacuous(property_, self.runs)):
+                why = note_text(why, describe_obstacle([property_.name], bound, self.confirmation.command))
             return undecided_result(property_, why)
+        vacuous = vacuity_reason(self.runs, property_)
         if not vacuous and (hidden := dead_end_note(self.runs, self.confirmation.steps.interpreter, property_)):
             self.notes.append(hidden)
         return self.vacuous_result(vacuous) if vacuous else _holding_result(property_, "", all_runs=all_runs)

@@ -36,7 +36,7 @@ from quorate.search.liveness.proving.abstraction.check import Failure
 from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.liveness.queries import FairRuns, FoundRun
 from quorate.search.liveness.replay import loop_from_state, unserved_groups
-from quorate.search.liveness.vacuity import quantifies_over_nothing, vacuity_reason
+from quorate.search.liveness.vacuity import missing_run_reason, quantifies_over_nothing, vacuity_reason
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
 from quorate.support.work import PER_SECOND, Meter
@@ -129,7 +129,8 @@ class Diagnosis:
                 steps = FairSteps.for_instance(graph.spec, decl)
                 spec = steps.interpreter.spec
                 with closing(graph.fair_runs(steps, runs_of)) as runs:
-                    if not vacuity_reason(runs, without_violation_tick(spec.liveness[0])):
+                    larger = without_violation_tick(spec.liveness[0])
+                    if not (vacuity_reason(runs, larger) or missing_run_reason(runs, spec, larger)):
                         return True
                     if runs.meets_bound(None) or not scope.bounds_only_stop_steps(spec, decl):
                         return None

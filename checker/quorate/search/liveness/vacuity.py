@@ -16,14 +16,11 @@ _MAX_STEPS = 12  # that a note names
 
 
 def vacuity_reason(runs: FairRuns, property_: ir.Liveness) -> str:
-    """Return why the property says nothing about these runs, or an empty text."""
+    """Return why the premises of the property are never true, or an empty text."""
     if all(clause.premise is not None and not runs.has_true_premise(clause) for clause in property_.clauses):
         if quantifies_over_nothing(runs, property_):
             return "vacuous: its `forall` has no element"
         return "vacuous: the left side of `leads to` is never true"
-    restricted = property_.assumed or property_.excluded
-    if restricted and not _has_fair_run(runs, property_):
-        return "vacuous: no fair run satisfies the assumptions"
     return ""
 
 
@@ -42,17 +39,15 @@ def _has_fair_run(runs: FairRuns, property_: ir.Liveness) -> bool:
     return any(runs.find(RunQuery(property_, None, within)) is not None for within in (False, True))
 
 
-def contradiction_reason(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) -> str:
-    """Return why there is no result if all fair runs repeat a fair step that is assumed to stop.
-
-    Otherwise return an empty text.
-    """
+def missing_run_reason(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) -> str:
+    """Return why there is no result if the assumptions of the property leave no fair run, or else an empty text."""
+    if not (property_.assumed or property_.excluded) or _has_fair_run(runs, property_):
+        return ""
     fair = {action.qualified for action in spec.actions if action.fairness and not is_recurrence_action(action)}
     both = [name for name in property_.excluded if name in fair]
-    if not both or _has_fair_run(runs, property_):
-        return ""
-    if not _has_fair_run(runs, replace(property_, excluded=tuple(n for n in property_.excluded if n not in fair))):
-        return ""
+    others = tuple(name for name in property_.excluded if name not in fair)
+    if not both or not _has_fair_run(runs, replace(property_, excluded=others)):
+        return "no fair run satisfies the assumptions"
     lines = " with ".join(f"`assuming no {name}`" for name in both)
     fact = f"{lines} contradicts the fairness of the same steps, so no run is left to check"
     return note_text(Note(NoteKind.ASSUMPTION, fact, "remove one of them"))

@@ -26,19 +26,19 @@ class ConfirmedRun:
 class RefutedRun:
     """A run that is shown with larger bounds to be impossible, unfair or no violation.
 
-    A run with faults that the instance rules out is refuted too. Other runs may still be real.
+    A run with faults that the design rules out is refuted too. Other runs may still be real.
     """
 
 
 class Evidence(IntEnum):
-    """The evidence for an open run. Correct specs can have the first two kinds, so those are warnings."""
+    """The evidence for an open run. Each makes the property unknown, unless it is then proved beyond the bounds."""
 
     REMOTE = 0
     """The real runs that were tried did not violate the property, but others that repeat the loop may."""
     POSSIBLE = 1
     """The run could not be followed to its end. A loop may end after a thousand rounds."""
     LIKELY = 2
-    """No guard seems to end the run, so the property is unknown."""
+    """No guard seems to end the run, so no further search or proof is tried."""
 
 
 @frozen

@@ -41,7 +41,7 @@ class BreakOffPoint(NamedTuple):
 
 class PropertySearch:
     """The searches for the property with this `name`. If they decide nothing, its result gets the `notes`, and the
-    most suspicious `open_run` run as a warning."""
+    most suspicious `open_run`."""
 
     def __init__(self, name: str, budget: Budget, progress: OnProgress) -> None:
         self.name, self._budget, self._progress = name, budget, progress

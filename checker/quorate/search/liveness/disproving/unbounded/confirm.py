@@ -265,23 +265,20 @@ class _LoopTrial(LoopRuns):
         return self.classify_real_run(RunExcerpt(run, *_first_round(run, start)))
 
     def classify_real_run(self, shown: RunExcerpt, hint: str = "") -> Classification:
-        """Classify a real run: it is confirmed unless it exceeds a limit on faults.
+        """Classify a real run: it is confirmed, unless more nodes stop for good than the limit allows.
 
-        Such a limit may be a claim of the design, for example that a majority survives. For nodes that stop for good,
-        it is always such a claim: hardly any design survives the loss of all.
+        That limit is a claim of the design, since hardly any design survives the loss of all nodes.
         """
-        if not (faults := self.exceeded_fault_limits(shown)):
+        if not self.exceeded_fault_limits(shown):
             return ConfirmedRun(shown.result(hint))
         bounds, name = self.bounds, self.attempt.name
         if stopped := bounds.exceeded_stops(shown.run.steps):
             self.attempt.notes[f"{name} needs its limit on crashes: it fails if {stopped['crashes']} nodes stop"] = None
             return RefutedRun()
-        more = join_words([f"`{limit_name} <= {bounds.limits[limit_name]}`" for limit_name in faults])
-        reason = f"a fair run violates it, but has more faults than {more} allows"
+        needed = ", ".join(f"{bound}={value}" for bound, value in self.required_bounds(shown).items())
         advice = "if the design need not survive them, exclude their effect with `assuming`"
-        return OpenRun(
-            shown.result(), note_text(Note(NoteKind.ASSUMPTION, reason, advice)), self.required_bounds(shown)
-        )
+        note = Note(NoteKind.ASSUMPTION, f"this run has more faults than the instance, and needs {needed}", advice)
+        return ConfirmedRun(shown.result(note_text(note, hint)))
 
     def exceeded_fault_limits(self, shown: RunExcerpt) -> list[str]:
         """Return the names of the limits on faults that a run exceeds.
@@ -324,7 +321,8 @@ class _LoopTrial(LoopRuns):
             result = shown.result(forever=False)
         is_too_long = run.obstacle == NO_WORK and not self.adapts and max([rounds, *run.tops]) > counted
         is_counted = rounds >= ROUNDS + counted or (is_too_long and (rounds >= ROUNDS or guess is not None))
-        is_likely = is_regular and is_counted and counted <= self.max_rounds and not self.exceeded_fault_limits(shown)
+        has_too_many_stops = bool(self.bounds.exceeded_stops(shown.run.steps))
+        is_likely = is_regular and is_counted and counted <= self.max_rounds and not has_too_many_stops
         if is_likely:
             why = result.message
         elif run.obstacle == BLOCKED or (run.obstacle and is_regular and counted <= self.max_rounds):
