@@ -1,7 +1,7 @@
 """`python -m bench.look PATH…`: what the short look of `quorate check` adds, and when the last verdict appears.
 
 Each spec is checked without and with the look, on one thread, and with a cache that has only the compiled runtimes.
-Times are CPU seconds, and include the C compiler. The command fails if a look adds too much, or changes an exit code.
+Times are CPU seconds, and include the C compiler. The command fails if a look adds too much, or finds a run.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ def time_check(arguments: Sequence[str]) -> None:
 
     with redirect_stdout(output := _TimedOutput()):
         code = cli.run(arguments)
-    found = re.search(r"beyond this instance, with (.*?=\w+),\s+[^=]*$", output.getvalue(), re.MULTILINE)
+    found = re.search(r"\(beyond this instance, with (.*?)\)", " ".join(output.getvalue().split()))
     sys.stdout.write(json.dumps(Timing(output.verdict, cpu_seconds(), int(code), found[1] if found else "")) + "\n")
 
 

@@ -1,4 +1,4 @@
-"""The searches beyond an instance that holds show only real runs, and a short look keeps the verdict."""
+"""The searches beyond an instance that holds show only real runs, and each of them is a violation."""
 
 import json
 import shlex
@@ -99,15 +99,15 @@ def no_open_runs(monkeypatch):
 
 def look_of(text, **options):
     verdict = quorate.loads(text).check("small", threads=1, **options or {"look": True})
-    assert verdict.outcome is quorate.Outcome.PASSED
+    assert verdict.outcome is (quorate.Outcome.VIOLATED if verdict.larger else quorate.Outcome.PASSED)
     return verdict.look
 
 
 @pytest.mark.slow
 def test_a_check_shows_the_run_after_its_verdict_and_the_command_repeats_it(command):
     code, printed = command(BOOTS, "check a.spec --set Epoch=3 --watch Server.boots+7")
-    assert code == 0 and printed.index("holds: all") < printed.index("FewBoots is violated after 3 steps")
-    assert "with crashes=3, Epoch=4, FewBoots is violated" in printed and "watch Server.boots+7: 10" in printed
+    assert code == 1 and printed.index("holds: all") < printed.index("FewBoots is violated after 3 steps")
+    assert "(beyond this instance, with crashes=3, Epoch=4)" in printed and "watch Server.boots+7: 10" in printed
     line = printed.rpartition("quorate ")[2].splitlines()[0]
     assert "fault crash where" in printed
     code, printed = command(BOOTS, line)
@@ -124,35 +124,38 @@ def test_the_look_can_be_turned_off(command, monkeypatch):
 
 def test_all_verdicts_come_before_the_first_look(command):
     printed = command(BOOTS + "instance other\n    Epoch = 1\n    crashes <= 1\n", "check -q a.spec")[1]
-    assert printed.index("other: holds") < printed.index("small: warning")
+    assert printed.index("other: holds") < printed.index("small: violated")
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("option", "code", "outcome"), [("", 0, "passed"), ("--grow 1m", 1, "violated")])
-def test_json_has_the_run_and_only_grow_fails(command, option, code, outcome):
-    ran = command(BOOTS, f"check a.spec {option} --json")
-    document = json.loads(ran[1])
+@pytest.mark.parametrize("option", ["", "--grow 1m"])
+def test_each_report_has_the_run_with_its_own_sizes(command, option):
+    code, _ = command(BOOTS, f"check a.spec {option} --json=a.json --html a.html --itf traces --junit a.xml")
+    document = json.loads(Path("a.json").read_text())
     jsonschema.validate(document, json.loads((ROOT / "docs" / "verdict.schema.json").read_text()))
-    assert (ran[0], document["results"][0]["outcome"]) == (code, outcome)
+    assert (code, document["results"][0]["outcome"]) == (1, "violated")
     assert read_document(document)[0].look.run.settings == ("crashes=3", "Epoch=4")
+    assert "Epoch 4" in Path("a.html").read_text() and "Epoch 4" in Path("a.xml").read_text()
+    for saved in ("a.json", *Path("traces").iterdir()):
+        assert "FewBoots is violated" in command(BOOTS, f"check a.spec --from {saved}")[1]
     (result,) = json.loads(command(BOOTS, f"check a.spec {option} --json --brief")[1])["results"]
-    assert len((result["runs"][0] if code else result["look"]["run"])["steps"]) == 3
+    assert len(result["runs"][0]["steps"]) == len(result["look"]["run"]["steps"]) == 3
 
 
-@pytest.mark.parametrize(("option", "code"), [("", 0), ("--grow 1m", 130)])
-def test_an_interrupt_keeps_the_verdict(command, monkeypatch, option, code):
+@pytest.mark.parametrize("option", ["", "--grow 1m"])
+def test_an_interrupt_keeps_the_verdict_but_does_not_pass(command, monkeypatch, option):
     def interrupt(*_, **__):
         raise KeyboardInterrupt
 
     monkeypatch.setattr(search, "check", interrupt)
     ran = command(BOOTS, f"check a.spec {option} --json=a.json")
-    assert ran[0] == code and "holds: all" in ran[1]
+    assert ran[0] == 130 and "holds: all" in ran[1]
     assert json.loads(Path("a.json").read_text())["verdicts"][0]["assurance"] == "exhaustive"
 
 
-def test_an_internal_error_of_the_look_keeps_the_verdict(monkeypatch):
+def test_an_internal_error_of_the_look_does_not_pass(command, monkeypatch):
     monkeypatch.setattr(search, "check", None)
-    assert "internal error" in look_of(BOOTS).notes[0]
+    assert command(BOOTS, "check a.spec")[0] == 3
 
 
 @pytest.mark.parametrize(
@@ -189,10 +192,10 @@ def test_a_hunt_finds_the_run_of_a_larger_instance(command, monkeypatch, no_open
 
 @pytest.mark.slow
 @pytest.mark.compiler
-def test_a_run_ends_the_attempt_to_prove_its_property_and_keeps_the_result(monkeypatch, no_open_runs):
+def test_a_run_ends_the_attempt_to_prove_its_property(monkeypatch, no_open_runs):
     monkeypatch.setattr(giving_up, "HEAD_START", 0)
     plain, looked = (quorate.loads(GIVES_UP).check(look=look) for look in (False, True))
-    assert looked.properties == plain.properties and looked.larger.failures[0].name == "Up"
+    assert not plain.failures and [each.name for each in looked.failures] == ["Up"]
     assert ["given up" in " ".join(each.notes) for each in (plain, looked)] == [False, True]
 
 
@@ -204,17 +207,18 @@ def test_grow_without_a_run_says_what_it_has_tried(command):
 
 
 @pytest.mark.slow
-def test_ci_looks_only_on_request_and_a_new_project_requests_it(command, monkeypatch, tmp_path_factory):
+def test_ci_looks_unless_that_is_turned_off_and_a_baseline_excuses_the_run(command, monkeypatch, tmp_path_factory):
     monkeypatch.setenv("QUORATE_CACHE", without_results(tmp_path_factory.mktemp("home") / "cache"))
-    assert "beyond" not in command(BOOTS, "ci")[1]
-    command(BOOTS, "init")
     for _ in ("checked", "cached"):
         code, printed = command(BOOTS, "ci --sarif a.sarif")
-        assert code == 0 and "FewBoots is violated after 3 steps" in printed
-        assert '"ruleId": "larger-instance"' in Path("a.sarif").read_text()
-    Path("quorate.toml").write_text('look = true\ndeny-warnings = true\nbaseline = ["a.spec:small:FewBoots"]\n')
-    printed = command(BOOTS, "ci")[1]
-    assert "FewBoots is violated" not in printed and "`baseline`" not in printed
+        assert code == 1 and "FewBoots is violated after 3 steps" in printed and "--set crashes=3" in printed
+        assert '"ruleId": "violated-invariant"' in Path("a.sarif").read_text()
+    Path("quorate.toml").write_text("look = false\n")
+    assert command(BOOTS, "ci")[0] == 0
+    Path("quorate.toml").write_text('baseline = ["a.spec:small:FewBoots"]\n')
+    code, printed = command(BOOTS, "ci")
+    assert code == 0 and "known violation" in printed and "`baseline`" not in printed
+    assert command(replaced(BOOTS, ("instance", "invariant New\n    Server.boots != 2\ninstance")), "ci")[0] == 1
     assert "`baseline`" in command(CORRECT, "ci")[1]
 
 
@@ -298,7 +302,7 @@ NO_NEWS = {
 
 @pytest.mark.every_commit
 @pytest.mark.parametrize("case", NO_NEWS)
-def test_a_run_that_is_due_to_the_settings_or_is_known_is_not_shown(monkeypatch, case):
+def test_a_run_that_is_due_to_the_settings_or_is_known_is_not_shown(monkeypatch, no_open_runs, case):
     monkeypatch.setattr(search, "has_compiler", lambda: False)
     assert look_of(NO_NEWS[case], grow=600).run is None
 

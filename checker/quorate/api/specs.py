@@ -121,7 +121,7 @@ class Spec:
         `start` and `via` steer the search, like `--from` and `--via`: it then covers only some of the states.
         With `coverage`, the verdict has the `coverage` that `--coverage` shows.
 
-        With `look`, an instance that holds gets the short look of `quorate check`, whose run is in `Verdict.larger`.
+        With `look`, an instance that holds gets the short look of `quorate check`, whose run is a violation.
         `grow` is like `--grow`, in seconds: if it finds a run, the verdict is that of the larger instance.
         """
         from quorate.search.problem import Options

@@ -122,7 +122,6 @@ class Exploration:
             jobs = [] if results else self._jobs(found, explore, explore_module, single)
         except SpecError as error:
             results = [self._report_spec_error(error)]
-        verdicts: list[Verdict] = []
         for path, name, instance, search in jobs:
             try:
                 with SearchProgress(self.console, f"{name} {instance}") as progress, ResourceGuard(timeout, memory):
@@ -130,17 +129,16 @@ class Exploration:
             except (SpecError, Stopped, KeyboardInterrupt) as reason:
                 results.append(self._failure_result(reason, path, instance))
             else:
-                self.print_verdict(verdict, first=not verdicts)
-                verdicts.append(verdict)
+                self.print_verdict(verdict, first=not any(each.verdict for each in results))
                 results.append(verdict_result(verdict, path))
             if results[-1].outcome is Outcome.INTERRUPTED:
                 break
-        if len(verdicts) > 1:
-            self._print_recap(verdicts)
         known = {each.order for each in first}
         self.console.diagnose(late := [each for each in found.warnings if each.order not in known])
         if afterwards is not None and all(each.outcome is not Outcome.INTERRUPTED for each in results):
             results = afterwards(results)
+        if len(verdicts := [each.verdict for each in results if each.verdict]) > 1:
+            self._print_recap(verdicts)
         return report_and_recommend(self.console, self.formats, results, (*first, *late))
 
     def _jobs(self, found: LoadedSpecs, explore: Explore, explore_module: ExploreModule, single: str) -> list[_Job]:

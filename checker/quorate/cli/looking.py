@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from quorate.cli.output.progress import SearchProgress
 from quorate.report.results import Result
-from quorate.verdict import Outcome, Verdict
+from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
     from quorate.check.beyond.search import SearchBeyond
@@ -39,22 +39,19 @@ class SearchesBeyond:
         return replace(options, is_refuted=search.is_refuted)
 
     def run_searches(self, results: Sequence[Result]) -> list[Result]:
-        """Search, print what is found, and return the new results. An interrupt keeps the verdicts."""
+        """Search, print what is found, and return the new results. An interrupt keeps the verdicts so far."""
         searched = list(results)
         for number, result in enumerate(results):
             if result.verdict is None or (search := self._searches.get((result.file, result.name))) is None:
                 continue
             try:
                 verdict = self._search(search, result.verdict)
-                searched[number] = replace(result, verdict=verdict, outcome=verdict.outcome)
-                self._print(verdict, result.verdict)
-                if verdict.look is not None and verdict.look.cut == "interrupted":
-                    raise KeyboardInterrupt
             except KeyboardInterrupt:
-                self.run.console.note("the search beyond the instances was interrupted; their verdicts stand")
-                if self.seconds is not None and searched[number].outcome is Outcome.PASSED:
-                    message = "`--grow` was interrupted"
-                    searched[number] = replace(searched[number], outcome=Outcome.INTERRUPTED, message=message)
+                verdict = replace(result.verdict, cut="interrupted")
+            searched[number] = replace(result, verdict=verdict, outcome=verdict.outcome)
+            self._print(verdict, result.verdict)
+            if verdict.cut == "interrupted":
+                self.run.console.note("the search beyond the instances was interrupted")
                 break
         return searched
 
@@ -71,22 +68,15 @@ class SearchesBeyond:
         return verdict
 
     def _print(self, verdict: Verdict, before: Verdict) -> None:
-        from quorate.report.text.look import answer_without_run, render_run, render_trials, run_warning
-        from quorate.report.text.trace import View
+        from quorate.report.text.look import answer_without_run, render_trials
 
         run, look = self.run, verdict.look
         if look is None:
-            if self.seconds is not None and not before.failures:
+            if self.seconds is not None and not (before.failures or verdict.cut):
                 why = "`--grow` searches only beyond an instance that holds in all of its states"
                 run.console.note(f"{verdict.spec} {verdict.instance}: {why}", "warn")
-        elif look.run is not None and verdict.larger is None:
-            run.print_verdict(verdict, first=False)
-        elif look.run is not None:
-            text = render_run(verdict, run.console.style, View(run.full))
-            run.print_report(verdict, (f"warning: {run_warning(look.run)}", "warn"), lambda: text, first=False)
+        elif (larger := verdict.larger) is not None:
+            run.print_verdict(larger, first=False)
         elif self.seconds is not None:
             text = f"{verdict.spec} {verdict.instance}: {render_trials(look, run.console.style)}"
             run.print_report(verdict, answer_without_run(look), lambda: text, first=False)
-        else:
-            for note in look.notes:
-                run.console.note(f"{verdict.spec} {verdict.instance}: {note}", "warn")

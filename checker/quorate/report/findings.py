@@ -14,7 +14,6 @@ from quorate.report.results import PLAIN, Report, Result
 from quorate.report.shared_runs import trace_length
 from quorate.report.text import proof
 from quorate.report.text.exploration import headline, render_result
-from quorate.report.text.look import render_run, run_warning
 from quorate.report.text.trace import View
 from quorate.report.text.unchecked import unchecked_warning
 from quorate.source import Diagnostic, Severity, is_module, is_option
@@ -62,7 +61,6 @@ RULES = {
         Rule("vacuous-refinement", "No step changes the image of a refinement."),
         Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
         Rule("open-run", "A run beyond the bounds of an instance may violate a liveness property."),
-        Rule("larger-instance", "An instance holds, but a run with higher bounds violates a property."),
         Rule("only-checked", "A liveness property of a proved spec is only checked in instances."),
         Rule("assumed-view", "A result assumes that the view of an instance hides no behaviour."),
         Rule("assumed-delivery", "A liveness property relies on fair handlers in a network that can lose messages."),
@@ -273,7 +271,6 @@ def spec_warnings(results: Iterable[Result]) -> tuple[Finding, ...]:
             by_file.setdefault(result.file, []).append(result.verdict)
             found += _unchecked_findings(result, result.verdict)
             found += _open_run_findings(result, result.verdict)
-            found += _larger_run_findings(result, result.verdict)
     found += _assumed_delivery_notes(results)
     needed = {place for verdicts in by_file.values() for verdict in verdicts for place in _inherited_premises(verdict)}
     return (*found, *(f for file, verdicts in by_file.items() for f in _file_warnings(file, verdicts, needed)))
@@ -290,13 +287,6 @@ def _open_run_findings(result: Result, verdict: Verdict) -> Iterator[Finding]:
     for run in verdict.open_runs:
         finding = _violation_finding(result, verdict, run)
         yield replace(finding, rule="open-run", level="note" if finding.known else "warning")
-
-
-def _larger_run_findings(result: Result, verdict: Verdict) -> Iterator[Finding]:
-    if verdict.look and (run := verdict.look.run) and (text := render_run(verdict, PLAIN)):
-        finding = _violation_finding(result, verdict, run.violation)
-        title = f"{result.name}: {run_warning(run)}"
-        yield replace(finding, rule="larger-instance", level="warning", title=title, text=text)
 
 
 def _assumed_delivery_notes(results: Iterable[Result]) -> Iterator[Finding]:

@@ -38,7 +38,7 @@ class PropertyResult:
     outside its declared range. `message` is one sentence, and `code` names the page that explains it, if there is
     one. `only_within_bounds`: a liveness property holds, but a run beyond the bounds of the instance may violate it.
     `vacuous`: it holds because no run of the instance satisfies its premises or assumptions.
-    `open_run` is a warning: an undecided result with a run that may violate the property beyond the bounds.
+    If it is unknown for another reason, its `open_run` has a run that may violate it beyond the bounds.
     """
 
     name: str
@@ -91,6 +91,12 @@ class LargerRun:
     settings: tuple[str, ...]
     command: str
     notes: tuple[str, ...] = ()
+
+    @property
+    def advice(self) -> tuple[str, ...]:
+        """How to repeat the run, and how the spec can exclude it."""
+        fact = f"this run is beyond the declared instance, and needs {', '.join(self.settings)}"
+        return note_text(Note(NoteKind.BOUNDS, fact, f"to repeat it, run: {self.command}")), *self.notes
 
 
 @frozen
@@ -170,17 +176,24 @@ class Verdict:
     stale_translations: tuple[StaleTranslation, ...] = ()
     """The translations of PlusCal that were checked, and are not known to be those of their algorithms."""
     look: Look | None = None
-    """The searches beyond the instance, if there were any. They do not change the outcome."""
+    """The searches beyond the instance, if there were any. The violation of their run is among the `properties`."""
 
     @property
     def larger(self) -> Verdict | None:
-        """The verdict of the larger instance in which the `look` has found a run, unless this verdict is about it."""
-        if self.look is None or (run := self.look.run) is None or run.violation in self.properties:
+        """The verdict of the larger instance in which the `look` has found a run."""
+        if self.look is None or (run := self.look.run) is None:
             return None
-        fact = f"this run is beyond the declared instance, and needs {', '.join(run.settings)}"
-        notes = (note_text(Note(NoteKind.BOUNDS, fact, f"to repeat it, run: {run.command}")), *run.notes)
         violated = (run.violation,)
-        return Verdict(self.spec, self.instance, "hunt", Assurance.VIOLATED, violated, run.sizes, notes=notes)
+        return Verdict(self.spec, self.instance, "hunt", Assurance.VIOLATED, violated, run.sizes, look=self.look)
+
+    def larger_run(self, result: PropertyResult) -> LargerRun | None:
+        """The run of the `look`, if it is that of this result."""
+        run = self.look and self.look.run
+        return run if run is not None and run.violation == result else None
+
+    def sizes_of(self, result: PropertyResult) -> tuple[tuple[str, str], ...]:
+        """The sizes of the instance that has the run of a result."""
+        return (self.larger_run(result) or self).sizes
 
     @property
     def assumption(self) -> str:
@@ -189,6 +202,8 @@ class Verdict:
 
     def source(self, result: PropertyResult) -> Contribution:
         """The search that decided a property. For an open one, it is the search that the verdict describes."""
+        if self.larger_run(result):
+            return Contribution("hunt", (result.name,), Census(), None)
         own = Contribution(self.engine, (), self.census, self.seed)
         return next((each for each in reversed(self.contributions) if result.name in each.decided), own)
 
@@ -204,7 +219,7 @@ class Verdict:
 
     @property
     def open_runs(self) -> tuple[PropertyResult, ...]:
-        """The runs that may violate a property, but are only warnings."""
+        """The runs that may violate a property which is unknown for another reason."""
         return tuple(p.open_run for p in self.properties if p.open_run is not None)
 
     @property

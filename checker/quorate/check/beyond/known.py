@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from quorate.verdict import Verdict
 
-KNOWN_RUN = "a known violation occurs beyond this instance"
-
 
 def may_have_known_run(verdict: Verdict) -> bool:
     """Whether the look has found a run for a known violation, or has ended before it could."""
     look = verdict.look
-    return look is not None and bool(KNOWN_RUN in look.notes or look.run or look.cut)
+    return look is not None and bool(look.run or look.cut)

@@ -9,7 +9,6 @@ from functools import cached_property
 
 from quorate.check.beyond import work
 from quorate.check.beyond.instances import LargerSettings, Settings, left_out_claims, refutable_claims, setting_words
-from quorate.check.beyond.known import KNOWN_RUN
 from quorate.check.engines import has_compiler
 from quorate.hunt.growing import AllowedSizes
 from quorate.language import ir
@@ -82,19 +81,17 @@ class SearchBeyond:
         return self._run is not None and self._run.violation.name == name
 
     def add_short_look(self, verdict: Verdict, progress: OnProgress = None) -> Verdict:
-        """Return the verdict with a short look, unless there is nothing to look for. An interrupt ends only this."""
-        if verdict.open_runs:  # it has a warning with a run already
-            return verdict
+        """Return the verdict with a short look, unless there is nothing to look for."""
         if can_look_beyond(verdict):
             with self._short_budget() as budget:
                 self._run_short_look(verdict, budget, stage_progress(progress, _STAGE))
                 self._look_for_known(verdict, budget, stage_progress(progress, _STAGE))
-        return verdict if self._result == Look() else replace(verdict, look=self._result)
+        return self._add_result(verdict)
 
     def search_larger_instances(self, verdict: Verdict, seconds: float, progress: OnProgress = None) -> Verdict:
         """Return the verdict of a larger instance with a violation, or else this one with what was tried."""
         if not can_look_beyond(verdict):
-            return verdict if self._run is None else replace(verdict, look=self._result)
+            return self._add_result(verdict)
         budget = Budget(seconds, self.options.budget.memory)
         self._notes += (f"{name} was left out, because {why}" for name, why in self._left_out.items())
         try:
@@ -111,14 +108,23 @@ class SearchBeyond:
             self._drop_needless_sorts(largest, [name for name in largest if name not in bounds], verdict, budget)
         except STOPS as stop:
             self._cut = "" if cause_of(stop) == "time" else cause_of(stop)
-        verdict = replace(verdict, look=self._result)
+        verdict = self._add_result(replace(verdict, look=Look()))
         if (violated := verdict.larger) is None:
             return verdict
-        return replace(violated, look=verdict.look, seconds=verdict.seconds + budget.clock.seconds)
+        return replace(violated, seconds=verdict.seconds + budget.clock.seconds)
 
-    @property
-    def _result(self) -> Look:
-        return Look(tuple(self._trials.values()), self._run, tuple(self._notes), self._cut)
+    def _add_result(self, verdict: Verdict) -> Verdict:
+        """Return the verdict with what was tried, and with the violation of a run in place of its property's result."""
+        run = self._run
+        if run is not None and any(p.name == run.violation.name for p in verdict.violations):
+            run = None
+        if (look := Look(tuple(self._trials.values()), run, tuple(self._notes), self._cut)) == Look():
+            return verdict
+        verdict = replace(verdict, look=look, cut="interrupted" if look.cut == "interrupted" else verdict.cut)
+        if run is None:
+            return verdict
+        results = {(p.name, p.kind): p for p in (*verdict.properties, run.violation)}
+        return replace(verdict, assurance=Assurance.VIOLATED, properties=tuple(results.values()), reason="")
 
     @cached_property
     def _larger_settings(self) -> LargerSettings:
@@ -150,14 +156,12 @@ class SearchBeyond:
 
     @contextmanager
     def _short_budget(self) -> Iterator[Budget]:
-        """Run a block with a time limit, which only a very slow machine or model reaches. No exception leaves it."""
+        """Run a block with a time limit, which only a very slow machine or model reaches. A stop ends only it."""
         try:
             with strict_guard(budget := self.options.budget.sub_budget(LOOK_TIMEOUT_SECONDS)):
                 yield budget
         except STOPS as stop:
             self._cut = cause_of(stop)
-        except Exception as error:  # the verdict does not depend on the look
-            self._notes.append(f"{_STAGE} ended with an internal error, which `--grow` shows too: {error!r}")
 
     def _run_short_look(self, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
         """Search with higher bounds: briefly in the interpreter, and then for safety and for each liveness property."""
@@ -188,11 +192,11 @@ class SearchBeyond:
             self._hunt_fair_runs(name, budget, progress)
 
     def _look_for_known(self, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
-        """Look again as if no violation were known, to tell whether a baseline has an effect."""
+        """Look again as if no violation were known, so that the report shows what a baseline excuses."""
         if self.options.known and self._run is None:
             plain = SearchBeyond(self.spec, self.decl, replace(self.options, known=frozenset()))
             plain._run_short_look(verdict, budget, progress)
-            self._notes += [KNOWN_RUN] if plain._run else []
+            self._run = plain._run
 
     def _try_charge_hunt(self, models: int) -> bool:
         """Charge the work of a short hunt with so many models, if it is useful and possible. Return whether it is."""

@@ -88,7 +88,7 @@ def runs_in(saved: Sequence[Verdict] | Trace) -> Iterator[SavedRun]:
     results = [(p, verdict) for verdict in saved for p in verdict.properties]
     for p, verdict in sorted(results, key=lambda pair: pair[0] not in pair[1].violations):
         if p.trace is not None:
-            yield replace(run_from_trace(p.trace), about=p.name, instance=verdict.instance, sizes=verdict.sizes)
+            yield replace(run_from_trace(p.trace), about=p.name, instance=verdict.instance, sizes=verdict.sizes_of(p))
 
 
 def run_from_trace(trace: Trace) -> SavedRun:

@@ -116,7 +116,7 @@ def _result_json(result: Result, witnesses: Collection[str], *, is_row: bool) ->
 
 
 def _look_json(verdict: Verdict) -> JsonObject:
-    """The searches beyond the instance. If their run has made the verdict, it is among its `runs`."""
+    """The searches beyond the instance."""
     if (look := verdict.look) is None:
         return {}
     larger = verdict.larger

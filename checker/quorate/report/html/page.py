@@ -254,11 +254,10 @@ def _backticks_to_html(text: str) -> Markup:
 
 def _runs_of_verdict(verdict: Verdict, known: Sequence[str]) -> Iterator[_RunTexts]:
     """The runs of a verdict: counterexamples, counterexamples to induction, and witnesses."""
-    about = _subject_line(verdict)
     results = [p for p in verdict.properties if not verdict.obligations or p.status is Status.REACHED]
     for run in shared_runs([*verdict.open_runs, *results]):
         if run.trace is not None:
-            yield _texts_for_shared_run(run, run.trace, verdict, about, known)
+            yield _texts_for_shared_run(run, run.trace, verdict, _subject_line(verdict, run.results[-1]), known)
     for o in verdict.obligations:
         if o.failure is not None:
             for each in _texts_for_obligation(o, o.failure, verdict):
@@ -332,10 +331,10 @@ def _texts_for_obligation(o: ObligationResult, failure: InductionFailure, verdic
     yield replace(run, place=o.place, remarks=section, start=start, given=given)
 
 
-def _subject_line(verdict: Verdict) -> str:
+def _subject_line(verdict: Verdict, result: PropertyResult | None = None) -> str:
     if verdict.obligations or verdict.graph is not None:
         return printable(f"{verdict.spec}, {verdict.instance}")
-    return printable(exploration.instance_title(verdict).replace(NBSP, " "))
+    return printable(exploration.instance_title(verdict, result).replace(NBSP, " "))
 
 
 def _summary(verdict: Verdict, result: Result) -> Summary:

@@ -80,11 +80,11 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: f
     return "\n\n".join(block for block in blocks if block)
 
 
-def instance_title(verdict: Verdict) -> str:
-    """The spec, the instance and its sizes, as text for `wrap`."""
+def instance_title(verdict: Verdict, result: PropertyResult | None = None) -> str:
+    """The spec, the instance and its sizes, or those for the run of a `result`, as text for `wrap`."""
     sizes = ", ".join(
         NBSP.join((name, "<=", size) if name in _LIMITS else (name, size))
-        for name, size in readable_sizes(verdict.sizes)
+        for name, size in readable_sizes(verdict.sizes if result is None else verdict.sizes_of(result))
     )
     return f"{printable(verdict.spec)}, instance {printable(verdict.instance)}" + (f": {sizes}" if sizes else "")
 
@@ -126,7 +126,7 @@ def _verdict_details(word: Word, verdict: Verdict) -> Cell:
     if word is Word.UNKNOWN:
         return f": {_unknown_reason(verdict)}", "warn"
     if verdict.failures:
-        return f": {_list_outcomes(verdict.failures)}{_shorter_run_caveat(verdict)}", "bad"
+        return f": {_list_outcomes(verdict.failures, verdict)}{_shorter_run_caveat(verdict)}", "bad"
     if unmet := [e for e in verdict.expectations if e.met is False]:
         return f" expectation: {'; '.join(map(_expectation_text, unmet))}", "bad"
     expected = _expected_violations_text(verdict)
@@ -174,7 +174,8 @@ def _expected_violations_text(verdict: Verdict) -> str:
     if not _has_violating_run(verdict):
         return f" as expected: {', '.join(p.name for p in verdict.violations)}" if verdict.violations else ""
     has_ended_search = verdict.assurance is Assurance.VIOLATED or bool(verdict.contributions)
-    return f" as expected: {_list_outcomes(verdict.violations)}{_shorter_run_caveat(verdict) * has_ended_search}"
+    outcomes = _list_outcomes(verdict.violations, verdict)
+    return f" as expected: {outcomes}{_shorter_run_caveat(verdict) * has_ended_search}"
 
 
 def _no_violation_text(verdict: Verdict) -> str:
@@ -252,8 +253,14 @@ def qualify_success(success: str, verdict: Verdict) -> Cell:
     return success + printable(limits), "warn" if limits else "good"
 
 
-def _list_outcomes(results: tuple[PropertyResult, ...]) -> str:
-    return ", ".join(map(_outcome_text, results))
+def _list_outcomes(results: tuple[PropertyResult, ...], verdict: Verdict) -> str:
+    return ", ".join(_outcome_text(result) + _beyond_text(result, verdict) for result in results)
+
+
+def _beyond_text(result: PropertyResult, verdict: Verdict) -> str:
+    """The settings that the run of a result needs, if it is beyond the instance."""
+    run = verdict.larger_run(result)
+    return printable(f" (beyond this instance, with {', '.join(run.settings)})") if run else ""
 
 
 def _error_name(result: PropertyResult) -> str:
@@ -323,7 +330,11 @@ def render_results(
 
 
 def _render_run(run: SharedRun, verdict: Verdict, style: Style, view: View) -> str:
-    return "\n\n".join(["\n".join(_headlines(run, verdict, style)), *run_paragraphs(run, style, view)])
+    paragraphs = ["\n".join(_headlines(run, verdict, style)), *run_paragraphs(run, style, view)]
+    if larger := verdict.larger_run(run.results[-1]):
+        lines = (line for note in larger.advice for line in wrap_advice(printable(note), style.width - 2))
+        paragraphs.append("\n".join(f"  {line}" for line in lines))
+    return "\n\n".join(paragraphs)
 
 
 def run_paragraphs(run: SharedRun, style: Style, view: View) -> Iterator[str]:
@@ -358,7 +369,7 @@ def _headlines(run: SharedRun, verdict: Verdict, style: Style) -> Iterator[str]:
     for result in run.results:
         expected = result in verdict.violations and result not in verdict.failures
         is_elsewhere = result.status is Status.VIOLATED and result.trace is None and verdict.engine == "prover"
-        about = f" ({instance_title(verdict)})" if result is run.results[-1] and not is_elsewhere else ""
+        about = f" ({instance_title(verdict, result)})" if result is run.results[-1] and not is_elsewhere else ""
         opening = f"{headline(result, verdict)}{', as expected' if expected else ''}{about}"
         good = expected or result.status is Status.REACHED
         yield style.paragraph(opening, "good" if good else "warn" if result in verdict.open_runs else "bad")
@@ -497,7 +508,8 @@ def status_cell(result: PropertyResult, verdict: Verdict) -> Cell:
 def _property_details(word: Word, result: PropertyResult, verdict: Verdict) -> Cell:
     match word:
         case Word.VIOLATED | Word.REACHED:
-            return f" {_trace_length_phrase(result)}".rstrip(), "good" if word is Word.REACHED else "bad"
+            when = f" {_trace_length_phrase(result)}".rstrip() + _beyond_text(result, verdict)
+            return when, "good" if word is Word.REACHED else "bad"
         case Word.UNREACHABLE if verdict.source(result).census.reduced:
             return ": no witness in any reachable state", "bad"
         case Word.UNREACHABLE:

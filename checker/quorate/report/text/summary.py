@@ -6,7 +6,6 @@ from collections import Counter
 
 from quorate.report.results import Report, Result
 from quorate.report.text import conform, exploration, proof
-from quorate.report.text.look import render_run
 from quorate.report.text.style import Cell, Style, Tone, count_or_no, format_seconds, printable, table
 from quorate.report.text.trace import View
 from quorate.report.text.verdicts import answer
@@ -34,7 +33,6 @@ def _failure_report(result: Result, style: Style) -> str:
     if verdict is None:
         return ""
     blocks = exploration.render_results(verdict.open_runs, verdict, style)
-    blocks += filter(None, [render_run(verdict, style)])
     if result.outcome in (Outcome.PASSED, Outcome.KNOWN):
         return "\n\n".join(blocks)
     of_proof = [o.failure.run for o in verdict.obligations if o.failure and o.failure.run]

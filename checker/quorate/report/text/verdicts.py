@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from quorate.report.text import exploration, proof
-from quorate.report.text.look import render_run
 from quorate.report.text.style import Cell, Style, paint_answer, table
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.verdict import PropertyResult, Verdict
@@ -15,8 +14,7 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: f
     """The whole answer. `witness` names the `reachable`s whose witnesses are shown as traces too."""
     if is_proof(verdict):
         return proof.report(verdict, style, view)
-    parts = exploration.report(verdict, style, view, witness), render_run(verdict, style, view)
-    return "\n\n".join(filter(None, parts))
+    return exploration.report(verdict, style, view, witness)
 
 
 def answer(verdict: Verdict) -> Cell:
