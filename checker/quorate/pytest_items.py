@@ -17,10 +17,11 @@ from quorate.ci.checked import JobVerdict
 from quorate.ci.job_results import is_failure, job_result
 from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import plan_models
-from quorate.ci.models import ProjectModel, listed_models, models_of
-from quorate.ci.plan import plan_specs
+from quorate.ci.models import models_of
+from quorate.ci.plan import JobPlan, plan_specs
+from quorate.ci.projects import Projects
 from quorate.ci.run_job import job_agenda, perform_job
-from quorate.ci.settings import find_settings
+from quorate.ci.settings import ProjectSettings
 from quorate.ci.spec_files import shown_path
 from quorate.language import ir
 from quorate.language.load import load
@@ -45,44 +46,47 @@ _LEFT_OUT = ("Q0804", "Q0815")
 
 
 class SharedResults:
-    """State shared by all tests of this process: the settings of the project, and the results so far."""
+    """State shared by all tests of this process: the projects, and the results so far."""
 
     def __init__(self, config: pytest.Config) -> None:
         here = config.invocation_params.dir
-        start = here if here.is_relative_to(config.rootpath) else config.rootpath
-        self.settings = find_settings(start).with_limits(timeout=config.getoption("--spec-timeout"))
+        self._start = here if here.is_relative_to(config.rootpath) else config.rootpath
+        paths = [shown_path(here / argument.partition("::")[0]) for argument in config.args]
+        self._is_chosen = config.args_source is config.ArgsSource.ARGS and not config.getini("spec_paths")
+        self.projects = Projects(self._start, paths, limits={"timeout": config.getoption("--spec-timeout")})
         self.shared = _shared_directory(config)
         keep = config.getini("spec_cache") and not config.getoption("--no-spec-cache")
         self.cache: VerdictCache = VerdictCache.default() if keep else VerdictCache(self.shared)
         for warning in untrusted_cache_warnings() if keep else ():
             config.issue_config_time_warning(pytest.PytestWarning(warning.render()), stacklevel=2)
-        self.results: dict[str, Result] = {}
+        self.results: dict[Job, Result] = {}
         self.warnings: dict[str, tuple[Diagnostic, ...]] = {}
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
         self.threads = max(1, cores() // workers)
 
     @cached_property
-    def models(self) -> list[ProjectModel]:
-        """Raises SpecError."""
-        return listed_models(self.settings)
+    def unlisted(self) -> dict[str, Result]:
+        """The errors for configurations without a model. Unless the user names paths, those of the settings count."""
+        projects = self.projects if self._is_chosen else Projects(self._start, ())
+        return {os.path.realpath(error.file): error for error, _ in projects.unlisted()}
 
-    def result(self, job: Job) -> Result:
+    def result(self, settings: ProjectSettings, job: Job) -> Result:
         """The result of a job, which runs at the first call. Raises KeyboardInterrupt if it was interrupted."""
-        if job.key in self.results:
-            return self.results[job.key]
+        if job in self.results:
+            return self.results[job]
         with _hold_file_lock(self.cache.place, job.key):
             known = JobVerdict.from_cache(self.cache, job.key)
             try:
                 answer = perform_job(job, self.threads) if known is None else known
             except SpecError as error:
-                result = job_result(self.settings, job, error)
+                result = job_result(settings, job, error)
             else:
-                result = job_result(self.settings, job, answer, cached=known is not None)
+                result = job_result(settings, job, answer, cached=known is not None)
                 answer.store_if_final(self.cache, job.key, result.known)
                 self.warnings[job.key] = answer.warnings
         if result.outcome is Outcome.INTERRUPTED:
             raise KeyboardInterrupt
-        self.results[job.key] = result
+        self.results[job] = result
         return result
 
 
@@ -123,45 +127,64 @@ def _hold_file_lock(place: Path | None, key: str) -> Iterator[None]:
 # --- collection -------------------------------------------------------------------------------------
 
 
-class SpecFile(pytest.File):
-    """A spec file, which contains an `InstanceTests` for each of its instances, and one for its proof."""
+class _File(pytest.File):
+    """A file of a project. An error in it, or in the settings, is an error of the collection."""
 
-    def collect(self) -> Iterable[InstanceTests | LeftOutWarning]:
-        session = _session(self.config)
-        path = os.path.relpath(self.path, Path.cwd())
+    def collect(self) -> Iterable[pytest.Item | pytest.Collector]:
         try:
-            spec = load(path).spec
+            yield from self._collect(_session(self.config))
         except SpecError as error:
             raise self.CollectError(sanitize("\n".join(d.render() for d in error.diagnostics))) from None
-        planned = plan_specs(session.settings, [path], session.cache)
+
+    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
+        raise NotImplementedError
+
+
+class SpecFile(_File):
+    """A spec file, which contains an `InstanceTests` for each of its instances, and one for its proof."""
+
+    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
+        path = os.path.relpath(self.path, Path.cwd())
+        spec, settings = load(path).spec, session.projects.owner(self.path).settings
+        planned = plan_specs(settings, [path], session.cache)
         for refused in planned.refused:
             raise self.CollectError(sanitize(refused.message))
         for job in planned.jobs:
-            yield InstanceTests.from_parent(self, name=job.name, job=job, cases=_test_lines(spec, job))
+            yield InstanceTests.from_parent(
+                self, name=job.name, settings=settings, job=job, cases=_test_lines(spec, job)
+            )
         if warnings := [each for each in planned.warnings if each.code in _LEFT_OUT]:
             text = "\n".join(each.render() for each in warnings)
-            yield LeftOutWarning.from_parent(self, name="warnings", text=text, fails=session.settings.deny_warnings)
+            yield LeftOutWarning.from_parent(self, name="warnings", text=text, fails=settings.deny_warnings)
         for gap in planned.gaps:
             text = f"{gap.name} is {gap.message}"
             yield LeftOutWarning.from_parent(self, name=gap.name, text=text, fails=is_failure(gap))
 
 
-class ModuleFile(pytest.File):
-    """A module of TLA+, which contains an `InstanceTests` for each configuration, if it is listed or named."""
+class ConfigurationFile(_File):
+    """A configuration of TLC, which has a failing test if it is neither listed nor skipped."""
 
-    def collect(self) -> Iterable[InstanceTests]:
-        try:
-            yield from self._instances(_session(self.config))
-        except SpecError as error:
-            raise self.CollectError(sanitize("\n".join(d.render() for d in error.diagnostics))) from None
+    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
+        if error := session.unlisted.get(os.path.realpath(self.path)):
+            text = "\n".join(diagnostic.render() for diagnostic in error.diagnostics)
+            yield LeftOutWarning.from_parent(self, name="listed", text=text, fails=True)
 
-    def _instances(self, session: SharedResults) -> Iterator[InstanceTests]:
-        models = models_of(shown_path(self.path), session.models)
-        if models[0].request.config is None and not self.session.isinitpath(self.path):
-            return
+
+class ModuleFile(ConfigurationFile):
+    """A module of TLA+, which contains an `InstanceTests` for each of its models. It can have a configuration too."""
+
+    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
+        yield from super()._collect(session)
+        for project in session.projects.all:
+            chosen = [model for model, owner in session.projects.models if owner is project]
+            is_chosen = any(os.path.realpath(model.request.path) == os.path.realpath(self.path) for model in chosen)
+            models = models_of(shown_path(self.path), project.listed or chosen)
+            if is_chosen or (chosen and models[0].request.config is not None):  # the latter is a saved proof
+                yield from self._instances(project.settings, plan_models(project.settings, models, session.cache))
+
+    def _instances(self, settings: ProjectSettings, planned: JobPlan) -> Iterator[InstanceTests]:
         from quorate.check.modules import ModuleInstance
 
-        planned = plan_models(session.settings, models, session.cache)
         for refused in planned.refused:
             raise SpecError(refused.diagnostics)
         for job in planned.jobs:
@@ -171,11 +194,11 @@ class ModuleFile(pytest.File):
                 else ()
             )
             lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
-            yield InstanceTests.from_parent(self, name=job.name, job=job, cases=lines)
+            yield InstanceTests.from_parent(self, name=job.name, settings=settings, job=job, cases=lines)
 
 
 class LeftOutWarning(pytest.Item):
-    """The test for the warnings that a part of a spec is on no agenda."""
+    """The test for the warnings that a part of a project is on no agenda."""
 
     def __init__(self, *, text: str, fails: bool, **given: Any) -> None:
         super().__init__(**given)
@@ -201,9 +224,9 @@ def _test_lines(spec: ir.Spec, job: Job) -> dict[str, int]:
 class InstanceTests(pytest.Collector):
     """An instance or proof, which contains a test for each item of its agenda."""
 
-    def __init__(self, *, job: Job, cases: dict[str, int], **given: Any) -> None:
+    def __init__(self, *, settings: ProjectSettings, job: Job, cases: dict[str, int], **given: Any) -> None:
         super().__init__(**given)
-        self.job, self.cases = job, cases
+        self.settings, self.job, self.cases = settings, job, cases
 
     def collect(self) -> Iterable[PropertyTest]:
         for name, line in self.cases.items():
@@ -214,12 +237,12 @@ class InstanceTests(pytest.Collector):
     def case_results(self, name: str) -> list[Case]:
         """The results of one test. The test for the instance as a whole fails unless the result is a success."""
         session = _session(self.config)
-        result = session.result(self.job)
+        result = session.result(self.settings, self.job)
         mine = self._cases(result, name)
         if name == VERDICT_TEST:
             return [*(case for case in mine if case.type != NOT_DECIDED), overall_case(result)]
         if any(case.type == NOT_DECIDED for case in mine) and not self._fails_selected_test(result):
-            mine = self._cases(session.result(self.job.with_full_search), name)
+            mine = self._cases(session.result(self.settings, self.job.with_full_search), name)
             mine = [replace(case, answer="error") if case.type == NOT_DECIDED else case for case in mine]
         return mine or [replace(overall_case(result), answer="error")]
 
@@ -252,7 +275,9 @@ class PropertyTest(pytest.Item):
     def setup(self) -> None:
         if self.parent.job.skipped:
             pytest.skip(f"{Word.UNKNOWN}: excluded by `skip` in the settings of Quorate")
-        self.user_properties.extend(result_statistics(_session(self.config).result(self.parent.job)))
+        self.user_properties.extend(
+            result_statistics(_session(self.config).result(self.parent.settings, self.parent.job))
+        )
         for case in self.parent.case_results(self.name):
             if case.answer == "error":
                 pytest.fail(_failure_text(case), pytrace=False)
@@ -272,19 +297,19 @@ class PropertyTest(pytest.Item):
         session = _session(self.config)
         if self.name == VERDICT_TEST and (warnings := session.warnings.get(self.parent.job.key)):
             text = sanitize("\n".join(each.render() for each in warnings))
-            if session.settings.deny_warnings:
+            if self.parent.settings.deny_warnings:
                 pytest.fail(text, pytrace=False)
             self.warn(pytest.PytestWarning(text))
 
     def _warn_if_unchecked(self) -> None:
         session = _session(self.config)
-        result = session.result(self.parent.job)
+        result = session.result(self.parent.settings, self.parent.job)
         entries = [each for each in result.unchecked_entries if self.name in (each.item.name, VERDICT_TEST)]
         if Assurance.SAMPLED not in result.accepted:  # the bound on lies limits each answer, also if others fail
             entries += [each for each in result.entries if each.item == REPEATED_LIES and each not in entries]
         if entries and result.verdict is not None:
             message = sanitize(unchecked_warning(entries, result.verdict))
-            if session.settings.deny_warnings:
+            if self.parent.settings.deny_warnings:
                 pytest.fail(f"{Word.UNKNOWN}: {message}", pytrace=False)
             self.warn(pytest.PytestWarning(message))
 

@@ -1,4 +1,4 @@
-"""The pytest plugin, which collects `*.spec` and `*.quorate` files, and the modules of TLA+ that the settings list.
+"""The pytest plugin, which collects `*.spec` and `*.quorate` files, and the modules of TLA+ that `quorate ci` checks.
 
 There is a test for each property of each instance, and of each proof. An instance is explored once for all its tests,
 also with several xdist workers. A violation is a failure, with the counterexample as its message. If a result is
@@ -45,12 +45,20 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
-    from quorate.source import has_spec_suffix, is_module
+    from quorate.source import has_spec_suffix, is_configuration, is_module
 
     if is_module(file_path):
         from quorate.pytest_items import ModuleFile
 
         return ModuleFile.from_parent(parent, path=file_path)
+    if is_configuration(file_path):
+        from quorate.ci.spec_files import looks_like_configuration
+
+        if not looks_like_configuration(file_path):
+            return None
+        from quorate.pytest_items import ConfigurationFile
+
+        return ConfigurationFile.from_parent(parent, path=file_path)
     if not has_spec_suffix(file_path):
         return None
     from quorate.ci.spec_files import looks_like_spec

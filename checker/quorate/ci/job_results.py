@@ -13,9 +13,8 @@ from quorate.check.beyond.known import may_have_known_run
 from quorate.ci.checked import JobVerdict
 from quorate.ci.job_events import Crash, JobAnswer, JobInterrupted, Overrun
 from quorate.ci.jobs import Job
-from quorate.ci.model_jobs import is_tla_file
-from quorate.ci.plan import path_from_root
 from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches_pattern
+from quorate.ci.spec_files import is_tla_file
 from quorate.report.findings import collect_findings
 from quorate.report.results import Report, Result, invalid_result
 from quorate.source import Diagnostic, Severity, SpecError
@@ -37,7 +36,7 @@ _FINISHED = (Outcome.PASSED, Outcome.KNOWN, Outcome.NOTHING)
 def job_result(settings: ProjectSettings, job: Job, answer: JobAnswer, *, cached: bool = False) -> Result:
     """Return the result of a job. If the job fails despite an entry in the baseline, the message says why."""
     result = _answer_to_result(settings, job, answer, cached=cached)
-    if settings.baseline_patterns(path_from_root(settings, job.file), job.name) and (why := _why_not_excused(result)):
+    if settings.baseline_patterns(settings.relative(job.file), job.name) and (why := _why_not_excused(result)):
         return replace(result, message="; ".join(filter(None, (result.message, why))))
     return result
 
@@ -68,7 +67,7 @@ def _internal_error(crash: Crash, job: Job) -> Diagnostic:
 
 def _assess_verdict(settings: ProjectSettings, job: Job, result: Result, verdict: Verdict) -> Result:
     """Return the result with its outcome, given the baseline and the required assurance."""
-    path = path_from_root(settings, job.file)
+    path = settings.relative(job.file)
     names = dict.fromkeys((*(p.name for p in verdict.failures), *_excusable_gaps(verdict)))
     excused = tuple(name for name in names if any(matches_pattern(b, path, job.name, name) for b in settings.baseline))
     result = replace(result, outcome=outcome(verdict, excused), known=excused, accepted=_ACCEPTED[job.limits.assurance])
@@ -157,24 +156,27 @@ def warning_failures(report: Report) -> Iterator[Result]:
 
 
 def stale_settings(
-    settings: ProjectSettings, jobs: Iterable[Job], results: Iterable[Result], whole: bool
+    settings: ProjectSettings, jobs: Iterable[Job], results: Iterable[Result], whole: bool, others: Iterable[str] = ()
 ) -> Iterator[Diagnostic]:
     """Yield warnings about settings without effect.
 
     These are known violations that no longer occur and, if the `whole` project was checked, patterns without a match.
+    `skip` can also be meant for `others`, which have no job.
     """
     jobs = list(jobs)
     excluded = {(job.file, job.name) for job in jobs if job.skipped}
     results = [r for r in results if (r.file, r.name) not in excluded]
-    checked = [(path_from_root(settings, r.file), r) for r in results if r.verdict is not None]
+    checked = [(settings.relative(r.file), r) for r in results if r.verdict is not None]
     for entry in settings.baseline:
         matching = [r for path, r in checked if matches_pattern(entry, path, r.name)]
         is_covered = whole or (matching and not glob.has_magic(entry.partition(":")[0]))
-        if is_covered and all(_rules_out(r, path_from_root(settings, r.file), entry) for r in results):
+        if is_covered and all(_rules_out(r, settings.relative(r.file), entry) for r in results):
             yield _stale_warning(settings, f"`{entry}` in `baseline` was not violated", "delete it")
     if whole:
-        places = [(path_from_root(settings, job.file), job.name) for job in jobs]
-        patterns = [("skip", p) for p in settings.skip] + [("override", o.match) for o in settings.overrides]
+        places = [(settings.relative(job.file), job.name) for job in jobs]
+        places += [(settings.relative(file), "") for file in others]
+        patterns = [("skip", p) for p in settings.skip]
+        patterns += [("override", o.match) for o in settings.overrides if o.match != "*"]  # as for the command line
         for setting, pattern in patterns:
             is_left_out = setting == "skip" and is_tla_file(pattern) and glob.glob(pattern, root_dir=settings.root)
             if not is_left_out and not any(matches_pattern(pattern, path, name) for path, name in places):

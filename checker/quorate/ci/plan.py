@@ -37,11 +37,11 @@ class JobPlan:
     results show. `gaps` has a result for each liveness property that no job is about.
     """
 
-    jobs: tuple[Job, ...]
-    refused: tuple[Result, ...]
-    warnings: tuple[Diagnostic, ...]
-    names: frozenset[str] | None
-    gaps: tuple[Result, ...]
+    jobs: tuple[Job, ...] = ()
+    refused: tuple[Result, ...] = ()
+    warnings: tuple[Diagnostic, ...] = ()
+    names: frozenset[str] | None = frozenset()
+    gaps: tuple[Result, ...] = ()
 
     def __add__(self, other: JobPlan) -> JobPlan:
         names = None if self.names is None or other.names is None else self.names | other.names
@@ -55,11 +55,6 @@ class JobPlan:
 def find_specs(settings: ProjectSettings, paths: Iterable[str]) -> tuple[str, ...]:
     """Return the specs at these paths, or else at those of the settings. See `specs_at`."""
     return specs_at([Path(path) for path in paths] or [settings.root / path for path in settings.paths])
-
-
-def path_from_root(settings: ProjectSettings, file: str) -> str:
-    """Return the path of a file relative to the root of the project, to be matched with patterns of the settings."""
-    return Path(os.path.relpath(file, settings.root)).as_posix()
 
 
 # --- jobs -------------------------------------------------------------------------------------------
@@ -80,7 +75,7 @@ def plan_specs(
     names: set[str] = set()
     gaps: list[Result] = []
     for file in files:
-        limits = settings.limits_of(path_from_root(settings, file), "")
+        limits = settings.limits_of(settings.relative(file), "")
         try:
             with ResourceGuard(limits.timeout, limits.memory):
                 outline = outline_of(file, cache)
@@ -108,7 +103,7 @@ def _may_be_base(path: Path) -> bool:
 
 def _jobs_of_spec(settings: ProjectSettings, file: str, outline: Outline, cache: VerdictCache) -> Iterator[Job]:
     """Yield a job for each instance of a spec, and one for its proof if it has or needs one."""
-    path = path_from_root(settings, file)
+    path = settings.relative(file)
 
     def job(name: str, kind: Literal["instance", "proof"], place: Place | None = None) -> Job:
         limits = settings.limits_of(path, name)

@@ -6,8 +6,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from quorate.ci.models import ProjectModel, listed_models
-from quorate.ci.plan import path_from_root
-from quorate.ci.settings import ProjectSettings, matches_pattern
+from quorate.ci.settings import ProjectSettings
 from quorate.report.results import Result, invalid_result
 from quorate.source import Diagnostic, SpecError
 from quorate.tla.proofs.saved import extended_modules, is_proof_of, saved_config, saved_proofs_in
@@ -20,7 +19,7 @@ def refuse_stray_proofs(settings: ProjectSettings, models: Sequence[ProjectModel
     requests = [model.request for model in (*models, *listed_models(settings))]
     for directory in sorted({Path(model.request.path).parent for model in models}):
         for proof in saved_proofs_in(directory):
-            if any(matches_pattern(pattern, path_from_root(settings, proof), "") for pattern in settings.skip):
+            if settings.skips(proof):
                 continue
             try:
                 _require_model(proof, modules, requests)

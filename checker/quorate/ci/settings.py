@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Literal, get_args
 
+from quorate.ci.digests import read_text_prefix
 from quorate.files import read_toml
 from quorate.source import Diagnostic, SpecError, is_configuration, is_module, most_similar
 from quorate.support.frozen import frozen
@@ -40,7 +41,7 @@ class JobLimits:
     depth: int | None = None
     assurance: Required = "exhaustive"
     hunt: int = 0
-    look: bool = False
+    look: bool = True
 
 
 @frozen
@@ -83,6 +84,17 @@ class ProjectSettings:
     limits: JobLimits = JobLimits()
     overrides: tuple[Override, ...] = ()
     modules: tuple[ModuleTable, ...] = ()
+
+    def relative(self, file: str | Path) -> str:
+        """Return the path of a file from the root, as patterns have it. A link may lead into the project."""
+        path = Path(os.path.abspath(file))
+        if not path.is_relative_to(self.root) and path.parent.resolve().is_relative_to(self.root):
+            path = path.parent.resolve() / path.name
+        return Path(os.path.relpath(path, self.root)).as_posix()
+
+    def skips(self, file: str | Path) -> bool:
+        """Return whether `skip` has a file as a whole."""
+        return any(matches_pattern(pattern, self.relative(file), "") for pattern in self.skip)
 
     def limits_of(self, path: str, name: str, module_limits: Mapping[str, Any] | None = None) -> JobLimits:
         """Return the limits of an instance. `path` is relative to the root.
@@ -137,6 +149,20 @@ def find_settings(start: Path, named: Path | None = None) -> ProjectSettings:
         if (directory / ".git").exists():
             break
     return ProjectSettings(root=start)
+
+
+def inner_settings(directory: Path, outer: ProjectSettings) -> ProjectSettings | None:
+    """Return the settings in a directory, unless the `outer` ones skip their file. Raises SpecError (Q0731).
+
+    A `pyproject.toml` that does not mention Quorate need not be valid, as in a template.
+    """
+    for path in (directory / name for name in FILES):
+        if not os.path.isfile(path) or outer.skips(path):
+            continue
+        is_foreign = path.name == "pyproject.toml" and "quorate" not in read_text_prefix(path)
+        if not is_foreign and (table := _load_table(path)) is not None:
+            return read_settings(path, table)
+    return None
 
 
 def _load_table(path: Path) -> dict[str, Any] | None:

@@ -20,6 +20,10 @@ _RPM = re.compile(r"^%(?:description|package)\b", re.M)
 _SKIPPED = ("node_modules", "__pycache__", "venv")
 
 
+def is_tla_file(path: str | Path) -> bool:
+    return (is_module(path) or is_configuration(path)) and not os.path.isdir(path)
+
+
 def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
     """Return the specs at these paths and in these directories, as paths relative to the working directory.
 
@@ -38,10 +42,8 @@ def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
 
 
 def configurations_in(directories: Iterable[Path]) -> list[str]:
-    """Return the files that look like configurations of TLC. Other tools use the suffix too."""
     files = {shown_path(file): file for directory in directories for file in files_in(directory)}
-    candidates = (file for file in files.values() if is_configuration(file) and os.path.isfile(file))
-    return [shown_path(path) for path in candidates if path.with_suffix(".tla").exists() or _may_be_for_tlc(path)]
+    return [name for name, file in files.items() if is_configuration(file) and looks_like_configuration(file)]
 
 
 def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
@@ -57,8 +59,15 @@ def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
     return modules
 
 
-def _may_be_for_tlc(path: Path) -> bool:
-    """Return whether a file looks like a configuration of TLC. An unreadable one counts, so that it is reported."""
+def looks_like_configuration(path: Path) -> bool:
+    """Return whether a file is meant for TLC, since other tools use the suffix too.
+
+    An unreadable one counts, so that it is reported.
+    """
+    if not os.path.isfile(path):
+        return False
+    if path.with_suffix(".tla").exists():
+        return True
     from quorate.tla.configuration import is_meant_for_tlc
 
     try:

@@ -1,17 +1,16 @@
-"""The work of `quorate ci`: plans the jobs of a project, and runs those that have no cached verdict."""
+"""The work of `quorate ci`: plans the jobs of its projects, and runs those that have no cached verdict."""
 
 from __future__ import annotations
 
-import os
 import signal
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from quorate.ci.checked import JobVerdict
-from quorate.ci.git_changes import files_changed_since
+from quorate.ci.git_changes import files_changed_since, is_affected
 from quorate.ci.job_events import JobFinished, JobInterrupted
 from quorate.ci.job_results import (
     is_failure,
@@ -22,9 +21,10 @@ from quorate.ci.job_results import (
     warning_failures,
 )
 from quorate.ci.jobs import Job
-from quorate.ci.model_jobs import is_tla_file, models_at, plan_models, project_models, unchecked_configurations
-from quorate.ci.plan import JobPlan, find_specs, order_jobs, plan_specs
-from quorate.ci.settings import ProjectSettings
+from quorate.ci.model_jobs import plan_models
+from quorate.ci.plan import JobPlan, order_jobs, plan_specs
+from quorate.ci.projects import Project, Projects
+from quorate.ci.settings import FILES, ProjectSettings
 from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit, exit_code_for, worst_exit_code
 from quorate.cli.interrupts import debounce_sigterm
@@ -33,62 +33,76 @@ from quorate.cli.output.report_files import report_of, utc_timestamp
 from quorate.report.formats.cache import VerdictCache, untrusted_cache_warnings
 from quorate.report.results import Report, Result
 from quorate.source import Diagnostic, did_you_mean
+from quorate.support.cache_directory import work_tree
 from quorate.verdict import Outcome
 
 if TYPE_CHECKING:
     from quorate.ci.pool import Pool
 
-_MAX_NAMED = 20
-
 
 class ProjectRun:
     """Runs the jobs for a set of files, and reuses cached verdicts."""
 
-    def __init__(self, settings: ProjectSettings, cache: bool, console: Console, slots: int, fail_fast: bool) -> None:
-        self.settings, self.console, self.slots, self.fail_fast = settings, console, slots, fail_fast
+    def __init__(self, cache: bool, console: Console, slots: int, fail_fast: bool) -> None:
+        self.console, self.slots, self.fail_fast = console, slots, fail_fast
         self.cache = VerdictCache.default() if cache else VerdictCache(None)
-        self._search_warnings: dict[tuple[object, ...], Diagnostic] = {}
+        self._settings: dict[Job, ProjectSettings] = {}
+        self._search_warnings: dict[Job, tuple[Diagnostic, ...]] = {}
+        self._printed: set[tuple[object, ...]] = set()
         console.diagnose(untrusted_cache_warnings() if cache else ())
 
     def run_and_report(
-        self, paths: Sequence[str], revision: str | None, names: Sequence[str] = (), edited: Sequence[str] = ()
+        self,
+        projects: Projects,
+        revision: str | None,
+        names: Sequence[str] = (),
+        touched: frozenset[Path] | None = None,
     ) -> Report:
-        """The results for the specs and models at these paths, or of the project, that differ from a revision.
+        """The results for the specs and models of the projects that differ from a revision.
 
-        With `names`, jobs of other names are skipped. With `edited` files of TLA+, only the paths count, and the models
-        of the project that read one of these files.
+        With `names`, jobs of other names are skipped. With the `touched` paths of a commit, only the specs among them
+        count, and the models that read one of them.
         """
-        started, settings, changed = utc_timestamp(), self.settings, _changed_files(self.settings, revision)
-        others = [each for each in paths if not is_tla_file(each)]
-        models = project_models(settings, () if edited else others)
-        specs = find_specs(settings, others) if others or not (paths or edited) else ()
-        if edited:
-            touched = frozenset(Path(each).resolve() for each in (*edited, *filter(os.path.isdir, others)))
-            own = plan_models(settings, models, self.cache, touched)
-        else:
-            own = plan_models(settings, chosen := models_at(models, paths), self.cache, changed)
-            self._note_unlisted_configs(unchecked_configurations(settings, chosen, paths))
-        planned = plan_specs(settings, specs, self.cache, changed) + own
-        results, warnings = self._run_plan(planned, names, whole=not (paths or names or edited) and changed is None)
-        if not results and (revision is not None or edited):
+        started = utc_timestamp()
+        changed = None if revision is None else _changed_files(projects, revision)
+        plans = self._plan(projects, changed, touched)
+        found = self._run_plans(plans, names)
+        complete = [x for x in projects.whole if not (names or touched) and _changes_for(x, changed) is None]
+        reports = [
+            self._report_of(project, plan, found, projects if project in complete else None)
+            for project, plan in plans.items()
+        ]
+        results = {id(result): result for report in reports for result in report.results}.values()
+        if not results and (revision is not None or touched):
             self.console.note(
-                "no model of the project reads these files" if edited else f"no spec differs from {revision}"
+                "no model of the project reads these files" if touched else f"no spec differs from {revision}"
             )
-        report = report_of(results, warnings, started=started)
-        return _with_exit_code(settings, report, nothing_is_fine=revision is not None or bool(edited))
+        codes = [exit_code_for(r.outcome) for r in results if r.outcome is not Outcome.SKIPPED]
+        code = Exit.OK if not results and (revision is not None or touched) else worst_exit_code(codes)
+        return report_of(results, [warning for report in reports for warning in report.warnings], int(code), started)
 
-    def _note_unlisted_configs(self, files: Sequence[str]) -> None:
-        if files:
-            more = f" and {len(files) - _MAX_NAMED} more" * (len(files) > _MAX_NAMED)
-            advice = "`quorate init` proposes settings for them"
-            self.console.note(
-                f"not checked, because no `[[module]]` lists them: {', '.join(files[:_MAX_NAMED])}{more}; {advice}"
+    def _plan(
+        self, projects: Projects, changed: frozenset[Path] | None, touched: frozenset[Path] | None
+    ) -> dict[Project, JobPlan]:
+        specs = [(file, owner) for file, owner in projects.specs if not touched or is_affected(file, touched)]
+        unlisted = list(projects.unlisted(touched))
+        plans = {}
+        for project in projects.all:
+            settings = project.settings
+            own_changes = _changes_for(project, changed)
+            files = [file for file, owner in specs if owner is project]
+            models = [model for model, owner in projects.models if owner is project]
+            plans[project] = (
+                plan_specs(settings, files, self.cache, own_changes)
+                + plan_models(settings, models, self.cache, touched or own_changes)
+                + JobPlan(refused=tuple(error for error, owner in unlisted if owner is project))
             )
+        return plans
 
-    def _run_plan(
-        self, planned: JobPlan, names: Sequence[str], *, whole: bool
-    ) -> tuple[list[Result], list[Diagnostic]]:
-        """The results in order of files and instances, and all warnings. `whole`: these are all jobs of the project."""
+    def _run_plans(self, plans: Mapping[Project, JobPlan], names: Sequence[str]) -> dict[Job, Result]:
+        """Returns the result of each job. The jobs of all projects share the processors."""
+        self._settings = {job: project.settings for project, plan in plans.items() for job in plan.jobs}
+        planned = sum(plans.values(), JobPlan())
         self.console.diagnose([*(d for r in planned.refused for d in r.diagnostics), *planned.warnings])
         found = {job: skipped_result(job) for job in planned.jobs if job.skipped}
         found |= self._cached_results(planned)
@@ -97,26 +111,39 @@ class ProjectRun:
                 _check_names(names, planned.names)
             others = (job for job in planned.jobs if job.name not in names)
             found |= {job: replace(skipped_result(job), message="not selected by `--instance`") for job in others}
-        rest = [job for job in planned.jobs if job not in found]
+        rest = [job for job in self._settings if job not in found]
         failed = bool(planned.refused) or any(map(is_failure, found.values()))
-        found |= self._run_jobs(rest, stopped=self.fail_fast and failed)
-        results = [*planned.refused, *(found[job] for job in planned.jobs)]
-        unused = list(stale_settings(self.settings, planned.jobs, results, whole))
+        return found | self._run_jobs(rest, stopped=self.fail_fast and failed)
+
+    def _report_of(
+        self, project: Project, plan: JobPlan, found: Mapping[Job, Result], projects: Projects | None
+    ) -> Report:
+        """The results of one project in order, and its warnings. With `deny-warnings`, each file with one is a failure.
+
+        The `projects` are given if the plan has all jobs of this one.
+        """
+        settings, results = project.settings, [*plan.refused, *(found[job] for job in plan.jobs)]
+        others = projects.skippable(project) if projects and settings.skip else ()
+        unused = list(stale_settings(settings, plan.jobs, results, projects is not None, others))
         self.console.diagnose(unused)
-        return [*results, *planned.gaps], [*planned.warnings, *self._search_warnings.values(), *unused]
+        of_searches = {warning.order: warning for job in plan.jobs for warning in self._search_warnings.get(job, ())}
+        report = Report((*results, *plan.gaps), (*plan.warnings, *of_searches.values(), *unused))
+        failures = warning_failures(report) if settings.deny_warnings else ()
+        return replace(report, results=(*report.results, *failures))
 
     def _cached_results(self, planned: JobPlan) -> dict[Job, Result]:
         found = {}
         for job in (each for each in planned.jobs if not each.skipped):
             if (known := JobVerdict.from_cache(self.cache, job.key)) is not None:
-                found[job] = job_result(self.settings, job, known, cached=True)
-                self._print_new_warnings(known)
+                found[job] = job_result(self._settings[job], job, known, cached=True)
+                self._record_warnings(job, known)
         return found
 
-    def _print_new_warnings(self, checked: JobVerdict) -> None:
-        """Prints the warnings that no other instance has had."""
-        new = {each.order: each for each in checked.warnings if each.order not in self._search_warnings}
-        self._search_warnings.update(new.items())
+    def _record_warnings(self, job: Job, checked: JobVerdict) -> None:
+        """Keeps the warnings of a search, and prints those that no other instance has had."""
+        self._search_warnings[job] = checked.warnings
+        new = {each.order: each for each in checked.warnings if each.order not in self._printed}
+        self._printed.update(new)
         self.console.diagnose(new.values())
 
     def _run_jobs(self, jobs: list[Job], *, stopped: bool) -> dict[Job, Result]:
@@ -134,7 +161,7 @@ class ProjectRun:
                     if stopped:
                         pool.stop()
             if pool.interrupted:
-                return {job: found.get(job) or job_result(self.settings, job, JobInterrupted()) for job in jobs}
+                return {job: found.get(job) or job_result(self._settings[job], job, JobInterrupted()) for job in jobs}
         if not stopped:
             return found
         why = "another check failed, and `--fail-fast` is set"
@@ -149,10 +176,10 @@ class ProjectRun:
                 if not isinstance(event, JobFinished):
                     board.show_event(event)
                     continue
-                result = job_result(self.settings, event.job, event.answer)
+                result = job_result(self._settings[event.job], event.job, event.answer)
                 if isinstance(event.answer, JobVerdict):
                     event.answer.store_if_final(self.cache, event.job.key, result.known)
-                    self._print_new_warnings(event.answer)
+                    self._record_warnings(event.job, event.answer)
                 self.console.diagnose(result.diagnostics)
                 board.show_result(event.job, result)
                 yield event.job, result
@@ -186,18 +213,19 @@ def _forward_interrupts(pool: Pool) -> Iterator[None]:
             signal.signal(each, handler)
 
 
-def _changed_files(settings: ProjectSettings, revision: str | None) -> frozenset[Path] | None:
-    """The files that differ from a revision, or None to check all, which includes a change of the settings."""
-    if revision is None:
-        return None
+def _changes_for(project: Project, changed: frozenset[Path] | None) -> frozenset[Path] | None:
+    """The changed paths, or None to check everything, as after a change of the settings."""
+    return None if changed and is_affected(project.settings.file or project.settings.root, changed) else changed
+
+
+def _changed_files(projects: Projects, revision: str) -> frozenset[Path]:
+    """The files that differ from a revision, and the directories in which anything may.
+
+    These are the directories whose settings may have come or gone, and the places outside of the repository.
+    """
     differing = files_changed_since(revision, Path.cwd())
-    return None if settings.file is not None and settings.file.resolve() in differing else differing
-
-
-def _with_exit_code(settings: ProjectSettings, report: Report, *, nothing_is_fine: bool) -> Report:
-    """The report with its exit code. With `deny-warnings`, each file with warnings is a failure."""
-    if settings.deny_warnings:
-        report = replace(report, results=(*report.results, *warning_failures(report)))
-    codes = [exit_code_for(r.outcome) for r in report.results if r.outcome is not Outcome.SKIPPED]
-    code = Exit.OK if not report.results and nothing_is_fine else worst_exit_code(codes)
-    return replace(report, exit_code=int(code))
+    settings = (path for path in differing if path.name in FILES)
+    directories = (path.parent for path in settings if path.name == FILES[0] or not path.with_name(FILES[0]).exists())
+    repository = work_tree(Path.cwd()) or Path.cwd()
+    places = (place.resolve() for place, _ in projects.places)
+    return differing.union(directories, (place for place in places if not place.is_relative_to(repository)))

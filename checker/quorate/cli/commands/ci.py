@@ -66,11 +66,10 @@ def command(
 
     Without PATH, checks the specs named in the settings, or all below the working directory. Specs that did not change
     since the last check are not checked again. The settings can also list TLA+ modules, and PATH can be one.
-    For the settings, see `quorate explain ci`.
+    Each file has the nearest settings above it; see `quorate explain ci`.
     """
-    from quorate.ci.model_jobs import is_tla_file
-    from quorate.ci.settings import find_settings
-    from quorate.ci.spec_files import without_non_specs
+    from quorate.ci.projects import Projects
+    from quorate.ci.spec_files import is_tla_file, without_non_specs
     from quorate.cli.output.ci_report import publish_report
     from quorate.cli.project_run import ProjectRun
 
@@ -78,10 +77,11 @@ def command(
     if only_specs and paths and not (paths := without_non_specs(x for x in paths if x not in edited)) and not edited:
         console.note("none of the files is a spec")
         return Exit.OK
-    settings = find_settings(Path.cwd(), None if config is None else Path(config)).with_limits(**limits)
-    report = ProjectRun(settings, cache, console, jobs or cores(), fail_fast).run_and_report(
-        paths, changed, instances, edited
-    )
+    named = None if config is None else Path(config)
+    projects = Projects(Path.cwd(), paths, named, limits, edited=edited)
+    touched = frozenset(Path(path).resolve() for path in (*paths, *edited)) if edited else None
+    run = ProjectRun(cache, console, jobs or cores(), fail_fast)
+    report = run.run_and_report(projects, changed, instances, touched)
     publish_report(console, report, formats, os.environ.get("GITHUB_ACTIONS") == "true" if github is None else github)
     if report.exit_code:
         recommend(console, formats, report.results)

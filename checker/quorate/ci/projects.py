@@ -1,0 +1,235 @@
+"""The projects around and below the paths of a run, and the specs and models that belong to each.
+
+A file belongs to the nearest settings above it. Settings that a run finds at or below its paths are checked as in
+their own directory.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+from pathlib import Path
+
+from quorate.ci.git_changes import is_affected
+from quorate.ci.models import ProjectModel, listed_models, models_of
+from quorate.ci.settings import FILES, ProjectSettings, find_settings, inner_settings
+from quorate.ci.spec_files import (
+    configurations_in,
+    files_in,
+    is_tla_file,
+    modules_with_configuration,
+    shown_path,
+    specs_at,
+)
+from quorate.report.results import Result, invalid_result
+from quorate.source import Diagnostic, is_module
+from quorate.support.frozen import frozen_by_identity
+from quorate.tla.embedded import is_recorded_run
+from quorate.tla.request import Request
+
+
+@frozen_by_identity
+class Project:
+    """Settings, and the models that they list."""
+
+    settings: ProjectSettings
+    listed: Sequence[ProjectModel]
+
+    def encloses(self, other: Project) -> bool:
+        return other.settings.root.is_relative_to(self.settings.root)
+
+
+_Place = tuple[Path, Project]
+"""A file or directory to search, and the project that searches it."""
+
+
+class Projects:
+    """What a run in the directory `start` checks at these `paths`, or else in the project of that directory.
+
+    The settings in a `named` file apply to all files. `limits` override all settings. Any project can read the
+    `edited` files of TLA+, so with them the run has the project of `start` and those around the files too.
+    Raises SpecError (Q0731).
+    """
+
+    def __init__(
+        self,
+        start: Path,
+        paths: Sequence[str],
+        named: Path | None = None,
+        limits: Mapping[str, object] | None = None,
+        edited: Sequence[str] = (),
+    ) -> None:
+        self._paths, self._limits, self._is_named = [*map(Path, paths)], limits or {}, named is not None
+        self.all: list[Project] = []
+        self.whole: list[Project] = []
+        """The projects of which the run checks everything."""
+        self.places: list[_Place] = []
+        self._home = self._add_project(find_settings(start, named))
+        self._by_directory = {start.resolve(): self._home, self._home.settings.root.resolve(): self._home}
+        if edited or not paths:
+            self._add_whole(self._home)
+        for file in edited:
+            self._add_whole(self.nearest(Path(file)))
+        for path in self._paths:
+            self._add_place(path, self.nearest(path), is_given=True)
+
+    # --- finding the projects -----------------------------------------------------------------------
+
+    def nearest(self, path: Path) -> Project:
+        """Return the project around a file or directory. Without settings there, it is that of the start."""
+        return (
+            self._home if self._is_named else self._project_in((path if os.path.isdir(path) else path.parent).resolve())
+        )
+
+    def owner(self, file: Path) -> Project:
+        """Return the project of a file. One without settings can be in the `paths` of another project."""
+        nearest = self.nearest(file)
+        searchers = (
+            x for place, x in self.places if x.settings.file and is_affected(file, frozenset([place.resolve()]))
+        )
+        return nearest if nearest.settings.file else next(searchers, nearest)
+
+    def _project_in(self, directory: Path) -> Project:
+        if directory not in self._by_directory:
+            is_foreign = not directory.is_relative_to(self._home.settings.root)
+            is_top = directory == directory.parent or (is_foreign and os.path.exists(directory / ".git"))
+            outer = self._home if is_top else self._project_in(directory.parent)
+            settings = inner_settings(directory, outer.settings)
+            self._by_directory[directory] = outer if settings is None else self._add_project(settings)
+        return self._by_directory[directory]
+
+    def _add_project(self, settings: ProjectSettings) -> Project:
+        self.all.append(Project(settings.with_limits(**self._limits), listed_models(settings)))
+        return self.all[-1]
+
+    def _add_whole(self, project: Project) -> None:
+        if project not in self.whole:
+            self.whole.append(project)
+            for path in project.settings.paths:
+                self._add_place(project.settings.root / path, project)
+            for directory in _model_directories(project):
+                self._add_inner_projects(directory, project)
+
+    def _add_place(self, path: Path, project: Project, *, is_given: bool = False) -> None:
+        self._add_inner_projects(path, self._home if is_given else project)
+        if not (is_given and project is not self._home and path.resolve() == project.settings.root):
+            self.places.append((path, project))
+
+    def _add_inner_projects(self, place: Path, outer: Project) -> None:
+        self.nearest(place)
+        for file in files_in(place):
+            if file.name in FILES and (inner := self.nearest(file)) is not outer:
+                own = inner.settings.file
+                if own is not None and own.parent == file.parent.resolve():
+                    self._add_whole(inner)
+
+    def _assign(self, places: Iterable[_Place], find: Callable[[Path], Iterable[str]]) -> list[tuple[str, Project]]:
+        """Return the files that are found in these places, each with the project that checks it."""
+        pairs: dict[tuple[str, Project], None] = {}
+        for place, searcher in places:
+            for file in find(place):
+                owner = self.nearest(Path(file))
+                if owner is searcher or owner.settings.file is None or owner.encloses(searcher):
+                    pairs[file, searcher] = None
+                elif owner not in self.whole:  # otherwise its own `paths` decide
+                    pairs[file, owner] = None
+        taken = {os.path.realpath(file) for file, project in pairs if project.settings.file}
+        return [
+            (file, project) for file, project in pairs if project.settings.file or os.path.realpath(file) not in taken
+        ]
+
+    # --- their files --------------------------------------------------------------------------------
+
+    @cached_property
+    def specs(self) -> list[tuple[str, Project]]:
+        """Raises SpecError (Q0701) for a missing path."""
+        return self._assign(self.places, lambda place: () if is_tla_file(place) else specs_at([place]))
+
+    @cached_property
+    def models(self) -> list[tuple[ProjectModel, Project]]:
+        """The listed models in the places, and those that a path names.
+
+        Without settings, each module with a configuration of its name is a model.
+        """
+        places = frozenset(place.resolve() for place in (*self._paths, *(place for place, _ in self.places)))
+        models = [
+            (model, project)
+            for project in self.all
+            for model in project.listed
+            if project in self.whole or _is_in(model, places)
+        ]
+        for path in filter(is_tla_file, self._paths):
+            if not any(_is_in(model, frozenset([path.resolve()])) for model, _ in models):
+                project = self.nearest(path)
+                module = shown_path(path if is_module(path) else path.with_suffix(".tla"))
+                models += [(x, project) for x in models_of(module, project.listed) if (x, project) not in models]
+        used = _used_configurations(model for model, _ in models)
+        for config, project in self._configurations:
+            request = Request(_module_of(config))
+            is_default = request.config_path == Path(config) and os.path.isfile(request.path)
+            if project.settings.file is None and is_default and os.path.realpath(config) not in used:
+                models.append((ProjectModel(request), project))
+        return models
+
+    @cached_property
+    def _configurations(self) -> list[tuple[str, Project]]:
+        """The configurations in the places, and beside the models of whole projects."""
+        beside = [(directory, project) for project in self.whole for directory in _model_directories(project)]
+        return self._assign(dict.fromkeys((*self.places, *beside)), _configurations_at)
+
+    def unlisted(self, among: frozenset[Path] | None = None) -> Iterator[tuple[Result, Project]]:
+        """Yield an error for each configuration that belongs to no model, unless `skip` has it or its module.
+
+        With `among`, only if one of the two is among these paths.
+        """
+        listed = (model for project in self.all for model in project.listed)
+        used = _used_configurations((*listed, *(model for model, _ in self.models)))
+        for config, project in self._configurations:
+            files = config, _module_of(config)
+            is_wanted = among is None or any(is_affected(file, among) for file in files)
+            if is_wanted and os.path.realpath(config) not in used and not any(map(project.settings.skips, files)):
+                yield invalid_result([_unlisted_error(config, project.settings)], config), project
+
+    def skippable(self, project: Project) -> list[str]:
+        """Return the files without a job that the `skip` of a project can be meant for."""
+        configs = [config for config, owner in self._configurations if owner is project]
+        inner = (file for place, owner in self.places if owner is project for file in files_in(place))
+        return [*configs, *map(_module_of, configs), *(str(file) for file in inner if file.name in FILES)]
+
+
+def _model_directories(project: Project) -> list[Path]:
+    requests = [model.request for model in project.listed]
+    return sorted({Path(file).parent for request in requests for file in (request.path, request.config_path)})
+
+
+def _is_in(model: ProjectModel, places: frozenset[Path]) -> bool:
+    return is_affected(model.request.path, places) or is_affected(model.request.config_path, places)
+
+
+def _used_configurations(models: Iterable[ProjectModel]) -> set[str]:
+    return {os.path.realpath(model.request.config_path) for model in models}
+
+
+def _module_of(config: str) -> str:
+    return config if is_module(config) else str(Path(config).with_suffix(".tla"))
+
+
+def _configurations_at(place: Path) -> list[str]:
+    """Return the configurations in a directory, or the one that has the name of a module."""
+    if is_tla_file(place):
+        default = Request(str(place)).config_path if is_module(place) else place
+        return [shown_path(default)] if default.is_file() else []
+    within_modules = (file for file in modules_with_configuration([place]) if not is_recorded_run(Path(file)))
+    return [*configurations_in([place]), *within_modules]
+
+
+def _unlisted_error(config: str, settings: ProjectSettings) -> Diagnostic:
+    file = "quorate.toml" if settings.file is None else shown_path(settings.file)
+    hint = (
+        f"`quorate init` proposes a table for `{file}`; "
+        f'to leave it out, put `skip = ["{settings.relative(config)}"]` above the tables'
+    )
+    return Diagnostic(
+        "Q0745", f"the configuration `{config}` is not checked, because no `[[module]]` lists it", hint=hint
+    )
