@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 
 #define STACK_BYTES ((size_t)64 << 20) /* as in build.py */
@@ -20,6 +21,17 @@ static inline uint64_t address_limit(void)
     if (getrlimit(RLIMIT_AS, &all) || getrlimit(RLIMIT_DATA, &data)) return UINT64_MAX;
     rlim_t least = all.rlim_cur < data.rlim_cur ? all.rlim_cur : data.rlim_cur;
     return least == RLIM_INFINITY ? UINT64_MAX : (uint64_t)least;
+}
+
+/* Gives pages back to the system. They keep their addresses, and read as zeros. Outside of Linux, MADV_DONTNEED keeps the memory. */
+static inline void release_pages(void *start, size_t bytes)
+{
+#if defined(__linux__) && !defined(REMAPS_PAGES) /* which tests define */
+    madvise(start, bytes, MADV_DONTNEED);
+#else
+    /* After a failure, the addresses may be gone. */
+    if (mmap(start, bytes, PROT_READ | PROT_WRITE, MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) == MAP_FAILED) abort();
+#endif
 }
 
 /* Returns whether the thread has started. */

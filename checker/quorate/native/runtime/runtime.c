@@ -198,7 +198,7 @@ static bool advance(Search *search)
     if (search->kernel.shape.hash_compact) {
         Range *drained = &search->frontier_ranges[search->expanding == search->frontier_ranges[1].base];
         char *expanding = search->filling;
-        madvise(drained->base, drained->bytes, MADV_DONTNEED);
+        release_pages(drained->base, drained->bytes);
         search->filling = search->expanding;
         search->expanding = expanding;
     }
