@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 
 _BYTES_PER_CALL = 1024
 """More than a call of Python takes on the stack of C."""
@@ -24,20 +24,30 @@ def allow_deep_values() -> None:
 
 @contextmanager
 def large_stack() -> Iterator[None]:
-    """Allow more nested calls during the `with` block. Only Linux can enlarge a stack, and only the main thread's."""
+    """Allow more nested calls during the `with` block. Only the stack of the main thread can be enlarged.
+
+    macOS can refuse that. Python guards the stack of C by itself since 3.12, so only 3.11 then keeps its limit.
+    """
     allow_deep_values()
-    if sys.platform != "linux" or threading.current_thread() is not threading.main_thread():
+    with ExitStack() as restore:
+        if sys.platform in ("linux", "darwin") and threading.current_thread() is threading.main_thread():
+            size = _enlarge_stack(restore)
+            restore.callback(sys.setrecursionlimit, calls := sys.getrecursionlimit())
+            usable = _LARGE_STACK_BYTES if sys.version_info >= (3, 12) else size
+            sys.setrecursionlimit(max(calls, usable // _BYTES_PER_CALL))
         yield
-        return
+
+
+def _enlarge_stack(restore: ExitStack) -> int:
+    """Return the bytes that the stack can have until `restore` ends."""
     import resource
 
-    calls, (soft, hard) = sys.getrecursionlimit(), resource.getrlimit(resource.RLIMIT_STACK)
+    soft, hard = resource.getrlimit(resource.RLIMIT_STACK)
     size = _LARGE_STACK_BYTES if hard == resource.RLIM_INFINITY else min(hard, _LARGE_STACK_BYTES)
-    if soft != resource.RLIM_INFINITY:
-        resource.setrlimit(resource.RLIMIT_STACK, (max(soft, size), hard))
-    sys.setrecursionlimit(max(calls, size // _BYTES_PER_CALL))
-    try:
-        yield
-    finally:
-        sys.setrecursionlimit(calls)
-        resource.setrlimit(resource.RLIMIT_STACK, (soft, hard))
+    if soft == resource.RLIM_INFINITY or soft >= size:
+        return size
+    with suppress(OSError, ValueError):
+        resource.setrlimit(resource.RLIMIT_STACK, (size, hard))
+        restore.callback(resource.setrlimit, resource.RLIMIT_STACK, (soft, hard))
+        return size
+    return soft
