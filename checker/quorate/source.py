@@ -67,6 +67,8 @@ class Source:
 
     A spec that `is_for_proof` is the translation of a module that only proofs use. They cover all bounds of its
     unbounded types, and the translator has made sure that large ones are exact. So these types can be anywhere.
+
+    A text of TLA+ has the columns of TLC's parser, so its blanks can differ from those that are `written` in the file.
     """
 
     name: str
@@ -74,6 +76,7 @@ class Source:
     invariants: tuple[Source, ...] = field(default=(), compare=False, repr=False)
     host: Source | None = field(default=None, compare=False, repr=False)
     is_for_proof: bool = field(default=False, compare=False, repr=False)
+    written: Source | None = field(default=None, compare=False, repr=False)
 
     @cached_property
     def lines(self) -> tuple[str, ...]:
@@ -102,7 +105,16 @@ class Span:
     @property
     def place(self) -> str:
         """`file:line:column`, as editors understand it."""
-        return f"{self.source.name}:{self.line}:{self.column}"
+        return f"{self.source.name}:{self.line}:{self.as_written.column}"
+
+    @property
+    def as_written(self) -> Span:
+        """The same range in the characters of the file, in which a tab is one column."""
+        if (file := self.source.written) is None:
+            return self
+        start = _matching_column(self.source.line(self.line), file.line(self.line), self.column)
+        end = _matching_column(self.source.line(self.end_line), file.line(self.end_line), self.end_column - 1) + 1
+        return Span(file, self.line, start, self.end_line, end)
 
     @property
     def text(self) -> str:
@@ -131,6 +143,16 @@ class Span:
             if found := list(pattern.finditer(code, start, end)):
                 return Span(self.source, number, found[-1].start() + 1, number, found[-1].end() + 1)
         return self
+
+
+def _matching_column(line: str, written: str, column: int) -> int:
+    """The column of a character in a line that differs only in its blanks. A blank keeps its distance to the left."""
+    if line == written:
+        return column
+    before = line[:column].rstrip()
+    ends = [0, *(match.end() for match in re.finditer(r"\S", written))]
+    visible = min(len("".join(before.split())), len(ends) - 1)
+    return min(ends[visible] + column - len(before), len(written) + 1)
 
 
 @frozen

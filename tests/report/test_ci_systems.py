@@ -88,7 +88,8 @@ JENKINS = {
 """The attributes that `junit-10.xsd` allows."""
 
 
-def test_junit_has_only_attributes_that_jenkins_allows():
+def test_junit_has_only_attributes_that_jenkins_allows(monkeypatch):
+    monkeypatch.setenv("JENKINS_URL", "http://localhost/")
     elements = list(ET.fromstring(junit(report(*Outcome))).iter())
     assert {each.tag for each in elements} == set(JENKINS)
     assert not [(each.tag, name) for each in elements for name in each.attrib if name not in JENKINS[each.tag].split()]

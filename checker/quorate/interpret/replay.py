@@ -116,6 +116,7 @@ def _is_parenthesized(text: str) -> bool:
 
 def span_place(span: Span) -> Place:
     """The location of a span, in the form that verdicts use."""
+    span = span.as_written
     return Place(span.source.name, span.line, span.column, span.source.line(span.line))
 
 

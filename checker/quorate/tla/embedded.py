@@ -46,7 +46,9 @@ def extract_configuration(source: Source) -> Text:
     assert footer
     lines_before = text.count("\n", 0, start)
     section = separate_comments(Source(source.name, "\n" * lines_before + text[start : footer.start()]))
-    whole = Source(source.name, text[:start] + section.source.text[lines_before:] + text[footer.start() :])
+    whole = Source(
+        source.name, text[:start] + section.source.text[lines_before:] + text[footer.start() :], written=source
+    )
     return Text(whole, re.sub(r"[^\n]", " ", text[:start]) + section.code[lines_before:], ())
 
 

@@ -130,7 +130,8 @@ def _align_columns(source: Source, module: int | None) -> tuple[Source, int | No
             offset = sum(map(len, parts))
         done = end
     add_with_strings(text[done:], STRING)
-    return Source(source.name, "".join(parts)), offset
+    aligned = "".join(parts)
+    return Source(source.name, aligned, written=source.written or (source if aligned != text else None)), offset
 
 
 def _modules_between(source: Source, start: int, end: int) -> Iterator[tuple[int, int]]:

@@ -30,7 +30,10 @@ class Place:
 
 @frozen
 class Step:
-    """One step of a run: the action and its arguments, the node, and the messages received and sent."""
+    """One step of a run: the action and its arguments, the node, and the messages received and sent.
+
+    The action of a module has an `extent`: its first and last line and column, as TLC counts them. It is not stored.
+    """
 
     action: str
     kind: Literal["action", "timeout", "on", "crash", "stop", "lie", "lose", "partition", "heal"]
@@ -39,6 +42,7 @@ class Step:
     received: RecordValue | None = None
     sent: tuple[RecordValue, ...] = ()
     place: Place | None = None
+    extent: tuple[int, int, int, int] | None = field(default=None, compare=False, repr=False)
 
 
 @frozen

@@ -12,7 +12,9 @@ from __future__ import annotations
 
 import json
 import re
+from collections import Counter
 from collections.abc import Iterator
+from dataclasses import replace
 from hashlib import blake2b
 from typing import Any, assert_never
 
@@ -53,6 +55,8 @@ class ExportedTrace:
     kind: str
     status: str
     clauses: tuple[Clause, ...]
+    number: int = 1
+    """Its position among the traces of a report that would have the same file name."""
 
     @property
     def file_name(self) -> str:
@@ -62,12 +66,17 @@ class ExportedTrace:
         name = "-".join(re.sub(r"[^\w.]+", "_", word) for word in words)
         if len(name) > _LONGEST_NAME:
             name = f"{name[:_LONGEST_NAME]}-{blake2b(name.encode(), digest_size=8).hexdigest()}"
-        return f"{name}.itf.json"
+        return f"{name}.itf.json" if self.number == 1 else f"{name}-{self.number}.itf.json"
 
 
 def exported_traces(report: Report, witnesses: frozenset[str] = frozenset()) -> tuple[ExportedTrace, ...]:
     """All counterexamples, expected or not, and the witnesses requested by name."""
-    return tuple(shown for result in report.results for shown in _traces(result, witnesses))
+    traces, seen = [], Counter[str]()
+    for shown in (shown for result in report.results for shown in _traces(result, witnesses)):
+        name = shown.file_name.casefold()  # some file systems ignore case
+        seen[name] += 1
+        traces.append(replace(shown, number=seen[name]))
+    return tuple(traces)
 
 
 def _traces(result: Result, witnesses: frozenset[str]) -> Iterator[ExportedTrace]:

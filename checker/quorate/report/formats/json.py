@@ -135,6 +135,7 @@ def diagnostic_to_json(diagnostic: Diagnostic) -> JsonObject:
 
 
 def _span_to_json(span: Span) -> JsonObject:
+    span = span.as_written
     return {
         "file": span.source.name,
         "line": span.line,
@@ -157,7 +158,7 @@ def encode(data: Any) -> Any:
         case tuple():
             return [encode(item) for item in data]
         case _ if dataclasses.is_dataclass(data):
-            members = {f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data)}
+            members = {f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name != "extent"}
             return {name: value for name, value in members.items() if value or name != "open_run"}
         case _:
             return data

@@ -1,10 +1,12 @@
 """A report as JUnit XML: a suite for each instance and proof, a test case for each property and expectation.
 
-The format has no standard. The file fits the schema of Jenkins (`junit-10.xsd`), as that of pytest does.
+The format has no standard. GitLab reads the `file` of a test case, which the schema `junit-10.xsd` of Jenkins
+forbids. So a job of Jenkins gets no such attribute.
 """
 
 from __future__ import annotations
 
+import os
 import re
 import xml.etree.ElementTree as ET
 from collections.abc import Sequence
@@ -30,7 +32,7 @@ def junit_of_histories(answers: Sequence[Consistency], refused: Sequence[Result]
     for file in dict.fromkeys(answer.file for answer in answers):
         timed = [(_level_case(answer), answer.seconds) for answer in answers if answer.file == file]
         suite = ET.Element("testsuite", {"name": file, "file": file})
-        suite.extend([_testcase_element(case, file, seconds) for case, seconds in timed])
+        suite.extend([_testcase_element(case, file, file, seconds) for case, seconds in timed])
         suites.append(_set_counts(suite, [case for case, _ in timed], sum(seconds for _, seconds in timed)))
     return _document(suites)
 
@@ -68,7 +70,7 @@ def _suite(report: Report, result: Result) -> ET.Element:
     seconds = 0.0 if result.cached else result.seconds
     for i, case in enumerate(found):
         # one search answers all cases, so its time is reported for the first case only
-        suite.append(_testcase_element(case, _class_name(path, result), seconds if i == 0 else 0.0))
+        suite.append(_testcase_element(case, path, _class_name(path, result), seconds if i == 0 else 0.0))
     return _set_counts(suite, found, seconds)
 
 
@@ -81,8 +83,10 @@ def _set_counts(suite: ET.Element, found: Sequence[Case], seconds: float) -> ET.
     return suite
 
 
-def _testcase_element(case: Case, classname: str, seconds: float) -> ET.Element:
+def _testcase_element(case: Case, file: str, classname: str, seconds: float) -> ET.Element:
     element = ET.Element("testcase", {"classname": classname, "name": case.name, "time": f"{seconds:.3f}"})
+    if "JENKINS_URL" not in os.environ:
+        element.set("file", file)
     if case.answer:
         attributes = {"message": case.message}
         if case.answer != "skipped":

@@ -8,17 +8,17 @@ from collections import Counter
 from functools import reduce
 from pathlib import Path
 
-from quorate.source import SUFFIXES
+from quorate.source import has_spec_suffix, is_configuration, is_module
 
 _WINDOW, _BASE, _END = 100, 37, 0xFFFF
 
 
 def line_hashes(file: str) -> list[str]:
-    """A value for each line of a spec, or none if it cannot be read.
+    """A value for each line of a spec, a module or a configuration, or none if it cannot be read.
 
     It is a polynomial hash of the next 100 units of UTF-16 besides blanks, and the number of that hash in the file.
     """
-    if not file.endswith(SUFFIXES) or not os.path.isfile(file):
+    if not (has_spec_suffix(file) or is_module(file) or is_configuration(file)) or not os.path.isfile(file):
         return []
     try:
         text = re.sub("[ \t]", "", Path(file).read_text(encoding="utf-8", errors="replace"))

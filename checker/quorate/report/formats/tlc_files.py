@@ -34,7 +34,10 @@ def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Itera
 
 
 def trace_json(trace: Trace) -> str:
-    """States are numbered from 1. The last action of a loop leads to an earlier number."""
+    """States are numbered from 1. The last action of a loop leads to an earlier number.
+
+    A run that stutters forever ends with a step from its last state to itself. As in TLC, it repeats the last action.
+    """
     states: list[Any] = [
         [number, {name: _to_plain_json(value) for name, value in _state_by_name(trace.variables, values).items()}]
         for number, values in enumerate(trace.states, 1)
@@ -44,6 +47,8 @@ def trace_json(trace: Trace) -> str:
         states = states[:-1]
         visited = [*states, states[trace.loop_from]]
     actions = [[visited[n], _action_json(step), visited[n + 1]] for n, step in enumerate(trace.steps)]
+    if trace.loop_from == len(trace.steps):
+        actions.append([states[-1], actions[-1][1] if actions else {"name": "Stuttering"}, states[-1]])
     names = [variable.name for variable in trace.variables]
     return json.dumps({"counterexample": {"action": actions, "state": states}, "vars": names}) + "\n"
 
@@ -69,8 +74,9 @@ def _action_label(step: Step) -> str:
 def _action_json(step: Step) -> dict[str, Any]:
     action: dict[str, Any] = {"name": step.action}
     if place := step.place:
-        module = PurePath(place.file).stem
-        action["location"] = {"beginLine": place.line, "beginColumn": place.column, "module": module}
+        extent = step.extent or (place.line, place.column, place.line, len(place.text.rstrip()))
+        ends = dict(zip(("beginLine", "beginColumn", "endLine", "endColumn"), extent, strict=True))
+        action["location"] = {**ends, "module": PurePath(place.file).stem}
     if step.arguments:
         action["parameters"] = [name for name, _ in step.arguments]
         action["context"] = {name: _to_plain_json(value) for name, value in step.arguments}

@@ -57,7 +57,8 @@ class TraceBuilder(TraceFormatter):
     def step(self, taken: Successor) -> Step:
         name, span, parameters = self._labels[taken.label]
         arguments = tuple(zip(parameters, map(self._show_value, taken.arguments), strict=False))
-        return Step(name, "action", arguments, place=span_place(span) if span else None)
+        extent = (span.line, span.column, span.end_line, span.end_column - 1) if span else None
+        return Step(name, "action", arguments, place=span_place(span) if span else None, extent=extent)
 
     def untaken_steps_note(self, lasso: Lasso) -> str:
         """Return a note on the actions that could leave the loop of a fair run."""
