@@ -75,12 +75,13 @@ runs:
       run: |
         export LD_LIBRARY_PATH="${PYTHON%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         set -f # the shell splits the arguments into words, and expands no patterns in them
+        # To cancel a step, the runner signals only the process that it has started.
         # shellcheck disable=SC2086
-        "$HOME_OF_QUORATE/environment/bin/quorate" ci --sarif "$REPORTS/quorate.sarif" \
+        exec "$HOME_OF_QUORATE/environment/bin/quorate" ci --sarif "$REPORTS/quorate.sarif" \
           --junit "$REPORTS/quorate.xml" --html "$REPORTS/quorate.html" --itf "$REPORTS/traces" $ARGUMENTS
 
     - uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
-      if: ${{ !cancelled() && steps.check.outputs.exit-code != '' }}
+      if: ${{ always() && steps.check.outcome != 'skipped' }} # a job that runs out of time counts as cancelled
       with:
         path: ${{ steps.install.outputs.home }}/cache
         key: quorate-${{ runner.os }}-${{ steps.install.outputs.use }}-${{ github.run_id }}-${{ github.run_attempt }}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from dataclasses import dataclass
@@ -137,6 +138,11 @@ class Project:
 def good(n: int) -> str:
     """Return a spec that holds and has n + 1 states."""
     return GOOD.format(n=n, states=n + 1)
+
+
+def unlisted(output: str) -> list[str]:
+    """Return the configurations that `ci` or pytest reports as neither listed nor skipped."""
+    return list(dict.fromkeys(re.findall(r"Q0745\]: the configuration `(.*?)`", output)))
 
 
 def ten_specs(root: Path) -> Project:

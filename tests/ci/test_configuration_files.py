@@ -6,6 +6,8 @@ import pytest
 from quorate.ci.spec_files import configurations_in
 from quorate.cli import run
 
+from tests.ci.projects import unlisted
+
 pytestmark = pytest.mark.every_commit
 
 CUP = """---- MODULE Cup ----
@@ -102,10 +104,10 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.compiler
 def test_init_lists_or_names_each_configuration(project: None, capfd: pytest.CaptureFixture[str]) -> None:
     assert run(["init"]) == 0
-    assert "not listed: tla/Cup_wrong.cfg\n" in capfd.readouterr().err
-    assert run(["ci"]) == 1
+    assert "`skip`: tla/Cup_wrong.cfg\n" in capfd.readouterr().err
+    assert run(["ci"]) == 2
     out, err = capfd.readouterr()
-    assert "NoSpill" in out and "lists them: tla/Cup_wrong.cfg;" in err
+    assert "NoSpill" in out and unlisted(err) == ["tla/Cup_wrong.cfg"]
 
 
 @pytest.mark.slow
@@ -113,8 +115,8 @@ def test_init_lists_or_names_each_configuration(project: None, capfd: pytest.Cap
 @pytest.mark.parametrize("paths", ['["."]', '["specs"]'])
 def test_ci_names_the_configurations_beside_a_listed_module(paths: str, project: None, capfd) -> None:
     Path("quorate.toml").write_text(f'paths = {paths}\n[[module]]\npath = "tla/Cup.tla"\n')
-    assert run(["ci"]) == 0
-    assert "lists them: tla/Cup_big.cfg, tla/Cup_wrong.cfg;" in capfd.readouterr().err
+    assert run(["ci"]) == 2
+    assert unlisted(capfd.readouterr().err) == ["tla/Cup_big.cfg", "tla/Cup_wrong.cfg"]
 
 
 @pytest.mark.slow
@@ -124,19 +126,20 @@ def test_a_configuration_within_a_module_is_checked(has_settings: bool, project:
     for name in ("Mug", "Mug_TTrace_17"):
         Path(f"tla/{name}.tla").write_text(f"{CUP.replace('Cup', name)}---- CONFIG {name} ----\n{ONE_LINE}\n====\n")
     assert not has_settings or run(["init"]) == 0
-    assert run(["ci", "--jobs", "1"]) == 1
+    assert run(["ci", "--jobs", "1"]) == 2
     output = capfd.readouterr()
     assert "NoSpill is violated after 3 steps (Mug, instance model" in output.out and "TTrace" not in output.out
-    assert "tla/Cup_wrong.cfg, tla/Mug_TTrace_17.tla;" in output.err
+    assert unlisted(output.err) == ["tla/Cup_big.cfg"] * (not has_settings) + ["tla/Cup_wrong.cfg"]
 
 
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_a_module_can_have_a_configuration_within_and_one_beside_it(project: None, capfd) -> None:
     Path("tla/Cup_big.cfg").unlink()
+    Path("tla/Cup_wrong.cfg").unlink()
     Path("tla/Cup.tla").write_text(f"{CUP}---- CONFIG Cup ----\n{ONE_LINE}\n")
-    assert run(["ci", "--jobs", "1"]) == 0
-    assert "tla/Cup_wrong.cfg, tla/Cup.tla;" in capfd.readouterr().err
+    assert run(["ci", "--jobs", "1"]) == 2
+    assert unlisted(capfd.readouterr().err) == ["tla/Cup.tla"]
     assert run(["init"]) == 0
     assert run(["ci", "--jobs", "1"]) == 1
     assert "(Cup, instance Cup.tla: Pours 3)" in capfd.readouterr().out

@@ -9,7 +9,7 @@ import pytest
 import quorate as api
 from quorate.cli import run
 
-from tests.ci.projects import good
+from tests.ci.projects import good, unlisted
 
 pytest_plugins = ["pytester"]
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
@@ -51,7 +51,7 @@ def quorate(tmp_path, monkeypatch, capfd):
 
     def command(line, settings=None):
         if settings is not None:
-            write("quorate.toml", settings)
+            write("quorate.toml", settings if "skip" in settings else f'skip = ["tla/Tank*.cfg"]\n{settings}')
         return run(line.split()), *capfd.readouterr()
 
     return command
@@ -119,7 +119,7 @@ def test_a_name_selects_each_configuration_that_has_it(quorate):
 
 @pytest.mark.parametrize("command", ["check", "ci"])
 def test_the_default_configuration_is_not_left_out_in_silence(command, quorate):
-    assert "not checked" in quorate(f"{command} tla/Tank.tla", BUG)[2]
+    assert "not checked" in quorate(f"{command} tla/Tank.tla", f"skip = []\n{BUG}")[2]
     assert "not checked" not in quorate(f"{command} tla/Tank.tla", SAFE)[2]
 
 
@@ -145,7 +145,7 @@ def test_a_baseline_and_limits_apply(quorate):
         ("lib/Limits.tla", "---- MODULE Limits ----\nRim == 1\n====\n"),
         ("tla/Limits.tla", "---- MODULE Limits ----\nRim == 1\n====\n"),
         ("tla/Tank.cfg", configuration(3)),
-        ("quorate.toml", SAFE.replace("false", "true")),
+        ("quorate.toml", 'skip = ["*.cfg"]\n' + SAFE.replace("false", "true")),
     ],
 )
 def test_the_cache_depends_on_all_that_is_read(name, text, quorate):
@@ -163,17 +163,17 @@ def test_a_warning_of_the_search_survives_the_cache(quorate):
     assert outcomes(quorate, "ci")[1]["model"] == "passed*"
 
 
-@pytest.mark.parametrize("settings", [None, 'paths = ["."]'])
-def test_a_project_of_specs_keeps_its_result_and_names_its_modules(settings, quorate):
+def test_a_project_of_specs_must_list_or_skip_its_configurations(quorate):
     write("good.spec", good(2))
     write("setup.cfg", "[metadata]\nname = tank\n")
-    code, _, err = quorate("ci", settings)
-    assert code == 0 and "lists them: tla/Tank.tla, tla/Tank_bug.cfg;" in err
-    assert "lists them" not in quorate("ci", 'skip = ["tla/*.cfg"]\ndeny-warnings = true')[2]
+    code, _, err = quorate("ci", "skip = []")
+    assert code == 2 and unlisted(err) == ["tla/Tank.cfg", "tla/Tank_bug.cfg"]
+    assert quorate("ci", 'skip = ["*.cfg"]\ndeny-warnings = true')[0] == 0
 
 
 def test_a_project_with_only_modules_needs_no_settings(quorate):
     Path("lib/Limits.tla").rename("tla/Limits.tla")
+    Path("tla/Tank_bug.cfg").unlink()
     assert outcomes(quorate, "ci") == (1, {"model": "violated"})
 
 
@@ -224,6 +224,8 @@ def test_init_proposes_the_settings_and_no_spec(quorate):
     text = Path("quorate.toml").read_text()
     own = {"path": "tla/Tank.tla", "libraries": ["lib"]}
     assert tomllib.loads(text)["module"] == [own, own | {"configs": ["tla/Tank_bug.cfg"]}]
+    assert quorate("ci")[0] == 2
+    Path("tla/Other.cfg").unlink()
     assert quorate("ci")[0] == 1
     assert quorate("ci", text.replace("# deadlock", "deadlock").replace("# expect", "expect"))[0] == 0
     assert "[[module]]" in quorate("init")[1]
@@ -237,7 +239,9 @@ def test_init_adds_no_faulty_spec_to_a_project_of_specs(tmp_path):
 
 def test_pytest_has_a_test_for_each_property_of_a_listed_module(quorate, pytester, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    assert pytester.runpytest_inprocess("-p", "no:xdist", str(tmp_path)).ret == pytest.ExitCode.NO_TESTS_COLLECTED
+    assert (
+        pytester.runpytest_inprocess("-p", "no:xdist", str(tmp_path)).ret == pytest.ExitCode.INTERRUPTED
+    )  # no library
     write("quorate.toml", SAFE + BUG)
     result = pytester.runpytest_inprocess("-v", "-p", "no:xdist", str(tmp_path))
     result.stdout.fnmatch_lines(["*Tank.tla::model::Dry PASSED*", "*Tank.tla::Tank_bug::Dry FAILED*", "*fill = 3*"])

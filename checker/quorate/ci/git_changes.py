@@ -5,6 +5,7 @@ The paths can be directories: submodules, nested repositories, and symbolic link
 
 from __future__ import annotations
 
+from contextlib import suppress
 from pathlib import Path
 
 from quorate.source import SUFFIXES, Diagnostic, SpecError
@@ -37,6 +38,17 @@ def files_changed_since(revision: str, directory: Path) -> frozenset[Path]:
     specs = [f":(icase)*{suffix}" for suffix in (*SUFFIXES, ".tla", ".cfg")]
     names += _run_git(root, "ls-files", "--others", "-z", "--", *specs)  # a spec can extend one that git ignores
     return frozenset((root / name).resolve() for name in names.split("\0") if name)
+
+
+def main_branch(root: Path) -> str:
+    """Return the default branch of `origin`, or else a local `main` or `master`, or else the current branch."""
+    with suppress(SpecError):
+        return _run_git(root, "symbolic-ref", "refs/remotes/origin/HEAD").strip().removeprefix("refs/remotes/origin/")
+    with suppress(SpecError):
+        current = _run_git(root, "branch", "--show-current").strip()
+        usual = _run_git(root, "branch", "--list", "--format=%(refname:lstrip=2)", "main", "master").split()
+        return current if current in usual else next(iter(usual), current or "main")
+    return "main"
 
 
 def is_affected(path: str | Path, changed: frozenset[Path]) -> bool:

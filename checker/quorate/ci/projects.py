@@ -6,7 +6,9 @@ their own directory.
 
 from __future__ import annotations
 
+import json
 import os
+import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
@@ -225,11 +227,13 @@ def _configurations_at(place: Path) -> list[str]:
 
 
 def _unlisted_error(config: str, settings: ProjectSettings) -> Diagnostic:
-    file = "quorate.toml" if settings.file is None else shown_path(settings.file)
-    hint = (
-        f"`quorate init` proposes a table for `{file}`; "
-        f'to leave it out, put `skip = ["{settings.relative(config)}"]` above the tables'
-    )
+    folder = shown_path(settings.root)
+    command = "quorate init" if folder == "." else f"quorate init {shlex.quote(folder)}"
+    skip = f"`skip = [{json.dumps(settings.relative(config), ensure_ascii=False)}]`"
+    if settings.file is None:
+        hint = f"`{command}` writes settings that list the configurations; then {skip} leaves this one out"
+    else:
+        hint = f"`{command}` proposes its table; to leave it out, put {skip} into `{shown_path(settings.file)}`"
     return Diagnostic(
         "Q0745", f"the configuration `{config}` is not checked, because no `[[module]]` lists it", hint=hint
     )

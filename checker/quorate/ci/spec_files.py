@@ -96,10 +96,13 @@ def _is_virtualenv(directory: Path) -> bool:
 def looks_like_spec(path: Path) -> bool:
     """Return whether a file is meant as a spec. RPM packages, for example, use the same suffix.
 
-    A spec with a wrong first line, and a file that cannot be read, count too, so that their errors are reported.
+    A spec with a wrong first line, a file that cannot be read and a broken link count too, so that their errors are
+    reported. No other tool uses the suffix `.quorate`.
     """
     if not os.path.isfile(path):
-        return False
+        return os.path.islink(path) and not os.path.exists(path) and not path.name.startswith(".#")  # a lock of Emacs
+    if path.suffix.lower() == ".quorate":
+        return True
     try:
         text = read_text_prefix(path)
     except SpecError:

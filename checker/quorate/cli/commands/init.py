@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import json
 import os
+import re
 import shlex
 from pathlib import Path
 
 import click
 
 from quorate.bundle.manual import ManualPage
+from quorate.ci.digests import file_digest
+from quorate.ci.git_changes import main_branch
 from quorate.ci.spec_files import files_in, specs_at
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
@@ -16,12 +20,13 @@ from quorate.cli.output.output_files import create_new_file
 from quorate.cli.output.progress import SearchProgress
 from quorate.report.text.style import Cell, table
 from quorate.source import is_module
+from quorate.support.cache_directory import work_tree
+from quorate.support.digests import digest
 
 _SETTINGS = """\
 # The settings of `quorate ci` and of pytest. `quorate explain ci` describes all of them.
 paths = ["."]       # where the specs are
 time-limit = "10m"  # for each instance, and for each proof
-look = true         # warn if a short look finds a bug just beyond an instance
 """
 _FIRST_STEPS = {
     "quorate check lock.spec": "find the bug",
@@ -29,6 +34,7 @@ _FIRST_STEPS = {
     "quorate examples": "list Paxos, Raft and other protocols",
 }
 _WORKFLOWS = {"github": ".github/workflows/specs.yml", "gitlab": ".gitlab-ci.yml"}
+_YAML_WORDS = ("true", "false", "null", "yes", "no", "on", "off")
 
 
 @click.command("init")
@@ -38,14 +44,14 @@ def command(directory: Path, system: str | None) -> Exit:
     """Start a project in DIR, by default in this directory, and write its settings.
 
     A directory without specs and TLA+ modules gets a small spec with a bug. For modules, the settings are proposed from
-    the files. Files that exist are not changed.
+    the files. A workflow goes to the root of the repository. Files that exist are not changed.
     """
     console = Console()
 
-    def add(name: str, text: str, remark: str) -> list[Cell]:
-        if create_new_file(directory / name, text):
-            return [("created", "good"), (str(directory / name), "name"), (remark, "plain")]
-        return [("kept", "warn"), (str(directory / name), "name"), ("it exists already", "plain")]
+    def add(name: str, text: str, remark: str, place: Path = directory) -> list[Cell]:
+        if create_new_file(place / name, text):
+            return [("created", "good"), (str(place / name), "name"), (remark, "plain")]
+        return [("kept", "warn"), (str(place / name), "name"), ("it exists already", "plain")]
 
     in_pyproject = _pyproject_has_settings(directory)  # `quorate.toml` would hide them
     tables, has_scripts = _propose_tables(directory, "tool.quorate.module" if in_pyproject else "module", console)
@@ -62,19 +68,45 @@ def command(directory: Path, system: str | None) -> Exit:
     else:
         remark = "the settings of `quorate ci`" + "; the lines with `#` are guesses" * ("\n# " in tables)
         rows.append(add("quorate.toml", _SETTINGS + tables, remark))
+    addition = ""
     if system:
-        workflow = ManualPage("docs/ci.md").file_listing(_WORKFLOWS[system])
-        rows.append(add(_WORKFLOWS[system], workflow, "put Quorate's repository and commit into the line with COMMIT"))
+        root = work_tree(directory.resolve()) or directory.resolve()
+        workflow = _workflow_text(system, directory.resolve().relative_to(root).as_posix(), main_branch(root))
+        place = directory if root == directory.resolve() else Path(os.path.relpath(root))
+        remark = "put Quorate's repository and commit into the line with COMMIT"
+        rows.append(add(_WORKFLOWS[system], workflow, remark, place))
+        if not os.path.isfile(file := place / _WORKFLOWS[system]) or file_digest(file) != digest(workflow):
+            addition = f"\n\nTo check this project, `{file}` needs:\n\n{workflow.rstrip()}"
     steps = _FIRST_STEPS if is_new else {"quorate ci": "check the project", "quorate explain ci": "adjust the settings"}
     if has_scripts:
         steps = {**steps, "quorate tlc --help": "or keep your scripts, with `quorate tlc` in place of Java"}
     next_rows: list[list[Cell]] = [[(step, "strong"), (f"# {why}", "plain")] for step, why in steps.items()]
     change = "" if directory == Path() else f"  cd {shlex.quote(str(directory))}\n"
     proposal = f"\n\nFor the modules of TLA+, the settings need:\n{tables.rstrip()}" if tables and has_settings else ""
-    console.print_result(
-        f"{table(rows, console.style, indent=0)}{proposal}\n\nNext:\n{change}{table(next_rows, console.style)}"
-    )
+    files = f"{table(rows, console.style, indent=0)}{proposal}{addition}"
+    console.print_result(f"{files}\n\nNext:\n{change}{table(next_rows, console.style)}")
     return Exit.OK
+
+
+def _workflow_text(system: str, folder: str, branch: str) -> str:
+    """Return the recipe of the manual for a folder of a repository, and for its main branch."""
+    text = ManualPage("docs/ci.md").file_listing(_WORKFLOWS[system])
+    text = text.replace("branches: [main]", f"branches: [{_to_yaml(branch)}]")
+    if folder == ".":
+        return text
+    argument = f"./{folder}" if folder.startswith("-") else folder
+    if system == "gitlab":
+        (command,) = re.findall(r"quorate ci .*", text)
+        return text.replace(command, _to_yaml(f"{command} {shlex.quote(argument)}"))
+    if re.search(r"\s|\$\{\{", argument):  # the action splits its arguments at blanks, and finds the folder anyway
+        return text
+    return text.replace("id: quorate\n", f"id: quorate\n        with:\n          arguments: {_to_yaml(argument)}\n")
+
+
+def _to_yaml(text: str) -> str:
+    """Return a string in YAML, with quotes if it could be read as something else."""
+    is_plain = re.fullmatch(r"[A-Za-z][\w./ -]*", text) and text.lower() not in _YAML_WORDS
+    return text if is_plain else json.dumps(text, ensure_ascii=False)
 
 
 def _propose_tables(directory: Path, heading: str, console: Console) -> tuple[str, bool]:
@@ -87,7 +119,9 @@ def _propose_tables(directory: Path, heading: str, console: Console) -> tuple[st
         proposal = SettingsProposal(directory, heading)
     if proposal.strays:
         console.note(
-            f"no module fits these configurations, so they are not listed: {', '.join(proposal.strays)}", "warn"
+            "no module fits these configurations, so `quorate ci` fails until you list them or put them into `skip`: "
+            + ", ".join(proposal.strays),
+            "warn",
         )
     return "".join(f"\n{each}" for each in proposal.tables), bool(proposal.scripts)
 
