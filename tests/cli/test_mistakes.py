@@ -95,6 +95,7 @@ def test_a_misspelt_node_is_shown_with_its_line(quorate):
 @pytest.mark.slow
 @pytest.mark.parametrize("line", [" extends", "\nrefinement R of"])
 def test_a_long_chain_of_files_has_a_stated_limit(quorate, line):
+    sys.setrecursionlimit(1000)  # each earlier check of a module raises it, and the time is quadratic
     for i in range(sys.getrecursionlimit()):
         Path(f"s{i}.spec").write_text(f"spec S{i}{line} s{i + 1}\n")
     code, printed = quorate("lint", "s0.spec")

@@ -20,7 +20,8 @@ def configuration_text(instance: Instance, module: Module) -> str:
     invariants += ["NoDeadlock"] if checks_deadlock(decl) and module.has_faults else []
     reachable = [names["never", p.name] for p in spec.properties if p.kind == "reachable" and p.name not in unreachable]
     temporal = [names["property", p.name] for p in spec.claims if p.kind in ("step", "liveness")]
-    lines = [] if decl.span == spec.span else comment_lines(decl.span)
+    lines = [f"\\* {spec.name}, written by `quorate export`."]
+    lines += [] if decl.span == spec.span else comment_lines(decl.span)
     lines += ["SPECIFICATION Spec", "CONSTANTS", *(f"    {line}" for line in _constant_assignments(instance, module))]
     lines += ["INVARIANTS", *(f"    {name}" for name in invariants)]
     lines += ["PROPERTIES", *(f"    {name}" for name in temporal)] if temporal else []

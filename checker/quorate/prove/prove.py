@@ -475,6 +475,7 @@ def _write_smtlib_files(target: Path, results: tuple[DischargeResult, ...]) -> N
     try:
         target.mkdir(parents=True, exist_ok=True)
         for name, text in smtlib_files(results):
+            (target / name).unlink(missing_ok=True)  # it may be a link to a file of the user
             (target / name).write_text(text, encoding="utf-8")
     except OSError as error:
         message = f"`{target}` cannot be written: {error.strerror}"

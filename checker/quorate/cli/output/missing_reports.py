@@ -5,8 +5,6 @@ The command line may be wrong, so its words are searched for the options, and no
 
 from __future__ import annotations
 
-import os
-import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -18,19 +16,14 @@ from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import written_reports
+from quorate.cli.output.replacing import is_same_file, reserve_report
 from quorate.cli.output.report_files import STDOUT, Formats, JsonCommand, report_of, with_json_values
 from quorate.report.results import Report, invalid_result
-from quorate.source import Diagnostic, SpecError, has_spec_suffix
+from quorate.source import Diagnostic, SpecError
 from quorate.support.version import __version__
 from quorate.verdict import Outcome
 
-_FILE_SIGNATURES = {
-    "json": rb'\{\s*"format": "quorate[.-](verdicts|brief|outline|obligations|conformance|history)"',
-    "junit": rb"(<\?xml.*)?<testsuite",
-    "sarif": rb'\{\s*"\$schema": "[^"]*sarif',
-    "gitlab": rb'\[(\s*\]|.*"check_name")',
-    "html": rb'<!doctype html.*<meta name="generator" content="Quorate">',
-}
+_FORMATS = ("json", "junit", "sarif", "gitlab", "html")
 
 _OUTCOMES = {Exit.USAGE: Outcome.INVALID, Exit.INCONCLUSIVE: Outcome.BUDGET, Exit.INTERRUPTED: Outcome.INTERRUPTED}
 
@@ -48,6 +41,8 @@ def write_missing_reports(arguments: Sequence[str], code: Exit, diagnostics: Seq
     for name, target in _requested_reports(arguments):
         with suppress(SpecError, OSError):  # the first error is the one to report
             if target not in written_reports and _may_write(name, target):
+                if target != STDOUT:
+                    reserve_report(target, name)
                 Formats(((name, target),), brief=is_brief).write(Console(), report)
 
 
@@ -60,28 +55,13 @@ def _requested_reports(arguments: Sequence[str]) -> Iterator[tuple[str, str]]:
     flags = {flag for each in command.params for flag in each.opts}
     words = [part for word in with_json_values(arguments) for part in word.split("=", word.startswith("--"))]
     values = dict(pairwise(takewhile("--".__ne__, words)))
-    for name in _FILE_SIGNATURES:
+    for name in _FORMATS:
         if f"--{name}" in flags and (target := values.get(f"--{name}")):
-            is_input = sum(_is_same_file(word, target) for word in words) > 1
+            is_input = sum(word == target or is_same_file(word, target) for word in words) > 1
             is_input |= (verb, name) == ("show", "json") and target in arguments  # `show --json saved.json`
             if target == STDOUT or not is_input:
                 yield name, target
 
 
-def _is_same_file(first: str, second: str) -> bool:
-    try:
-        return os.path.samefile(first, second)
-    except (OSError, ValueError):
-        return first == second
-
-
 def _may_write(name: str, target: str) -> bool:
-    if target == STDOUT:
-        return name == "json"
-    if has_spec_suffix(target) or target.startswith("-"):
-        return False
-    if not os.path.isfile(target):
-        return True
-    with open(target, "rb") as file:
-        beginning = file.read(1 << 16)
-    return not beginning or re.match(_FILE_SIGNATURES[name], beginning, re.DOTALL) is not None
+    return name == "json" if target == STDOUT else not target.startswith("-")

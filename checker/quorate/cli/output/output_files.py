@@ -1,4 +1,4 @@
-"""Output files, and JSON on stdout. Each function raises SpecError (Q0715) if it cannot write."""
+"""Output files, and JSON on stdout. Each function raises SpecError if it cannot or must not write."""
 
 from __future__ import annotations
 
@@ -10,8 +10,7 @@ from typing import Any
 
 from quorate.cli.errors import usage_error
 from quorate.cli.output.console import Console
-
-_OPEN_FILES = ("/dev", "/dev/fd", "/proc/self/fd")
+from quorate.cli.output.replacing import ANY_REPORT, is_stream, require_replaceable, resolve_safe_link
 
 written_reports: set[str] = set()
 """The targets to which the running command has written a report."""
@@ -33,30 +32,37 @@ def save_report(text: str, target: str, console: Console) -> None:
     written_reports.add(target)
 
 
-def save_text(text: str, target: str) -> None:
-    """Like `save_bytes`. Characters that cannot be encoded, which names of files can contain, become `?`."""
-    save_bytes(text.encode(errors="replace"), target)
+def save_text(text: str, target: str, earlier: bytes = ANY_REPORT) -> None:
+    """Like `save_pieces`. Characters that cannot be encoded, which names of files can contain, become `?`."""
+    save_pieces([text.encode(errors="replace")], target, earlier)
+
+
+def save_pieces(pieces: Iterable[bytes], target: str, earlier: bytes = ANY_REPORT) -> None:
+    """Writes an output, which replaces only an `earlier` one."""
+    require_replaceable(target, earlier)
+    _write_file(pieces, target)
 
 
 def save_bytes(content: bytes, target: str) -> None:
-    """Like `save_pieces`, for one piece."""
-    save_pieces([content], target)
+    """Writes a file whatever it contains, for a command that edits the user's files."""
+    _write_file([content], target)
 
 
-def save_pieces(pieces: Iterable[bytes], target: str) -> None:
+def _write_file(pieces: Iterable[bytes], target: str) -> None:
     """Writes a file atomically, and keeps its permissions.
 
     Pipes, devices and open files such as `/dev/stdout` are written directly. A symbolic link remains one.
     """
     path = Path(target)
-    special = os.path.exists(path) and not path.is_file()  # unlike Path.exists, it accepts names that are too long
-    special |= os.path.islink(path) and str(path.parent) in _OPEN_FILES
+    special = is_stream(target)
     if os.path.islink(path) and not special:
-        path = _resolve_safe_link(path)
+        path = resolve_safe_link(path)
     # Not derived from the name of the file, which may have the maximal length.
     draft = path if special else path.with_name(f".quorate.{os.getpid()}")
     try:
-        with draft.open("ab" if special else "wb") as file:
+        if not special:
+            draft.unlink(missing_ok=True)  # a checkout can have a link of this name
+        with draft.open("ab" if special else "xb") as file:
             file.writelines(pieces)
         if not special:
             if path.exists():
@@ -67,20 +73,6 @@ def save_pieces(pieces: Iterable[bytes], target: str) -> None:
     finally:
         if not special:
             draft.unlink(missing_ok=True)
-
-
-def _resolve_safe_link(link: Path) -> Path:
-    """The file of a symbolic link. A checkout is not trusted, so its links must not lead to arbitrary files."""
-    file = Path(os.path.realpath(link))
-    if file.suffix != link.suffix:
-        where = "which has another suffix"
-    elif not any(file.is_relative_to(os.path.realpath(near)) for near in (link.parent, os.curdir)):
-        where = "outside of the working directory"
-    else:
-        return file
-    raise usage_error(
-        "Q0715", f"`{link}` is a symbolic link to `{file}`, {where}", "name that file, or delete the link"
-    )
 
 
 def create_new_file(path: Path, text: str) -> bool:

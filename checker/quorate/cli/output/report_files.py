@@ -17,8 +17,9 @@ from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.help_layout import GroupedCommand
 from quorate.cli.output.output_files import make_directory, save_document, save_report, save_text
+from quorate.cli.output.replacing import reserve_report
 from quorate.report.results import Report, Result
-from quorate.source import Diagnostic, has_spec_suffix
+from quorate.source import Diagnostic
 from quorate.support.cache_directory import work_tree
 from quorate.support.frozen import frozen
 from quorate.support.version import __version__
@@ -38,6 +39,9 @@ _TEXT_FORMATS = {
     "html": "quorate.report.html.page",
 }
 """Formats with one text for the whole report: the name of the option, and the module with a function of that name."""
+
+_FORMAT_OF_OPTION = {"out": "json", "graph": "html", "dot": "graph", "proof-graph": "graph"}
+"""The options for output files that are not named after their format."""
 
 _DIRECTORY_OPTIONS = ("itf",)
 """Options that may name a directory."""
@@ -158,11 +162,11 @@ def check_output_target(context: click.Context, parameter: click.Parameter, valu
 
 
 def check_output_file(_: click.Context, parameter: click.Parameter, value: str | None) -> str | None:
-    """Checks that an output file can be written and is not a spec."""
+    """Checks that an output file can be written, and replaces no file of the user."""
     if value is None:
         return value
-    if has_spec_suffix(value):
-        raise click.BadParameter(f"`{value}` is a spec, which would be overwritten")
+    name = parameter.opts[-1].removeprefix("--")
+    reserve_report(value, _FORMAT_OF_OPTION.get(name, name))
     path = Path(value)
     if parameter.name in _DIRECTORY_OPTIONS and path.suffix != ".json":
         return value
