@@ -5,11 +5,14 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
 from quorate.cli import run
 from quorate.prove.solver.process.worker_pool import end_idle_solvers
+
+from tests.entry_points import WAYS, run_through, write_project
 
 ROOT = Path(__file__).parents[2]
 
@@ -102,6 +105,21 @@ def assert_safe(hostile: Path, ran: subprocess.CompletedProcess[str]) -> None:
 def test_modules_in_the_working_directory_are_not_imported(hostile: Path, arguments: tuple[str, ...]) -> None:
     """Solvers and jobs used to have the working directory on their module path."""
     assert_safe(hostile, quorate(hostile, *arguments))
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.every_commit
+@pytest.mark.parametrize("way", WAYS)
+def test_a_library_of_z3_in_the_working_directory_is_not_loaded(way: str, tmp_path: Path) -> None:
+    marker = f'__attribute__((constructor)) void mark(void) {{ creat("{tmp_path}/ran", 0600); }}'
+    lemma = "lemma Same\n    lit == lit\n"
+    write_project(tmp_path, {"lamp.spec": LAMP + lemma, "marker.c": f"#include <fcntl.h>\n{marker}\n"})
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", "marker.so", "marker.c"], cwd=tmp_path, check=True)
+    for library in Path(find_spec("z3").origin).parent.glob("lib/libz3*"):
+        (tmp_path / library.name).symlink_to("marker.so")
+    ran = run_through(way, tmp_path, *PROVE, "--no-cache")
+    assert (ran.code, (tmp_path / "ran").exists()) == (0, False), ran.out + ran.err
 
 
 @pytest.mark.slow

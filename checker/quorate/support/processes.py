@@ -6,16 +6,17 @@ some tools read files from it. So child processes are started in a way that does
 
 from __future__ import annotations
 
+import atexit
 import gc
 import os
 import signal
 import subprocess
 import sys
+import threading
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import TypeAlias
-from weakref import ref
 
 Process: TypeAlias = "subprocess.Popen[str]"
 
@@ -30,7 +31,8 @@ _HOME = Path(__file__).resolve().parents[2]
 _PR_SET_CHILD_SUBREAPER = 36
 _INSTALLED = ("site-packages", "dist-packages")
 
-_started: set[ref[Process]] = set()  # unlike a WeakSet, it can be copied while another thread adds to it
+_started: set[Process] = set()
+"""The programs that may still run. An interrupt can come before their owner is ready to end them."""
 
 _group: int | None = 0
 """The process group of a child: 0 for a new one, or None for that of this process."""
@@ -51,17 +53,43 @@ def start(
     variables: Mapping[str, str] | None = None,
 ) -> Process:
     """Start a program in its own process group, which `end` kills. Raises OSError."""
-    process = subprocess.Popen(
-        command, stdin=stdin, stdout=stdout, stderr=stderr, encoding="utf-8", errors="surrogateescape", cwd=directory,
-        env={**os.environ, **_module_path_variables(), **(variables or {})}, process_group=_group,
-    )  # fmt: skip
-    _started.add(ref(process, _started.discard))
+    with _postpone_interrupts():
+        process = subprocess.Popen(
+            command, stdin=stdin, stdout=stdout, stderr=stderr, encoding="utf-8", errors="surrogateescape",
+            cwd=directory, env={**os.environ, **_module_path_variables(), **(variables or {})}, process_group=_group,
+        )  # fmt: skip
+        _started.add(process)
+    _started.difference_update([each for each in _started.copy() if each.returncode is not None])
     return process
+
+
+@contextmanager
+def _postpone_interrupts() -> Iterator[None]:
+    """A block at whose end Ctrl-C and SIGTERM are handled. An interrupt within `Popen` would lose the new process."""
+    arrived: list[int] = []
+    with ExitStack() as restore:
+        restore.callback(lambda: [signal.raise_signal(number) for number in arrived])
+        for number in (signal.SIGINT, signal.SIGTERM) if threading.current_thread() is threading.main_thread() else ():
+            if callable(handler := signal.getsignal(number)):
+                restore.callback(signal.signal, number, handler)
+                signal.signal(number, lambda received, _: arrived.append(received))
+        yield
 
 
 def running_pids() -> list[int]:
     """The numbers of the programs that `start` has started, and that are not known to have ended."""
-    return [process.pid for each in _started.copy() if (process := each()) and process.returncode is None]
+    return [process.pid for process in _started.copy() if process.returncode is None]
+
+
+@atexit.register
+def end_all() -> None:
+    """Kill all programs that `start` has started, and that still run."""
+    for process in _started.copy():
+        end(process)
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_started.clear)
 
 
 def ends_within(process: Process, seconds: float | None) -> bool:
@@ -175,7 +203,7 @@ def ignore_working_directory() -> None:
 def _module_path_variables() -> dict[str, str]:
     """Environment variables that set Python's module path: it includes this package, but not the working directory."""
     places = [
-        place
+        os.path.abspath(place)  # the child may have another working directory
         for place in os.environ.get("PYTHONPATH", "").split(os.pathsep)
         if place and not _is_working_directory(place)
     ]

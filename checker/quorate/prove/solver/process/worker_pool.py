@@ -15,6 +15,7 @@ import time
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
+from pathlib import Path
 
 from quorate.prove.solver.process.requests import Request, SolverAnswer
 from quorate.prove.solver.profile import Profile
@@ -39,10 +40,9 @@ if hasattr(os, "register_at_fork"):
 
 
 def _new_process() -> processes.Process:
-    pipe = processes.PIPE
-    return processes.start(
-        processes.module_command("quorate.prove.solver.process.worker"), stdin=pipe, stdout=pipe, stderr=pipe
-    )
+    """Start a solver in this package's directory, because `import z3` prefers a library in the working directory."""
+    command, pipe = processes.module_command("quorate.prove.solver.process.worker"), processes.PIPE
+    return processes.start(command, stdin=pipe, stdout=pipe, stderr=pipe, directory=Path(__file__).parent)
 
 
 def _take_idle_process() -> processes.Process | None:
@@ -97,8 +97,9 @@ class SolverProcess:
         if process is None:
             return _stopped_answer(0.0)
         timer = threading.Timer(seconds, process.kill)
-        timer.start()
+        timer.daemon = True  # or Python waits for it at exit, when signals are held back
         try:
+            timer.start()
             if not self.ready:
                 self._await_start(process, begin + seconds)
             line = self._exchange_line(process, json.dumps({**request, "reset": is_first}))

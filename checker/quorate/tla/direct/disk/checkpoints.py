@@ -212,6 +212,7 @@ class Checkpoints:
         A walk may repeat the very step that a limit has cut.
         """
         timer = threading.Timer(seconds, self._runtime.set_stopped, [True])
+        timer.daemon = True  # an interrupt can come before the `try`
         timer.start()
         try:
             yield
