@@ -12,12 +12,14 @@ from __future__ import annotations
 
 import codecs
 import io
+import os
 import re
 from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing, suppress
 from typing import Any, Final, TypeVar
 
 from quorate.source import Diagnostic, SpecError
+from quorate.support.checkout import ALLOW_VARIABLE, why_forbidden
 from quorate.support.nesting import stack_limit
 
 STANDARD_INPUT: Final = "-"
@@ -115,7 +117,11 @@ def read_blocks(name: str) -> Generator[bytes, None, None]:
 
 
 def open_stored(name: str) -> io.BufferedReader:
-    """The bytes of a file as they are stored. Raises SpecError (Q0701, Q0702, Q0705)."""
+    """The bytes of a file as they are stored. Raises SpecError (Q0701, Q0702, Q0705, Q0726)."""
+    if name != STANDARD_INPUT and (reason := why_forbidden(name)):
+        directory = os.path.join(os.path.dirname(os.path.realpath(name)), "")
+        hint = f"copy it into the project; or, if its directory has no secrets, set `{ALLOW_VARIABLE}={directory}`"
+        raise read_error("Q0726", name, reason, hint)
     for observe in observers:
         observe(name)
     try:

@@ -16,8 +16,9 @@ from quorate.ci.run_job import perform_job
 from quorate.search.progress import Progress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped
+from quorate.support.checkout import distrust
 from quorate.support.lost_interrupts import repeat_lost_interrupts
-from quorate.support.processes import collect_garbage_rarely
+from quorate.support.processes import collect_garbage_rarely, end_all
 from quorate.support.resource_limits import ResourceGuard
 
 _PROGRESS_SECONDS = 0.5  # seconds between progress messages
@@ -38,6 +39,7 @@ def main(pipe: Connection, job: Job, threads: int) -> None:
             answer = _run_guarded(pipe, job, threads)
         finally:
             signal.signal(signal.SIGINT, signal.SIG_IGN)
+            end_all()  # this process ends without the handlers of `atexit`
         with suppress(OSError):
             pipe.send(JobFinished(job, answer))
 
@@ -55,7 +57,7 @@ def _run_guarded(pipe: Connection, job: Job, threads: int) -> JobAnswer:
             pipe.send(JobProgress(job, now))
 
     try:
-        with ResourceGuard(job.limits.timeout, job.limits.memory):
+        with distrust(), ResourceGuard(job.limits.timeout, job.limits.memory):
             return perform_job(job, threads, progress)
     except SpecError as error:
         return error

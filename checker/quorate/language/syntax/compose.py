@@ -103,7 +103,9 @@ def _read_base(word: s.Word, before: list[Source], read: Reader) -> Source:
         return read(name)
     except SpecError as error:
         hint = f"the base must be the file `{name}`: its path starts at the directory of this spec"
-        if any(d.code == "Q0701" for d in error.diagnostics):
+        if (first := error.diagnostics[0]).code == "Q0726":
+            hint = first.hint or hint
+        elif first.code == "Q0701":
             command = ["quorate", "examples", word.text, "--out", str(Path(before[-1].name).parent)]
             hint += f"; if it is an example, `{shlex.join(command)}` copies it"
         found = [

@@ -6,11 +6,11 @@ import os
 import re
 from pathlib import Path
 
+from quorate.support import checkout
+from quorate.support.checkout import ALLOW_VARIABLE
 from quorate.tla.errors import Forbidden, Undefined, Unsupported
 from quorate.tla.request import Request
 
-ALLOW_VARIABLE = "QUORATE_ALLOW"
-"""The variable that lists further variables and directories. Unlike the settings, it is not part of a repository."""
 _JSON_SUFFIXES = (".json", ".ndjson", ".jsonl")
 _USE_OF_ENVIRONMENT = re.compile(
     r"""
@@ -31,9 +31,8 @@ class AccessPolicy:
         self._is_tlc = request.replaces_tlc
         self._code = code
         self._home = Path(request.path).parent
-        allowed = [entry.strip() for entry in os.environ.get(ALLOW_VARIABLE, "").split(",")]
-        self._variables = {entry for entry in allowed if "/" not in entry}
-        self._directories = [Path(), self._home, *(Path(entry) for entry in allowed if "/" in entry)]
+        self._variables = checkout.allowed_variables()
+        self._directories = [Path(), self._home, *checkout.allowed_directories()]
 
     def read_environment(self) -> dict[str, str]:
         """Return the variables that the module sees.
@@ -49,8 +48,9 @@ class AccessPolicy:
         named = {name for use in uses for name in use.groups()}
         visible = {name: text for name, text in os.environ.items() if name in named}
         for name in sorted(visible.keys() - self._variables):
-            if not self._names_project_file(visible[name]):
-                message = f"a module may not read the environment variable `{name}`, which names no file of the project"
+            if checkout.is_distrusted() or not self._names_project_file(visible[name]):
+                why = " under `ci` and pytest" if checkout.is_distrusted() else ", which names no file of the project"
+                message = f"a module may not read the environment variable `{name}`{why}"
                 raise Forbidden(message, None, f"if it is no secret, allow it: `{ALLOW_VARIABLE}={name}`")
         return visible
 
@@ -84,11 +84,4 @@ class AccessPolicy:
         return os.path.isfile(path := self._locate(text)) and self._is_in_project(path)
 
     def _is_in_project(self, path: Path) -> bool:
-        """Whether a path leads into an allowed directory, and to nothing hidden there, such as `.git`."""
-        if "\0" in str(path):
-            return False
-        target = Path(os.path.realpath(path))
-        return any(
-            target.is_relative_to(top) and not any(part.startswith(".") for part in target.relative_to(top).parts)
-            for top in map(os.path.realpath, self._directories)
-        )
+        return checkout.is_in_directories(path, self._directories)
