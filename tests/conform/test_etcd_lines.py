@@ -138,7 +138,7 @@ def test_a_change_to_the_state_in_any_kind_of_line_reaches_the_check() -> None:
 def test_binary_data_between_the_events_is_named(tmp_path: Path) -> None:
     saved(path := tmp_path / "trace", elected())
     path.write_bytes(path.read_bytes() + bytes(99) + b'"log":1}\n')
-    assert [each.text for each in check(str(path)).not_done] == [f"data that is not text (line 5 of {path})"]
+    assert f"data that is not text can hide a deviation (line 5 of {path})" in check(str(path)).reason
 
 
 def test_an_idle_server_can_have_a_file_of_its_own(tmp_path: Path) -> None:

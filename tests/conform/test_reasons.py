@@ -145,9 +145,15 @@ def test_each_unused_entry_of_a_map_file_is_a_warning(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("one", "other"), [("svc", "SVC"), ("svc", "svc "), (1, "1")])
-def test_similar_names_are_a_warning(tmp_path: Path, one: object, other: object) -> None:
+def test_similar_names_are_a_doubt(tmp_path: Path, one: object, other: object) -> None:
     found = check(tmp_path, spec_of(SLOTS), [step("take", s=one), step("take", s=other)])
-    assert f"warning: {one!r} and {other!r} count as two" in report(found, Style())
+    assert found.answer is Conforms.UNKNOWN and f"{one!r} and {other!r} count as two" in report(found, Style())
+
+
+def test_similar_names_that_the_header_lists_are_different(tmp_path: Path) -> None:
+    spec = spec_of(SLOTS)
+    events = [{"trace": 1, "nodes": {spec.sorts[0].name: ["a", "A"]}}, step("take", s="a"), step("take", s="A")]
+    assert check(tmp_path, spec, events).answer is Conforms.YES
 
 
 def test_a_restart_is_checked_if_the_header_has_the_node_in_quotes(tmp_path: Path) -> None:

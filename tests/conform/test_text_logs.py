@@ -139,7 +139,7 @@ def test_rotated_logs_are_not_two_nodes(names: str) -> None:
 def test_each_match_in_a_line_is_an_event_in_its_order(gap: bytes) -> None:
     patterns = replaced(MAP + replaced(MAP, ("voted", "chose")), ("$", ""))
     found = check({"a.log": gap.join([b"chose in 1", b"voted in 2", b"voted in 3"])}, patterns)
-    assert (found.answer, found.events) == (Conforms.YES, 3)
+    assert (found.answer, found.events) == (Conforms.UNKNOWN if b"\0" in gap else Conforms.YES, 3)
 
 
 def test_groups_become_values() -> None:

@@ -51,6 +51,11 @@ def untag(value: Any) -> Any:
     return value.content if type(value) is EdnValue else value
 
 
+def has_edn_value(value: Any) -> bool:
+    """Whether a value or one of its items has a type of EDN, and so equals no value of JSON."""
+    return type(value) is EdnValue or (isinstance(value, list | tuple) and any(map(has_edn_value, value)))
+
+
 def to_hashable(value: Any, depth: int = 0) -> Hashable:
     """The value in a hashable form. Raises ValueError if it is nested too deeply."""
     if type(value) in _PLAIN:

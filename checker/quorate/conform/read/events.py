@@ -14,8 +14,8 @@ from functools import partial, reduce
 from typing import Any, Protocol
 
 from quorate.conform.read.log_files import LogFile
-from quorate.conform.read.unchecked_lines import NOT_TEXT, UncheckedLines
-from quorate.files import is_text, strip_escapes
+from quorate.conform.read.unchecked_lines import REPEATED_KEY, WRAPPED_EVENT, UncheckedLines
+from quorate.files import strip_escapes
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.support.nesting import stack_limit
@@ -290,8 +290,8 @@ def _json_lines(
             yield None
             continue
         number += 1
-        if checks_text and not is_text(strip_escapes(line)):
-            unchecked.add(NOT_TEXT, log.name, number)
+        if checks_text:
+            unchecked.check_text(strip_escapes(line), log.name, number)
         if line.isspace() or (adapter is not None and not adapter.event.search(line)):
             continue
         events += 1
@@ -299,10 +299,10 @@ def _json_lines(
         where = TraceLine(log.name, number, text if adapter is None else text[max(0, text.find("{")) :])
         data, repeated = _parse_object(where, line.endswith(b"\n"))
         if adapter is None and any(_wraps_event(data[name]) for name in ignored.intersection(data)):
-            unchecked.add("an event inside of a logger's member", log.name, number)
+            unchecked.add(WRAPPED_EVENT, log.name, number)
         if adapter is not None:
             if repeated:
-                unchecked.add("a key with two values", log.name, number)
+                unchecked.add(REPEATED_KEY, log.name, number)
             yield where, data
         elif (own := _without_logger(where, data, ignored)) is not None:
             if "\ufffd" in text and text.encode() not in line:

@@ -12,8 +12,8 @@ from quorate.conform.read.events import Event, Header, TraceFiles, TraceLine, pa
 from quorate.conform.read.line_nodes import LineNodes, NodePatterns
 from quorate.conform.read.line_patterns import LinePattern
 from quorate.conform.read.log_files import LogFile
-from quorate.conform.read.unchecked_lines import NOT_TEXT, UncheckedLines
-from quorate.files import is_text, read_error, strip_escapes
+from quorate.conform.read.unchecked_lines import UncheckedLines
+from quorate.files import read_error, strip_escapes
 from quorate.source import SpecError
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
@@ -79,8 +79,7 @@ class _TextLog:
                 yield None
                 continue
             self._lines += 1
-            if not is_text(shown := strip_escapes(line)):
-                self._unchecked.add(NOT_TEXT, self._log.name, self._lines)
+            self._unchecked.check_text(shown := strip_escapes(line), self._log.name, self._lines)
             for text in _BREAK.split(shown):
                 if len(text) > _MAX_LINE_LENGTH:
                     reason = f"line {self._lines} is longer than 1 MiB"

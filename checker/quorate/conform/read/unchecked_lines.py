@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator
 
+from quorate.files import is_text
 from quorate.verdict import CheckNotDone
 
 NOT_TEXT = "data that is not text"
+WRAPPED_EVENT = "an event inside of a logger's member"
+REPEATED_KEY = "a key with two values"
+
+_TEXT_AFTER_HOLE = re.compile(r"\x00[ -~]{8}")
 _MAX_RANGES = 10
 
 
@@ -16,9 +22,27 @@ class UncheckedLines:
 
     def __init__(self) -> None:
         self._lines: dict[tuple[str, str], set[int]] = defaultdict(set)
+        self._last_lines: dict[str, int] = {}
 
     def add(self, what: str, file: str, line: int) -> None:
         self._lines[what, file].add(line)
+
+    def check_text(self, text: str, file: str, line: int) -> None:
+        """Add a line if it is not text. It must get all lines of the file, in their order."""
+        if not is_text(text):
+            self.add(NOT_TEXT, file, line)
+        if text.strip():
+            self._last_lines[file] = line + ("\0" in text and bool(_TEXT_AFTER_HOLE.search(text)))
+
+    def is_last(self, file: str, line: int) -> bool:
+        """Whether nothing follows a line, so that a crash or a copy can have cut it."""
+        return line >= self._last_lines.get(file, 0)
+
+    def doubts(self) -> Iterator[str]:
+        """The reasons why the log may have an event that was not read."""
+        for (what, file), lines in self._lines.items():
+            if what in (WRAPPED_EVENT, REPEATED_KEY) or (what == NOT_TEXT and not self.is_last(file, min(lines))):
+                yield f"{what} can hide a deviation ({_format_line_ranges(lines)} of {file}); repair the log"
 
     def checks_not_done(self) -> Iterator[CheckNotDone]:
         for (what, file), lines in self._lines.items():

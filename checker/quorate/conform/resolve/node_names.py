@@ -52,7 +52,8 @@ def spelling_warnings(names: ElementNames, lanes: Iterable[object]) -> Iterator[
     nodes: list[str | int] = [lane for lane in lanes if isinstance(lane, str)]
     for sort, known in (elements if named.issuperset(nodes) else {**elements, "the nodes": nodes}).items():
         for one, other in _pairs_with_same_key(known, lambda name: "".join(name.casefold().split())):
-            yield sort, f"{one!r} and {other!r} count as two elements of {sort}; if they are one, use one spelling"
+            fix = "use one spelling, or list both in `nodes` of the header if they differ"
+            yield sort, f"{one!r} and {other!r} count as two elements of {sort}; {fix}"
             break
 
 

@@ -12,9 +12,9 @@ from decimal import Decimal
 from typing import Any, NamedTuple
 
 from quorate.files import read_bytes, text_of
-from quorate.history.read.notations import FORMATS, Notation, error_in, notation_of, read_records
+from quorate.history.read.notations import FORMATS, Notation, error_in, first_damaged_line, notation_of, read_records
 from quorate.history.read.times import Instant, parse_instant
-from quorate.history.values import show_value, to_hashable, untag
+from quorate.history.values import has_edn_value, show_value, to_hashable, untag
 from quorate.source import Source, SpecError
 from quorate.support.budget import UNLIMITED, Budget
 
@@ -28,6 +28,7 @@ NO_KEY = object()
 
 _NUMBERS = (int, float, Decimal)
 _MEMBERS = ("process", "type", "f", "value")
+_MIXED = "only some files are JSON; its strings are not equal to the keywords of EDN"
 _SORT = "events must be in the order in which they happened; give each client's log as its own file, with `--merge`"
 
 
@@ -54,6 +55,7 @@ class Log:
     """The events of files, one file after the other, or merged by their times. Raises SpecError and Stopped.
 
     After the events were read, `notes` say what was skipped or assumed, and `types` has the types that occurred.
+    `doubts` are the reasons why the files may not have been read as they were meant.
     """
 
     def __init__(
@@ -65,9 +67,11 @@ class Log:
         self.budget = budget
         self.stage = stage
         self.notes: list[str] = []
+        self.doubts: list[str] = []
         self.types: set[str] = set()
-        if Notation.JSON in self.notations and len(set(self.notations)) > 1:
-            self.notes.append("only some files are JSON; its strings are not equal to the keywords of EDN")
+        self._is_mixed = Notation.JSON in self.notations and len(set(self.notations)) > 1
+        if self._is_mixed:
+            self.notes.append(_MIXED)
 
     def __iter__(self) -> Iterator[ClientEvent]:
         files = [
@@ -101,10 +105,14 @@ class Log:
                 raise error_in(source, line, "this event has a `process`, but the first one has none")
             if process != "nemesis":
                 self.types.add(kind)
+                if self._is_mixed and not self.doubts and has_edn_value([get("key"), get("value")]):
+                    self.doubts.append(f"{_MIXED}; convert the files to one notation")
                 f, time = untag(get("f")), _parse_time(get("time"))
                 yield ClientEvent(process, kind, f, get("value"), get("key", NO_KEY), time, get("index"), line, source)
         if not found and (skipped or notation is Notation.TEXT):
             raise error_in(source, 1, f"`{source.name}` is not a history in a known format", FORMATS)
+        if notation is Notation.TEXT and (damaged := first_damaged_line(source)):
+            self.doubts.append(f"line {damaged} of {source.name} is damaged and can hide an operation; repair the log")
         if skipped:
             self.notes.append(f"skipped {skipped:,} line{'s' * (skipped != 1)} of {source.name} without an operation")
 

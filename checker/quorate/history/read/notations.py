@@ -11,6 +11,7 @@ from enum import Enum, auto
 from functools import lru_cache
 from typing import Any
 
+from quorate.files import is_text, strip_escapes
 from quorate.history.read import edn
 from quorate.history.values import to_hashable
 from quorate.source import Diagnostic, Source, Span, SpecError
@@ -124,6 +125,24 @@ def _edn_records(source: Source) -> Iterator[tuple[Any, int]]:
 _LOGGED = re.compile(
     r'(?:^|\bjepsen\.\w++(?::| -)?\s++)[:"]?([-\w.]++)"?\s++:(invoke|ok|fail|info)(?:\s++|$)(.*)',
 )
+_OPERATION = re.compile(r"(?<![-\w.:])\d++\s++:(?:invoke|ok|fail|info)\s++:\w")
+_START_OF_OPERATION = re.compile(r"(?:^|\bjepsen\.util(?::| -)?\s++)\d++(?:\s++:|$)")
+
+
+def first_damaged_line(source: Source) -> int | None:
+    """The first line of a text log, other than its last, that may have an operation which is not read."""
+    damaged = None
+    for line, number in _nonblank_lines(source.text):
+        if damaged is not None:
+            return damaged
+        if found := _LOGGED.search(line):
+            may_hide = _OPERATION.search(found[3]) or _OPERATION.search(line, 0, found.start())  # joined lines
+        else:
+            may_hide = _OPERATION.search(line) or _START_OF_OPERATION.search(line)
+        is_plain = line.isascii() and line.replace("\t", " ").isprintable()
+        if may_hide or not (is_plain or is_text(strip_escapes(line.encode(errors="surrogateescape")))):
+            damaged = number
+    return None
 
 
 def _text_records(source: Source) -> Iterator[tuple[Any, int]]:
