@@ -10,15 +10,15 @@ from functools import lru_cache
 from itertools import chain, pairwise, starmap
 from typing import Any, TypeAlias
 
-from quorate.tla.values import Function, ModelValue, Order, Value, entries, is_same
+from quorate.tla.values import Function, InexactNumber, ModelValue, Order, Value, entries, is_same
 
 KINDS: dict[type, str] = {
-    bool: "a Boolean", int: "a number", str: "a string", frozenset: "a set",
+    bool: "a Boolean", int: "a number", InexactNumber: "a number", str: "a string", frozenset: "a set",
     **dict.fromkeys((tuple, Function), "a record or a function"),
 }  # fmt: skip
 
-IncomparableKinds: TypeAlias = tuple[str, str]
-"""The two kinds."""
+IncomparableKinds: TypeAlias = tuple[str, str] | InexactNumber
+"""The two kinds, or the inexact number on which a comparison depends."""
 _Path: TypeAlias = tuple[object, ...]
 
 
@@ -27,6 +27,8 @@ def incomparable_kinds(first: Any, second: Any) -> IncomparableKinds | None:
     first_kind, second_kind = KINDS.get(type(first)), KINDS.get(type(second))
     if first_kind != second_kind or first is second:
         return (first_kind, second_kind) if first_kind and second_kind and first_kind != second_kind else None
+    if InexactNumber in (type(first), type(second)) and first != second:
+        return first if isinstance(first, InexactNumber) else second  # type: ignore[no-any-return]
     if not isinstance(first, frozenset | tuple | Function) or len(first) != len(second):
         return None
     if isinstance(first, frozenset):
@@ -41,7 +43,7 @@ def incomparable_with_element(items: frozenset[Value], value: Value) -> Incompar
     """Return the kinds that make a value incomparable with an element of a set that lacks it, or None."""
     if has_kinds_of_elements(items, value):
         return None  # the usual case, in which a large set is not searched
-    return min(filter(None, (incomparable_kinds(value, item) for item in items)), default=None)
+    return min(filter(None, (incomparable_kinds(value, item) for item in items)), key=str, default=None)
 
 
 def has_kinds_of_elements(items: frozenset[Value], value: Value) -> bool:
@@ -107,7 +109,7 @@ def _kinds_if_all_incomparable(pairs: Iterable[tuple[Value, Value]]) -> Incompar
         if (kinds := incomparable_kinds(*pair)) is None:
             return None
         all_kinds.add(kinds)
-    return min(all_kinds, default=None)
+    return min(all_kinds, key=str, default=None)
 
 
 @lru_cache(256)
@@ -125,7 +127,7 @@ def _element_kinds_by_path(identity: int, items: frozenset[Value]) -> dict[_Path
 def _part_kinds(value: Value, path: _Path) -> Iterator[tuple[_Path, str]]:
     """Yield the kind of each part, with the keys that lead to it. None leads to the elements of a set or a domain."""
     if kind := kind_of(value):
-        yield path, kind
+        yield path, value.key if isinstance(value, InexactNumber) else kind  # no other number is comparable with it
     if isinstance(value, tuple | Function):
         for key, item in entries(value).items():
             yield from _part_kinds(key, (*path, None))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.tla.values import Function, ModelValue, Order, Value
+from quorate.tla.values import Function, InexactNumber, ModelValue, Order, Value
 from quorate.verdict import SetValue, ShownValue
 from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
 
@@ -32,6 +32,8 @@ def to_shown(value: Value, order: Order) -> ShownValue:
             return TlaLiteral(value)
         case int():
             return value
+        case InexactNumber():
+            return value.text
         case ModelValue(name):
             return name
         case frozenset():

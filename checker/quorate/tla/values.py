@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Mapping
+from dataclasses import dataclass, field
 from itertools import pairwise
+from math import inf
 from typing import Any, ClassVar, TypeAlias
 
 
@@ -29,6 +31,18 @@ class ModelValue:
         return self.name[0] if len(self.name) > 2 and self.name[1] == "_" else None
 
 
+@dataclass(frozen=True)
+class InexactNumber:
+    """A number of JSON that is not an integer of 32 bits. It can be passed on, but an operation on it is undefined.
+
+    Equal numbers have one `key`. `text` is the number as it is written at its `place`.
+    """
+
+    key: str
+    text: str = field(compare=False)
+    place: str = field(compare=False)
+
+
 class Function(dict["Value", "Value"]):
     """A record, or another function that is not a sequence. Make it with `make_function`, and do not change it."""
 
@@ -44,7 +58,7 @@ class Function(dict["Value", "Value"]):
 
 
 Atom: TypeAlias = str | ModelValue
-Value: TypeAlias = "bool | int | Atom | frozenset[Value] | tuple[Value, ...] | Function"
+Value: TypeAlias = "bool | int | InexactNumber | Atom | frozenset[Value] | tuple[Value, ...] | Function"
 """A tuple is a function on `1..n`. The empty function is the empty tuple."""
 
 State: TypeAlias = "Mapping[str, Value]"
@@ -160,6 +174,8 @@ class Order:
                 return int(isinstance(value, str)), self._positions.get(text, len(self._positions)), text
             case int():
                 return 2, value
+            case InexactNumber():
+                return 2, inf, value.key
             case frozenset():
                 return 3, len(value), sorted(map(self.sort_key, value))
             case _:
@@ -211,6 +227,8 @@ class Order:
                 return str(value).upper()
             case int():
                 return str(value)
+            case InexactNumber():
+                return value.text
             case str():
                 return f'"{value}"'
             case ModelValue(name):

@@ -22,7 +22,11 @@ from quorate.support.plurals import count
 from quorate.support.work import Meter, TooCostly
 from quorate.verdict import Assurance, Status, Verdict
 
-_MAX_STARTS = 200  # initial states
+MAX_DEPTH = 1_000
+"""A view often hides a counter without a bound, so a deeper search would only find the end of its declared range. And
+the interpreter takes over if a queue grows too long for compiled code, so its states may grow with the depth."""
+
+MAX_STARTS = 200  # initial states
 _STEP_WORK = 20  # the work to record a step
 
 
@@ -78,7 +82,7 @@ class _SearchWithoutView:
     def explore(self, problem: Problem, meter: Meter, depth: int | None) -> None:
         of_steps = [i for i, goal in enumerate(problem.goals) if goal.kind == "step"]
         of_states = [i for i, goal in enumerate(problem.goals) if goal.kind != "step"]
-        runs = deque[tuple[State, ...]]((state,) for state in islice(problem.initial(), _MAX_STARTS))
+        runs = deque[tuple[State, ...]]((state,) for state in islice(problem.initial(), MAX_STARTS))
         reached = {run[0] for run in runs}
         next_views: dict[Hashable, set[Hashable]] = {}
         while runs:
@@ -130,6 +134,11 @@ def with_view_assumption(verdict: Verdict, answer: Answer) -> Verdict:
 
 def with_refuted_view(verdict: Verdict) -> Verdict:
     """Return the verdict without its claims about all states, which assume that the view hides nothing."""
+    return without_claims(verdict, f"`{verdict.view}` hides behaviour")
+
+
+def without_claims(verdict: Verdict, reason: str) -> Verdict:
+    """Return the verdict without its claims about all states. It is inconclusive for this reason, unless it fails."""
     assumed = {p.name for p in verdict.properties if p.status in (Status.HOLDS, Status.UNREACHED)}
     verdict = replace(
         verdict,
@@ -142,4 +151,4 @@ def with_refuted_view(verdict: Verdict) -> Verdict:
     )
     if verdict.failures:
         return verdict
-    return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=f"`{verdict.view}` hides behaviour")
+    return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)

@@ -13,7 +13,7 @@ from quorate.interpret.replay import span_place
 from quorate.native.build import compiler_notes
 from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
-from quorate.search.progress import OnProgress
+from quorate.search.progress import OnProgress, stage_progress
 from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
 from quorate.support.resource_limits import strict_guard
@@ -26,6 +26,7 @@ from quorate.tla.direct.ordered import OrderedSearch
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
 from quorate.tla.direct.results.verdicts import as_random_sample, mark_if_violated
+from quorate.tla.direct.search.views import with_tested_view
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.walks.stepping import Stepper
 from quorate.tla.errors import UncheckedEffect, Unsupported
@@ -140,11 +141,23 @@ class DirectCheck:
             refuse_uses(effects.ordered, "with a dump or with coverage", "remove that option")
 
         def search(searches: Searches, undecided: Verdict) -> Verdict:
-            if self._system is None or not effects.ordered:
-                return searches.decide(undecided, options, progress, post)
-            return OrderedSearch(self._system, self.module.reference, self._host, options).decide(
-                undecided, progress, post
-            )
+            system, reference, host = self._system, self.module.reference, self._host
+            assert system is not None
+
+            def search_without_view(limits: Options) -> Verdict:
+                stage = stage_progress(progress, "without the view")
+                if effects.ordered:
+                    return OrderedSearch(system, reference, host, limits, uses_view=False).decide(undecided, stage)
+                return searches.search_without_view(undecided, limits, stage)
+
+            with host.restoring_registers():
+                if effects.ordered:
+                    verdict = OrderedSearch(system, reference, host, options).decide(undecided, progress, post)
+                else:
+                    verdict = searches.decide(undecided, options, progress, post)
+            if self._request.replaces_tlc:
+                return verdict
+            return with_tested_view(verdict, system, reference, options, search_without_view)
 
         return self._run_search(options, liveness, search, storage, keep, post)
 
@@ -215,10 +228,12 @@ class DirectCheck:
                     verdict = self._assumptions_verdict(verdict)
                 else:
                     hunt = self._hunt_command(options)
+                    is_tlc = self._request.replaces_tlc
+                    searches = Searches(
+                        self._system, self.module, self._flagged, hunt, storage, keep, replace_tlc=is_tlc
+                    )
                     with self._host.restoring_registers():
-                        verdict = search(
-                            Searches(self._system, self.module, self._flagged, hunt, storage, keep), verdict
-                        )
+                        verdict = search(searches, verdict)
         except NoValue:
             raise Unavailable("its evaluation has failed where the reference has a value") from None
         verdict = mark_if_violated(

@@ -53,7 +53,10 @@ class _Visit(NamedTuple):
 class OrderedSearch:
     """One breadth-first search with the reference evaluator, in the order of TLC with one worker."""
 
-    def __init__(self, system: System, reference: Evaluator, host: Host, options: Options) -> None:
+    def __init__(
+        self, system: System, reference: Evaluator, host: Host, options: Options, *, uses_view: bool = True
+    ) -> None:
+        self._uses_view = uses_view
         self._system, self._reference, self._host, self._options = system, reference, host, options
         self._config = system.model.config
         self._order = system.model.order
@@ -66,7 +69,7 @@ class OrderedSearch:
         self._expanded, self._clock = 0, Stopwatch()
         self._current: _Visit | None = None
 
-    def decide(self, verdict: Verdict, progress: OnProgress, post: Postconditions) -> Verdict:
+    def decide(self, verdict: Verdict, progress: OnProgress, post: Postconditions | None = None) -> Verdict:
         """Search the model and return the verdict, as `Searches` does.
 
         Raises a Refusal, also for an error in the initial states.
@@ -86,11 +89,12 @@ class OrderedSearch:
         answer = self._current_answer(end)
         has_exited = end is End.DEPTH and self._host.has_exited
         reach = extent_after_errors(search_extent(answer, replace(self._options, depth=None)), results)
-        verdict = with_view(with_safety_results(verdict, results, reach, self._statistics(answer)), self._system)
+        verdict = with_safety_results(verdict, results, reach, self._statistics(answer))
+        verdict = with_view(verdict, self._system) if self._uses_view else verdict
         verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
-        if self._config.symmetry:
+        if post and self._config.symmetry:
             post.leave_open(_WITH_SYMMETRY)
-        elif self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
+        elif post and self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
             post.evaluate(verdict.census, self._find_deepest_run, may_exit=has_exited)
         return mark_if_violated(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
 
@@ -106,6 +110,8 @@ class OrderedSearch:
         for visit in self._visits:  # the list grows
             if visit.depth > depth and (self._host.has_exited or visit.depth == self._options.depth):
                 return End.DEPTH
+            if self._options.states is not None and len(self._visits) > self._options.states:
+                return End.STATES
             depth = visit.depth
             if not self._expand(visit, progress) and has_deadlock:
                 deadlock = replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self._trace_to(visit))
@@ -150,7 +156,9 @@ class OrderedSearch:
 
     def _store_if_new(self, visit: _Visit) -> bool:
         values = visit.row[: len(self._system.model.variables)]
-        if self._config.view:
+        if not self._uses_view:
+            values = visit.row
+        elif self._config.view:
             values = (self._reference.value(self._config.view.text, self._claims.state_of(visit.row)),)
         if (view := format_line(values, self._order)) in self._views:
             return False

@@ -174,6 +174,6 @@ def may_read_inputs(modules: Modules, config: Configuration) -> bool:
 
 def _parse(text: str, subject: str) -> Value:
     try:
-        return parse_json(text)
+        return parse_json(text, subject)
     except ValueError as error:
         raise Undefined(f"{subject} {error}", None, "correct the file") from None

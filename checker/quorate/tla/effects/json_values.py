@@ -1,22 +1,25 @@
-"""Converts between JSON and the values of TLA+, as TLC's module `Json` does."""
+"""Converts between JSON and the values of TLA+ like TLC's module `Json`, but without cutting numbers."""
 
 from __future__ import annotations
 
 import json
-from decimal import Decimal
+from dataclasses import replace
+from decimal import Context, Decimal
 from typing import Any
 
 from quorate.tla.effects.operators import Effect
 from quorate.tla.errors import Undefined, Unsupported
-from quorate.tla.values import Function, ModelValue, Order, Value, has_one_text, make_function
+from quorate.tla.inexact import inexact_number_error, refuse_inexact_numbers
+from quorate.tla.values import Function, InexactNumber, ModelValue, Order, Value, has_one_text, make_function
 
 _MAX_DIGITS = 100
+_EXACT = Context(prec=_MAX_DIGITS)
 
 
-def parse_json(text: str) -> Value:
-    """Return the value of a JSON text. Raises ValueError with a reason that quotes nothing of the text."""
+def parse_json(text: str, origin: str) -> Value:
+    """Return the value of the JSON text at `origin`. Raises ValueError with a reason that quotes none of it."""
     try:
-        return _to_value(json.loads(text, parse_int=_to_integer, parse_float=_to_integer))
+        return _to_value(json.loads(text, parse_int=_to_number, parse_float=_to_number), origin, "")
     except json.JSONDecodeError as error:
         line = f"line {error.lineno}, " * (error.lineno > 1)
         raise ValueError(f"is not valid JSON at {line}column {error.colno}") from None
@@ -24,19 +27,23 @@ def parse_json(text: str) -> Value:
         raise ValueError("is nested too deeply") from None
 
 
-def _to_integer(text: str) -> int:
-    """Return a number as TLC reads it: 32 bits, without a fraction. Logs often have others, in unread fields."""
+def _to_number(text: str) -> int | InexactNumber:
+    """Return a number, and never cut it as TLC does. Logs often have inexact ones in fields that are not read."""
     if len(text) > _MAX_DIGITS or len(text.lower().partition("e")[2].lstrip("+-0")) > 3:
         raise ValueError("has a number that is too long")
-    return (int(Decimal(text)) + (1 << 31)) % (1 << 32) - (1 << 31)
+    if -(1 << 31) <= (number := Decimal(text)) < 1 << 31 and number == int(number):
+        return int(number)
+    return InexactNumber(str(number.normalize(_EXACT)), text, "")
 
 
-def _to_value(data: Any) -> Value:
+def _to_value(data: Any, origin: str, path: str) -> Value:
     match data:
         case dict():
-            return make_function({key: _to_value(item) for key, item in data.items()})
+            return make_function({key: _to_value(item, origin, f"{path}.{key}") for key, item in data.items()})
         case list():
-            return tuple(map(_to_value, data))
+            return tuple(_to_value(item, origin, f"{path}[{index}]") for index, item in enumerate(data, 1))
+        case InexactNumber():
+            return replace(data, place=f"at `{path}` in {origin}" if path else f"in {origin}")
         case int() | str():
             return data
     raise ValueError(f"has `{json.dumps(data)}`, which is no value of TLA+")
@@ -58,6 +65,8 @@ def _write(value: Value, order: Order) -> str:
             return json.dumps(value)
         case str():
             return json.dumps(value, ensure_ascii=False).replace("\u2028", "\\u2028").replace("\u2029", "\\u2029")
+        case InexactNumber():
+            raise inexact_number_error(value)
         case ModelValue(name):
             return _write(name, order)
         case tuple() | frozenset():
@@ -70,6 +79,7 @@ def _write(value: Value, order: Order) -> str:
 def _key_text(key: Value, order: Order) -> str:
     if isinstance(key, str):
         return key
+    refuse_inexact_numbers(key)
     if not has_one_text(key):
         raise Unsupported("a set or a function as a key of JSON is not supported", None, "convert it to a sequence")
     return order.text(key)

@@ -9,6 +9,7 @@ from typing import Any
 
 from quorate.source import Span
 from quorate.tla.errors import FalseAssertion, PerhapsUndefined, Undefined, Unsupported, WholeRecord
+from quorate.tla.inexact import inexact_number_error
 from quorate.tla.reference.calls import compile_operator
 from quorate.tla.reference.effects import read_field_of_tlc
 from quorate.tla.reference.lazy_sets import MAX_ELEMENTS, AnySet, LazyFunction, LazySet, enumerate_set, wrong_kind_error
@@ -25,7 +26,7 @@ from quorate.tla.reference.machine import (
 )
 from quorate.tla.reference.sets import binder_frames, cartesian_product, compile_sorted_elements, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import FOLDS, ExactKey, Function, entries, has_key, make_function
+from quorate.tla.values import FOLDS, ExactKey, Function, InexactNumber, entries, has_key, make_function
 
 _COMPOUND = frozenset, tuple, Function
 
@@ -279,6 +280,8 @@ def _compile_application(m: Machine, t: Term, loose: bool) -> Code:
             raise with_place(wrong_kind_error("a function or a record", table), t)
         elif contains(m, table.domain, key):
             return table.at(key)
+        if type(key) is InexactNumber:
+            raise with_place(inexact_number_error(key), t)
         message = f"`{m.order.text(key)[:80]}` is not in the domain of this function"
         raise with_place(Undefined(message, None, "exclude this case with a guard"), t)
 
@@ -299,6 +302,8 @@ def _compile_except(m: Machine, t: Term, loose: bool) -> Code:
             return Function({**old, key: changed(old[key], keys[1:], new, frame)})
         if type(old) is tuple and type(key) is int and 0 < key <= len(old):
             return (*old[: key - 1], changed(old[key - 1], keys[1:], new, frame), *old[key:])
+        if type(key) is InexactNumber:
+            raise with_place(inexact_number_error(key), t)
         if m.may_stop_tlc(key, entries(old)):
             m.flag_incomparable(t)
         return old

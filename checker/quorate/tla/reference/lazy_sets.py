@@ -9,7 +9,8 @@ from typing import Any, TypeAlias
 
 from quorate.tla.errors import TooLarge, Undefined, Unsupported
 from quorate.tla.incomparable import IncomparableKinds
-from quorate.tla.values import Function, ModelValue, Value, mixes_kinds
+from quorate.tla.inexact import inexact_number_error
+from quorate.tla.values import Function, InexactNumber, ModelValue, Value, mixes_kinds
 
 MAX_ELEMENTS = 1_000_000
 
@@ -77,11 +78,15 @@ def check_size(size: int) -> None:
 
 
 def incomparable_error(kinds: IncomparableKinds) -> Undefined:
+    if isinstance(kinds, InexactNumber):
+        return inexact_number_error(kinds)
     hint = "correct an operand; only a model value can be compared with values of any kind"
     return Undefined("this compares {} with {}".format(*kinds), None, hint)
 
 
 def wrong_kind_error(wanted: str, *values: object) -> Undefined:
     """Return the error for operands of the wrong kinds."""
+    for number in (each for each in values if isinstance(each, InexactNumber)):
+        return inexact_number_error(number)
     kinds = (_KINDS.get(type(each), "a set" if isinstance(each, LazySet) else "a function") for each in values)
     return Undefined(f"this needs {wanted}, and gets {' and '.join(kinds)}", None, "guard it, or correct the operand")

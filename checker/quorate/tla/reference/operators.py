@@ -8,6 +8,7 @@ from typing import Any
 
 from quorate.tla.errors import Refusal, TooLarge, Undefined
 from quorate.tla.incomparable import has_incomparable_elements, incomparable_kinds
+from quorate.tla.inexact import refuse_inexact_numbers
 from quorate.tla.reference.lazy_sets import check_size, incomparable_error, refuse_mixed_kinds, wrong_kind_error
 from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term
@@ -146,7 +147,11 @@ def _equality_rule(wanted: bool) -> Rule:
 
 
 def _compile_to_string(m: Machine, t: Term, loose: bool) -> Code:
-    return _strict_rule(m.order.text, "a value", None)(m, t, loose)
+    def to_string(value: Any) -> str:
+        refuse_inexact_numbers(value)
+        return m.order.text(value)
+
+    return _strict_rule(to_string, "a value", None)(m, t, loose)
 
 
 RULES: dict[str, Rule] = {

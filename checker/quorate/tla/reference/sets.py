@@ -19,6 +19,7 @@ from quorate.tla.incomparable import (
     incomparable_with_element,
     kind_of,
 )
+from quorate.tla.inexact import inexact_number_error
 from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import (
     MAX_ELEMENTS,
@@ -39,7 +40,7 @@ from quorate.tla.reference.machine import (
     without_registers,
 )
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import Function, entries, has_key, is_same, make_function, mixes_kinds
+from quorate.tla.values import Function, InexactNumber, entries, has_key, is_same, make_function, mixes_kinds
 
 _SMALL_SET_SIZE = 64
 _EAGERLY_FILTERED = frozenset({"literal", "finite_set_literal", "\\dots_2"})
@@ -110,6 +111,8 @@ def cartesian_product(m: Machine, *sets: AnySet) -> LazySet:
 
 def contains(m: Machine, items: AnySet, value: Any) -> bool:
     """Whether a set has a value. If not, the machine may have `met_incomparable` values."""
+    if type(value) is InexactNumber and isinstance(items, LazySet) and int in items.kinds:
+        raise inexact_number_error(value)
     if items.has(value) if isinstance(items, LazySet) else has_key(items, value):
         return True
     if m.is_deciding and isinstance(items, frozenset):

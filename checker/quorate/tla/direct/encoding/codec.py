@@ -10,7 +10,7 @@ from enum import IntEnum
 
 from quorate.tla.direct.encoding.image import FALSE, FIRST_ATOM, FIRST_NUMBER, FIRST_STORED, ZERO
 from quorate.tla.errors import TooLarge
-from quorate.tla.values import Atom, Function, ModelValue, Order, Value, entries
+from quorate.tla.values import Atom, Function, InexactNumber, ModelValue, Order, Value, entries
 
 _MAX_NESTING = 1000  # reports need several calls of Python for each level
 _MAX_PARTS = 20_000_000  # the heap shares equal parts of a value, but Python visits each of them
@@ -35,6 +35,7 @@ class Codec:
     ) -> None:
         self._c, self._atoms, self._order, self._checked = library, atoms, order, checked
         self._words: dict[Value, int] = {atom: word for word, atom in enumerate(atoms, FIRST_ATOM)}
+        self._inexact: dict[str, InexactNumber] = {}
         self.clear_cache()
 
     def clear_cache(self) -> None:
@@ -55,6 +56,9 @@ class Codec:
                 return value + ZERO
             case int():
                 return self._store(_Form.LARGE_NUMBER, struct.unpack("II", struct.pack("q", value)))
+            case InexactNumber():
+                self._inexact.setdefault(value.key, value)
+                return self._store(_Form.LARGE_NUMBER, [0, 0, *map(ord, value.key)])
             case ModelValue():
                 return self._words[value]
             case str():
@@ -101,5 +105,7 @@ class Codec:
                 return Function(zip(map(self.value_of, self.items(items[-1])), map(self.value_of, items), strict=False))
             case _Form.TEXT:
                 return "".join(map(chr, items))
+            case _Form.LARGE_NUMBER if key := "".join(map(chr, items[2:])):
+                return self._inexact.get(key) or InexactNumber(key, key, "in a file")
             case _Form.LARGE_NUMBER:
                 return int(struct.unpack("q", struct.pack("II", *items))[0])

@@ -19,6 +19,7 @@ from quorate.tla.direct.results.sampling import Sampler
 from quorate.tla.direct.results.verdicts import with_results
 from quorate.tla.direct.search.liveness import FairRunSearch
 from quorate.tla.direct.search.safety import FIRST_GOAL
+from quorate.tla.doubts import NO_BEHAVIOUR
 from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict, cut_text
 
 
@@ -113,7 +114,7 @@ def _unviolated_result(claim: Claim, runs: FairRunSearch, met: str) -> PropertyR
         return replace(undecided_result(claim), message=f"every fair run leaves the constraints ({met}); {fix}")
     cause = f", perhaps only because of {met}" if is_cut else ""
     vacuous = f"vacuous: its premise is never true{cause}" if claim in runs.vacuous else ""
-    vacuous = "vacuous: the specification has no behaviour" if runs.behaviour is None else vacuous
+    vacuous = NO_BEHAVIOUR if runs.behaviour is None else vacuous
     message = "; ".join(filter(None, (vacuous, "only within the constraints" * is_cut)))
     return replace(
         undecided_result(claim), status=Status.HOLDS, message=message, vacuous=bool(vacuous), only_within_bounds=is_cut

@@ -19,7 +19,7 @@ from quorate.tla.reference.lazy_sets import incomparable_error
 from quorate.tla.reference.temporal import Form
 from quorate.tla.resolve.model import Model
 from quorate.tla.slicing import add_key_steps
-from quorate.tla.values import LEVEL, State
+from quorate.tla.values import LEVEL, InexactNumber, State
 from quorate.verdict import PropertyResult, Status, Trace
 from quorate.verdict.check import ERROR_NAMES
 
@@ -208,6 +208,9 @@ class Replay(ClaimEvaluator):
         """Raise Undefined if a set in a state has incomparable values."""
         for name, value in state.items():
             if kinds := incomparable_within(value, self._system.model.order):
+                if isinstance(kinds, InexactNumber):
+                    error = incomparable_error(kinds)
+                    raise Undefined(error.message, span, error.hint)
                 message = "`{}` gets a set that has both {} and {}".format(name, *kinds)
                 raise Undefined(message, span, incomparable_error(kinds).hint)
 

@@ -57,6 +57,13 @@ def with_results(verdict: Verdict, results: Sequence[PropertyResult]) -> Verdict
     return replace(verdict, properties=(*kept, *new.values()))
 
 
+def with_violations_of(verdict: Verdict, earlier: Verdict) -> Verdict:
+    """Return the verdict with the violations that only an earlier search has found."""
+    found = {(each.name, each.kind) for each in verdict.violations}
+    missed = [each for each in earlier.violations if (each.name, each.kind) not in found]
+    return mark_if_violated(with_results(verdict, missed))
+
+
 def with_view(verdict: Verdict, system: System) -> Verdict:
     """Return the verdict with the view that it assumes, or with its limit on the depth."""
     config, notes = system.model.config, list[str]()

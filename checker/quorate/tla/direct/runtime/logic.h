@@ -78,7 +78,7 @@ OPERATION(assigned)
 OPERATION(of_kind)
 {
     Value v = evaluate(m, n->a);
-    require(m, kind_of(v) == (Kind)n->detail || is_model_value(v));
+    require(m, (kind_of(v) == (Kind)n->detail && !is_inexact(v)) || is_model_value(v));
     if (type_of(v)) flag_incomparable(m, n);
     return truth(!is_model_value(v));
 }
@@ -86,6 +86,7 @@ OPERATION(of_kind)
 OPERATION(perhaps_of_kind)
 {
     Value v = evaluate(m, n->a);
+    require(m, n->detail != NUMBER_KIND || !is_inexact(v));
     if (kind_of(v) == (Kind)n->detail) return TRUE_VALUE;
     if (!is_model_value(v) || type_of(v)) flag_incomparable(m, n);
     return FALSE_VALUE;

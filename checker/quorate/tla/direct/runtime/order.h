@@ -10,9 +10,14 @@
 
 #define SCANNED 128 /* the most elements that are searched one by one */
 
+/* An `InexactNumber` of values.py has two zeros, and then the characters of its key. It comes after all integers. */
+HOT bool is_inexact(Value v) { return form_of(v) == LARGE_NUMBER && length_of(v) > 2; }
+HOT bool is_integer(Value v) { return kind_of(v) == NUMBER_KIND && !is_inexact(v); }
+
 static __attribute__((noinline)) int64_t large_integer(Machine *m, Value v)
 {
     int64_t i;
+    require(m, !is_inexact(v));
     memcpy(&i, items_of(with_form(m, v, LARGE_NUMBER)), sizeof i);
     return i;
 }
@@ -75,11 +80,13 @@ static int compare_different(Machine *m, Value a, Value b)
         }
         if (type_of(a) && type_of(b)) m->met_incomparable |= type_of(a) != type_of(b);
         if (a < FIRST_STORED && b < FIRST_STORED) return a < b ? -1 : 1;
-        if (kind == NUMBER_KIND) return integer(m, a) < integer(m, b) ? -1 : 1;
+        if (is_integer(a) && is_integer(b)) return integer(m, a) < integer(m, b) ? -1 : 1;
+        m->met_inexact |= kind == NUMBER_KIND;
+        if (is_inexact(a) != is_inexact(b)) return is_inexact(b) ? -1 : 1;
         if (a < FIRST_STORED || b < FIRST_STORED) return a < b ? -1 : 1; /* computed strings come last */
         const Value *x = items_of(a), *y = items_of(b);
         uint32_t length = length_of(a), i = 0;
-        if (kind == STRING_KIND) {
+        if (kind < SET_KIND) {
             while (i < length && i < length_of(b) && x[i] == y[i]) i++;
             return i == length || (i < length_of(b) && x[i] < y[i]) ? -1 : 1;
         }
@@ -152,6 +159,7 @@ static bool is_known_less_function(Machine *m, Value a, Value b)
 static bool is_known_less(Machine *m, Value a, Value b)
 {
     Kind kind = kind_of(a);
+    if (is_inexact(a) || is_inexact(b)) return false;
     if (!known_order.ranks) return kind == NUMBER_KIND && kind_of(b) == NUMBER_KIND;
     if (kind != kind_of(b)) return kind == MODEL_KIND;
     if (kind == STRING_KIND) return other_rank(a) && other_rank(a) < other_rank(b);
@@ -177,6 +185,7 @@ static bool always_incomparable(Machine *m, Value a, Value b)
     Kind kind = kind_of(a), other = kind_of(b);
     check_depth(m);
     if (kind != other) return kind != MODEL_KIND && other != MODEL_KIND;
+    if (is_inexact(a) || is_inexact(b)) return a != b;
     if (a == b || kind < SET_KIND || length_of(a) != length_of(b)) return false;
     if (kind == SET_KIND) {
         FOR_EACH_ITEM(x, a) FOR_EACH_ITEM(y, b) if (!always_incomparable(m, *x, *y)) return false;
@@ -201,6 +210,14 @@ HOT void flag_if_incomparable(Machine *m, const Node *n)
     if (m->met_incomparable) flag_incomparable(m, n);
 }
 
+/* Whether the comparisons of a node so far can be an error. Sorting alone is not a use of an inexact number. */
+HOT bool may_be_undefined(Machine *m, const Node *n)
+{
+    bool met_inexact = m->met_inexact;
+    m->met_inexact = false;
+    return (m->met_incomparable || met_inexact) && !n->detail;
+}
+
 /* Equality for `UNCHANGED`. TLC compares the values only in some cases, so incomparable ones only get a flag. */
 HOT bool are_same(Machine *m, const Node *n, Value a, Value b)
 {
@@ -217,7 +234,7 @@ HOT bool are_equal(Machine *m, const Node *n, Value a, Value b)
     if ((a | b) < FIRST_STORED && kind_of(a) == kind_of(b) && !heap.types) return false;
     compare_different(m, a, b);
     m->has_compared_moved = false;
-    if (m->met_incomparable && !n->detail) require(m, !always_incomparable(m, a, b));
+    if (may_be_undefined(m, n)) require(m, !always_incomparable(m, a, b));
     flag_if_incomparable(m, n);
     return false;
 }
@@ -227,7 +244,7 @@ static void compare_missing(Machine *m, const Node *n, Value set, Value v)
 {
     rank_among(m, items_of(set), length_of(set), v);
     check_mixed_set(m, set, v);
-    if (m->met_incomparable && !n->detail) FOR_EACH_ITEM(item, set) require(m, !always_incomparable(m, v, *item));
+    if (may_be_undefined(m, n)) FOR_EACH_ITEM(item, set) require(m, !always_incomparable(m, v, *item));
     flag_if_incomparable(m, n);
 }
 
