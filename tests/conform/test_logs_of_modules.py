@@ -197,13 +197,14 @@ def test_the_labels_of_an_algorithm_are_actions(conform):
 
 
 @pytest.mark.slow
-def test_a_stale_translation_is_part_of_the_verdict(conform, capsys):
+def test_a_log_must_fit_an_algorithm_and_its_stale_translation(conform, capsys):
     conform([], ALGORITHM, "SPECIFICATION Spec")
     assert run(["pluscal", "M.tla"]) == 0
     body = Path("M.tla").read_text().replace("seen + more }", "seen - more }").split("\n", 2)[2].rpartition("====")[0]
     events = [step("read", self=1), step("write", {"total": 1})]
     code, printed = conform(events, body, "SPECIFICATION Spec")
-    assert code == CONFORMS and "conforms in part" in printed and "the translation in M.tla differs" in printed
+    assert code == DEVIATES and "the translation in M.tla differs" in printed
+    assert conform(events[:1], body, "SPECIFICATION Spec")[0] == CONFORMS
     assert conform(events, body, "SPECIFICATION Spec", "--retranslate")[0] == DEVIATES
 
 

@@ -1,6 +1,8 @@
-"""If a proof fails with a set of strings or numbers as a sort, it is repeated with that set as configured."""
+"""A set of strings or numbers is taken as configured if a proof for every size fails, and no run refutes it."""
 
+import re
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 import quorate as api
@@ -8,11 +10,13 @@ from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.cli.output import progress
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.report.formats.cache import is_final
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.request import Request
 from quorate.verdict import Assurance
 
 from tests.edits import replaced
+from tests.entry_points import WAYS, run_through
 from tests.tla.importing import written
 
 FOLD = r"""EXTENDS Integers, FiniteSetsExt
@@ -35,21 +39,33 @@ Init == s = {}
 Next == \E w \in W : s' = s \cup {w}
 Inv == Cardinality(s) <= 2
 -- CONSTANT W = {"a", "b"} INVARIANT Inv"""
-BOUNDED = replaced(
-    COUNT, ("CONSTANT W\n", "CONSTANTS W, Max\n"), ("<= 2", "< 2 + Max"), ("INVARIANT", "Max = 1 INVARIANT")
-)
+BOUNDED = replaced(FOLD, ("CONSTANT W\n", "CONSTANTS W, Max\n"), (">= 0", "> -Max"), ("INVARIANT", "Max = 1 INVARIANT"))
+PAIRS = r"""EXTENDS Naturals
+CONSTANTS W, V
+VARIABLES s, t
+Init == s = {} /\ t = {}
+Next == \E w \in W, v \in V : s' = s \cup {w} /\ t' = t \cup {v}
+Inv == (\A a, b \in s : a = b) \/ (\A a, b \in t : a = b)
+-- CONSTANTS W = {"a"} V = {7} INVARIANT Inv"""
 LAGGING = r"""CONSTANT W
 VARIABLES s, x, y
 Init == s = {} /\ x = 0 /\ y = 0
 Next == \E w \in W : s' = s \cup {w} /\ x' = y /\ y' = x
 Inv == Cardinality(s) <= 2 /\ x = 0
 -- CONSTANT W = {"a", "b"} INVARIANT Inv"""
+SWAPPING = replaced(
+    FOLD,
+    ("v, best\nInit ==", "v, best, x, y\nInit == x = 0 /\\ y = 0 /\\"),
+    ("UNCHANGED best", "UNCHANGED <<best, x, y>>"),
+    ("UNCHANGED v", "UNCHANGED v /\\ x' = y /\\ y' = x"),
+    (">= 0", ">= 0 /\\ x = 0"),
+)
 ASSUMED = "assumes W_is_as_configured"
 OPTIONS = ProofOptions(jobs=1, explore=0.0)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("text", [FOLD, TURNS, COUNT], ids=["refused", "undefined", "violated"])
+@pytest.mark.parametrize("text", [FOLD, TURNS], ids=["refused", "undefined"])
 @pytest.mark.parametrize("command", ["prove", "infer"])
 def test_a_command_shows_only_the_proof_for_the_configured_set(command, text, tmp_path, capsys, monkeypatch):
     monkeypatch.setattr(progress, "FIRST_PLAIN_SECONDS", 0.0)
@@ -61,13 +77,13 @@ def test_a_command_shows_only_the_proof_for_the_configured_set(command, text, tm
 
 @pytest.mark.slow
 def test_the_api_falls_back_too(tmp_path):
-    verdict = api.load(written(tmp_path, COUNT)).prove(jobs=1)
+    verdict = api.load(written(tmp_path, FOLD)).prove(jobs=1)
     assert verdict.assurance is Assurance.PROVED and ASSUMED in verdict.size_limit
 
 
 @pytest.mark.slow
 def test_safety_is_proved_as_configured_beside_open_liveness(tmp_path):
-    text = replaced(COUNT, ("Inv ==", "Live == <>(s = W)\nInv =="), ("INVARIANT", "PROPERTY Live INVARIANT"))
+    text = replaced(FOLD, ("Inv ==", "Live == <>(best = 1)\nInv =="), ("INVARIANT", "PROPERTY Live INVARIANT"))
     assert ModuleProof(Request(written(tmp_path, text))).prove(OPTIONS).reason == "no proof of Live"
 
 
@@ -79,20 +95,74 @@ def test_the_wider_verdict_stays_unless_the_configured_set_proves_more(claim, is
     assert ASSUMED not in verdict.size_limit
 
 
-def test_the_wider_proof_leaves_time_for_the_configured_set(tmp_path):
+@pytest.mark.every_commit
+@pytest.mark.parametrize(("claim", "assurance"), [(">= 0", Assurance.PROVED), ("<= 2", Assurance.VIOLATED)])
+def test_the_wider_proof_leaves_time_for_the_configured_set_and_a_hunt(claim, assurance, tmp_path):
     def attempt(proof, options):
         if proof.has_identifier_sorts:
             assert options.total.seconds <= 500
             raise Stopped("time")
         return proof.prove_once(options)
 
-    proof = ModuleProof(Request(written(tmp_path, COUNT)))
-    assert proof.prove_widest(replace(OPTIONS, total=Budget(1000)), attempt).assurance is Assurance.PROVED
+    proof = ModuleProof(Request(written(tmp_path, replaced(COUNT, ("<= 2", claim)))))
+    verdict = proof.prove_widest(replace(OPTIONS, total=Budget(1000)), attempt)
+    assert verdict.assurance is assurance and is_final(verdict) == (assurance is Assurance.VIOLATED)
+
+
+@pytest.mark.every_commit
+def test_a_run_counts_even_if_the_wider_proof_is_then_cut(tmp_path):
+    def attempt(proof, options):
+        return replace(proof.prove_once(options, hunts=True), cut="time" if proof.has_identifier_sorts else "")
+
+    assert ModuleProof(Request(written(tmp_path, COUNT))).prove_widest(OPTIONS, attempt).violations
+
+
+@pytest.mark.slow
+@pytest.mark.every_commit
+@pytest.mark.parametrize("command", ["prove", "infer"])
+@pytest.mark.parametrize(
+    "text",
+    [COUNT, replaced(COUNT, ('"a", "b"', "1, 2")), replaced(COUNT, ('"a", "b"', "a, b")), PAIRS, LAGGING],
+    ids=["strings", "numbers", "model values", "two sets", "needs a lemma"],
+)
+def test_a_run_with_more_elements_fails_until_its_assumption_is_pasted(text, command, tmp_path, capsys, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "300")
+    path = Path(written(tmp_path, text))
+    assert run([command, str(path), "--jobs", "1", "--no-cache"]) == 1
+    assumption = re.search(r"ASSUME .*?= \d", " ".join(capsys.readouterr().out.split()))[0]
+    path.write_text(replaced(path.read_text(), ("====", f"{assumption}\n====")))
+    assert run(["infer", str(path), "--jobs", "1", "--write"] if text == LAGGING else [command, str(path)]) == 0
+
+
+@pytest.mark.slow
+@pytest.mark.every_commit
+@pytest.mark.parametrize("is_saved", [False, True])
+@pytest.mark.parametrize("way", WAYS)
+def test_a_run_with_more_elements_fails_each_way(way, is_saved, tmp_path):
+    written(tmp_path, COUNT)
+    (tmp_path / "quorate.toml").write_text('assurance = "proved"\n[[module]]\npath = "Main.tla"\n')
+    if is_saved:
+        text = "---- MODULE MainProved ----\n\\* quorate: prove --config Main.cfg\nEXTENDS Main\n====\n"
+        (tmp_path / "MainProved.tla").write_text(text)
+    ran = run_through(way, tmp_path, "prove", "MainProved.tla" if is_saved else "Main.tla")
+    assert ran.code == 1 and "ASSUME Cardinality(W) = 2" in " ".join(ran.out.split())
+
+
+@pytest.mark.slow
+def test_the_api_reports_a_run_with_more_elements(tmp_path):
+    module = api.load(written(tmp_path, COUNT))
+    assert module.prove(jobs=1).violations and module.infer(jobs=1).verdict.violations
+
+
+@pytest.mark.slow
+def test_a_lemma_may_be_true_only_for_the_configured_set(tmp_path, capsys):
+    path = written(tmp_path, replaced(COUNT, ("<= 2", ">= 0")))
+    assert run(["prove", path, "--lemma", "Cardinality(s) <= 2"]) == 0 and ASSUMED in capsys.readouterr().out
 
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.parametrize("text", [BOUNDED, LAGGING], ids=["assumption", "lemma"])
+@pytest.mark.parametrize("text", [BOUNDED, SWAPPING], ids=["assumption", "lemma"])
 def test_a_repair_for_the_configured_set_is_saved_and_proved(text, tmp_path, capsys):
     assert run(["infer", written(tmp_path, text), "--jobs", "1", "--write"]) == 0
     capsys.readouterr()

@@ -105,6 +105,8 @@ class Module(Spec):
         for name in (name for name, text in verdict.sizes if text.isdigit() and own.get(name, text) != text):
             message = f"this verdict is about another value of `{name}`"
             raise SpecError([Diagnostic("Q0501", message, hint="check the module with these sizes first")])
+        if any(each.is_algorithm_shown for each in verdict.stale_translations):
+            instance = _reload_instance(instance, replace(instance.request, retranslate=True))
         return ModuleWatcher(instance.module, expressions).add_to_verdict(verdict)
 
     def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:

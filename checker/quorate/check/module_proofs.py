@@ -8,7 +8,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from functools import partial
 
+from quorate.check.algorithms import decide_with_algorithm
+from quorate.failed_proofs.growing import ShortSearches
+from quorate.failed_proofs.suspects import MAX_HUNT_SECONDS, find_refutation, with_hunt
 from quorate.language import ir
 from quorate.language.load import LoadedSpec, reload
 from quorate.prove.missing_intersections import add_intersection_advice
@@ -17,10 +21,10 @@ from quorate.prove.prove import prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Diagnostic, Source, SpecError
-from quorate.support.budget import Budget, Stopped
+from quorate.support.budget import Budget, Stopped, cause_of
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
 from quorate.tla.importer import Import
-from quorate.tla.loading import allow_deep_calls
+from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.proofs.config_match import require_matching_config
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
@@ -28,8 +32,10 @@ from quorate.tla.request import Request
 from quorate.tla.verdict_mapping import VerdictMapper
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict.outcome import Cut
 
 _Prover = Callable[[ir.Spec, ProofOptions], Verdict]
+_Attempt = Callable[["ModuleProof", ProofOptions], Verdict]
 Tick = Callable[[], None]
 
 
@@ -44,6 +50,11 @@ def is_safety_proved(verdict: Verdict) -> bool:
         result.status for result in properties if result.kind != "liveness"
     }
     return verdict.assurance is Assurance.PROVED or (statuses == {Status.HOLDS} and not verdict.cut)
+
+
+def is_refuted(verdict: Verdict) -> bool:
+    """Return whether a run violates something else than a lemma, which may be meant only for the configured sets."""
+    return any(result.kind != "lemma" for result in verdict.violations)
 
 
 class ModuleProof:
@@ -92,12 +103,20 @@ class ModuleProof:
         return self._import.runs
 
     @property
+    def module(self) -> LoadedModule:
+        return self._import.module
+
+    @property
     def sources(self) -> tuple[Source, ...]:
         return self._import.module.sources
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         return self._import.warnings
+
+    def for_algorithm(self, request: Request) -> ModuleProof:
+        """Return the proof for the `algorithm_request` of its module."""
+        return ModuleProof(replace(request, keeps_limits=False), self._watches)
 
     def with_formulas(self, *, assumptions: Sequence[str] = (), lemmas: Sequence[str] = ()) -> ModuleProof:
         """Return the proof of the module with these formulas of TLA+."""
@@ -115,31 +134,64 @@ class ModuleProof:
         """Return the proof that is only about the configured value of each set of strings or numbers."""
         return ModuleProof(replace(self.request, keeps_sets=True, keeps_limits=False), self._watches)
 
-    def prove_widest(self, options: ProofOptions, attempt: Callable[[ModuleProof, ProofOptions], Verdict]) -> Verdict:
-        """Return the verdict of an `attempt` with this proof, or else with the configured sets if that proves more.
+    def prove_widest(self, options: ProofOptions, attempt: _Attempt) -> Verdict:
+        """Return the verdict of an `attempt` for the widest scope, also with the algorithm of a stale translation."""
 
-        The first attempt gets half of the time. If it is refused or stopped, the result is that of the second.
+        def decide(proof: ModuleProof, total: Budget) -> Verdict:
+            return proof._widen_or_narrow(replace(options, total=total), attempt)
+
+        return decide_with_algorithm(self.module, self, self.for_algorithm, decide, options.total)
+
+    def _widen_or_narrow(self, options: ProofOptions, attempt: _Attempt) -> Verdict:
+        """Return the verdict with this proof, or else with the configured sets if that proves more and hides no run.
+
+        The first attempt gets half of the time. If it is stopped and the second succeeds, a hunt gets the rest. A
+        proof then has the cut of the first attempt, so that no cache keeps it.
         """
         if not self.has_identifier_sorts:
             return attempt(self, options)
         seconds, wide = options.total.seconds_left, None
-        with suppress(SpecError, Stopped):
+        cut: Cut = ""
+        try:
             wide = attempt(self, replace(options, total=Budget(seconds and seconds / 2, options.total.memory)))
-        if wide and (wide.cut == "interrupted" or is_safety_proved(wide)):
+        except Stopped as stop:
+            cut = cause_of(stop)
+        except SpecError:
+            pass
+        if wide and (wide.cut == "interrupted" or is_refuted(wide) or is_safety_proved(wide)):
             return wide
         if not wide or wide.cut:
-            return attempt(self.with_configured_sets(), options)
+            narrow = attempt(self.with_configured_sets(), options)
+            if (cut := wide.cut if wide else cut) and is_safety_proved(narrow):
+                return self._find_refutation(options) or replace(narrow, cut=cut)
+            return narrow
         with suppress(SpecError, Stopped):
             narrow = attempt(self.with_configured_sets(), replace(options, explore=0.0))
             if narrow.cut == "interrupted" or is_safety_proved(narrow):
                 return narrow
         return wide
 
+    def _find_refutation(self, options: ProofOptions) -> Verdict | None:
+        """Hunt for a run that violates a property of safety, and return its verdict if the module confirms it."""
+        names = [claim.name for claim in self.spec.properties if claim.kind in ("invariant", "step")]
+        with suppress(SpecError, Stopped), self.errors_in_module():
+            searches = ShortSearches(self.spec, options.seed, options.jobs, None)
+            if found := find_refutation(searches, names, options.total.sub_budget(MAX_HUNT_SECONDS)):
+                verdict = self.run_prover(self.spec, options, lambda *_: found, has_liveness=False)
+                return verdict if is_refuted(verdict) else None
+        return None
+
     def prove(self, options: ProofOptions, tick: Tick = no_tick, *, has_liveness: bool | None = None) -> Verdict:
-        """Run only the prover, and return its verdict for the widest scope; see `prove_widest`."""
-        return self.prove_widest(
-            options, lambda proof, attempt_options: proof.prove_once(attempt_options, tick, has_liveness=has_liveness)
-        )
+        """Run the prover, and return its verdict for the widest scope; see `prove_widest`."""
+        return self.prove_widest(options, partial(ModuleProof._prove_or_refute, tick=tick, has_liveness=has_liveness))
+
+    def prove_as_read(self, options: ProofOptions, tick: Tick) -> Verdict:
+        """Do what `prove` does, but without the algorithm of a stale translation."""
+        return self._widen_or_narrow(options, partial(ModuleProof._prove_or_refute, tick=tick, has_liveness=None))
+
+    def _prove_or_refute(self, options: ProofOptions, tick: Tick, has_liveness: bool | None) -> Verdict:
+        """Run the prover. If a proof with the configured sets may follow, hunt for a run that this would hide."""
+        return self.prove_once(options, tick, has_liveness=has_liveness, hunts=self.has_identifier_sorts)
 
     def prove_once(
         self,
@@ -148,11 +200,14 @@ class ModuleProof:
         *,
         has_liveness: bool | None = None,
         hints: HintCache | None = None,
+        hunts: bool = False,
     ) -> Verdict:
-        """Run only the prover on this translation, without a second attempt with the configured sets."""
+        """Run the prover on only this translation. If it `hunts`, a failed proof is followed by a hunt for a run."""
 
         def prover(spec: ir.Spec, prover_options: ProofOptions) -> Verdict:
             verdict = prove(spec, prover_options, lambda _: tick(), hints)
+            if hunts and not prover_options.only:
+                verdict = with_hunt(spec, verdict, prover_options.total, prover_options.jobs, lambda _: tick())
             return verdict if prover_options.hasty else add_intersection_advice(spec, verdict)
 
         return self.run_prover(self.prepare_spec(options, tick), options, prover, has_liveness=has_liveness)

@@ -13,14 +13,15 @@ from dataclasses import replace
 from itertools import count
 from typing import Literal, TypeAlias
 
-from quorate.check.module_proofs import ModuleProof, Tick, is_safety_proved, no_tick
+from quorate.check.algorithms import decide_with_algorithm
+from quorate.check.module_proofs import ModuleProof, Tick, is_refuted, is_safety_proved, no_tick
 from quorate.language import ir
 from quorate.language.load import reload_with_warnings
 from quorate.prove.missing_intersections import missing_intersections
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import SpecError
-from quorate.support.budget import Stopped, Stopwatch
+from quorate.support.budget import Budget, Stopped, Stopwatch
 from quorate.support.cache_directory import directory
 from quorate.tla.proofs.assumptions import Alternatives, propose_assumptions
 from quorate.tla.proofs.saved import Additions
@@ -48,23 +49,31 @@ def repair_module(
     search: Callable[[ir.Spec], ProofRepair],
     enter: _EnterStage = lambda _: nullcontext(no_tick),
 ) -> ProofRepair:
-    """Return what the module lacks. `search` finds the lemmas of a spec. Raises SpecError and Stopped.
+    """Return what the module lacks. `search` finds the lemmas of a spec. Raises SpecError and Stopped."""
 
-    A second search has the sets of strings or numbers as configured, but only after a violation or a refusal.
-    """
+    def decide(subject: ModuleProof, total: Budget) -> ProofRepair:
+        return _find_widest_repair(subject, replace(options, total=total), search, enter)
+
+    return decide_with_algorithm(proof.module, proof, proof.for_algorithm, decide, options.total)
+
+
+def _find_widest_repair(
+    proof: ModuleProof, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair], enter: _EnterStage
+) -> ProofRepair:
+    """Search for a repair. After a false lemma or a refusal, search again with the configured sets."""
     if not proof.has_identifier_sorts:
         return _find_repair(proof, options, search, enter)
     clock = Stopwatch()
     brief = replace(options, explore=0.0, hasty=True)
     with enter("checking") as tick, suppress(SpecError):
         if is_safety_proved(proof.with_configured_sets().prove_once(brief, tick)):
-            return ProofRepair(proof.prove(options, tick), proof.sources[0].text, seconds=clock.seconds)
+            return ProofRepair(proof.prove_as_read(options, tick), proof.sources[0].text, seconds=clock.seconds)
     try:
         wide = _find_repair(proof, options, search, enter)
     except SpecError:
         return _find_repair(proof.with_configured_sets(), options, search, enter)
     is_refused = any(result.code == UNSUPPORTED and result.kind != "liveness" for result in wide.verdict.properties)
-    if not (wide.verdict.violations or is_refused) or wide.verdict.cut:
+    if is_refuted(wide.verdict) or not (wide.verdict.violations or is_refused) or wide.verdict.cut:
         return wide
     with suppress(SpecError, Stopped):
         narrow = _find_repair(proof.with_configured_sets(), options, search, enter)
@@ -97,7 +106,7 @@ def _find_repair(
                 raise
             texts = tuple(map(assumed.verdict_translator().printer.text, clauses))
             return replace(unrepaired, candidates=texts, unreadable=error.diagnostics[0].message)
-    if any(result.kind != "lemma" for result in prover.verdict.violations):
+    if is_refuted(prover.verdict):
         return replace(unrepaired, verdict=prover.verdict, seconds=clock.seconds)
     with suppress(Stopped), enter("weakening") as tick:
         prover.weaken_assumptions(proposals, tick)

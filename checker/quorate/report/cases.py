@@ -122,7 +122,7 @@ def _entry_case(result: Result, verdict: Verdict, entry: Entry) -> Case:
             return Case(name, "skipped", known, f"{known}: {title}", text, f"{row}; {known}")
         if entry.is_open:
             return Case(name, *_undecided_status(result), title, text, row)
-        return Case(name, "failure", p.kind, title, text, row)
+        return Case(name, "failure", p.kind, title, "\n\n".join([text, *proof.assumption_advice(verdict)]), row)
     if p is not None:
         return Case(
             name, *_undecided_status(result), p.message or "not decided", "\n\n".join(_unproved_reasons(verdict, p))

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from tree_sitter import Node
 
-from quorate.source import Diagnostic, Source, Span, SpecError
+from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read_source, separate_comments
@@ -23,7 +23,7 @@ from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins, span_in_code
-from quorate.tla.pluscal.reading import Reading, UntranslatedAlgorithm
+from quorate.tla.pluscal.reading import AlgorithmNames, Reading, UntranslatedAlgorithm
 from quorate.tla.precedence import misread_prefix, precedence_conflict
 
 _STANDARD_MODULES = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
@@ -59,6 +59,7 @@ class Module:
     """The syntax tree of a module, without comments. Its code begins with `added_lines` that its source lacks.
 
     With `origins`, the spans of its translation of PlusCal are in the algorithm. With a `mismatch`, the two differ.
+    `names` and `termination` are those of its `Reading`.
     """
 
     name: str
@@ -68,7 +69,8 @@ class Module:
     added_lines: int = 0
     origins: Origins | None = None
     mismatch: Mismatch | None = None
-    warnings: tuple[Diagnostic, ...] = ()
+    names: AlgorithmNames | None = None
+    termination: Span | None = None
     untranslated: UntranslatedAlgorithm | None = None
 
     @property
@@ -130,8 +132,15 @@ class Modules:
     def with_translations(self, modules: Iterable[Module]) -> Modules:
         """Read all again, and also translate the algorithms of these modules."""
         translated = [*self._translated, *(self._requested_names[module] for module in modules)]
+        return self._read_again(translated, retranslate=self._retranslate)
+
+    def with_algorithms(self) -> Modules:
+        """Read all again, with the algorithms in place of stale translations."""
+        return self._read_again(self._translated, retranslate=True)
+
+    def _read_again(self, translated: Sequence[str], *, retranslate: bool) -> Modules:
         directories = [str(directory) for directory in self._directories[1:]]
-        return Modules(self._path, directories, retranslate=self._retranslate, translated=translated)
+        return Modules(self._path, directories, retranslate=retranslate, translated=translated)
 
     @property
     def java_override_spans(self) -> list[Span]:
@@ -180,6 +189,13 @@ class Modules:
             )
             self._bases[module] = frozenset([module]).union(*inherited)
         return self._bases[module]
+
+    def exporters(self, module: Module) -> Iterator[Module]:
+        """Yield a module of the user and all whose names it has, by `EXTENDS` or by an `INSTANCE` without a name."""
+        for base in sorted((x for x in self.bases(module) if not x.in_library), key=lambda x: x.name):
+            yield base
+            for node in (unit for unit in base.node.named_children if unit.type == "instance"):
+                yield from self.exporters(self.by_name[text_of(node.named_children[0])])
 
     def one_line_text(self, span: Span) -> str:
         """Return the text of a span on one line, without comments."""
@@ -285,7 +301,8 @@ def parse_reading(reading: Reading) -> Module:
             False,
             origins=reading.origins,
             mismatch=reading.mismatch,
-            warnings=reading.warnings,
+            names=reading.names,
+            termination=reading.termination,
         )
     )
     return whole

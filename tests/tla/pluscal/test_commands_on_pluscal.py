@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 import quorate as api
 from quorate.cli import run
+from quorate.verdict import Outcome
 from quorate.verdict.translations import Staleness, StaleTranslation
 
 from tests.edits import replaced
@@ -54,31 +55,32 @@ def test_the_example_goes_from_a_counterexample_to_a_proof(quorate):
 @pytest.mark.parametrize("command", ["check", "prove", "infer", "simulate --walks 50 --seed 1"])
 def test_the_answer_names_a_stale_translation(command, quorate, stale):
     code, output = quorate(f"{command} Seats.tla --quiet")
-    assert code != 1 and f"; {WARNING}" in output
+    assert code == 1 and f"; {WARNING}: this result is about the algorithm" in output
     code, output = quorate(f"{command} Seats.tla --retranslate")
-    assert code in (1, 4) and "warning" not in output
+    assert code == 1 and "warning" not in output
 
 
 def test_json_and_the_api_name_a_stale_translation(quorate, stale):
     quorate("check Seats.tla --json out.json")
     (verdict,) = json.loads(Path("out.json").read_text())["verdicts"]
-    assert verdict["stale_translations"] == [{"file": "Seats.tla", "kind": "differs"}]
+    assert verdict["stale_translations"] == [
+        {"file": "Seats.tla", "kind": "differs", "is_algorithm_shown": True, "other": "passed"}
+    ]
     assert WARNING in quorate("show out.json")[1]
     module = api.load("Seats.tla")
     assert [each.code for each in module.warnings] == ["Q1131"]
-    assert module.check().stale_translations == (StaleTranslation("Seats.tla", Staleness.DIFFERS),)
+    assert module.check().stale_translations == (
+        StaleTranslation("Seats.tla", Staleness.DIFFERS, True, Outcome.PASSED),
+    )
     assert api.load("Seats.tla", retranslate=True).check().violations
 
 
 @pytest.mark.every_commit
-def test_ci_fails_for_a_stale_translation_also_from_its_cache(quorate, stale):
+def test_ci_checks_only_the_algorithm_if_the_settings_say_so(quorate, stale):
     settings = '[[module]]\npath = "Seats.tla"\n'
     Path("quorate.toml").write_text(settings)
     code, output = quorate("ci")
-    assert code == 0 and WARNING in output
-    Path("quorate.toml").write_text(f"deny-warnings = true\n{settings}")
-    code, output = quorate("ci")
-    assert code == 1 and WARNING in output and "from the cache" in output
+    assert code == 1 and WARNING in output
     Path("quorate.toml").write_text(f"{settings}retranslate = true\n")
     code, output = quorate("ci")
     assert code == 1 and "NotOversold is violated" in output and WARNING not in output
@@ -198,7 +200,8 @@ def test_writing_refuses_to_change_more_than_the_translation(body, quorate):
 def test_an_algorithm_that_the_model_does_not_need_is_not_translated(body, library, config, quorate):
     write_model(body, f"{config} INVARIANT Inv", L=library)
     code, output = quorate("check M.tla")
-    assert code == 0 and "2 states" in output and ("Q1131" in output) == (library != SKETCH)
+    is_in_doubt = ALGORITHM in body
+    assert code == 4 * is_in_doubt and "2 states" in output and ("Q1131" in output) == is_in_doubt
     write_model(body, f"{config} INVARIANT Typo", L=library)
     assert "`Typo` is not defined" in quorate("check M.tla")[1]
 
@@ -210,11 +213,11 @@ def test_an_algorithm_that_the_model_does_not_need_is_not_translated(body, libra
     [("EXTENDS K\n{algorithm}", "", "M"), ("EXTENDS L\n{spec}", ALGORITHM, "L"), ("EXTENDS K, L", ALGORITHM, "L")],
     ids=["in a base", "in the root", "in a sibling"],
 )
-def test_an_algorithm_whose_variables_another_module_declares_gets_a_warning(body, library, file, option, quorate):
+def test_an_algorithm_whose_variables_another_module_declares_does_not_pass(body, library, file, option, quorate):
     spec = USUAL_NAMES.replace("y", "x")
     write_model(body.format(algorithm=ALGORITHM, spec=spec), K=spec, L=library)
     code, output = quorate(f"check M.tla {option}")
-    assert code == 0 and f"warning: the translation in {file}.tla cannot be compared" in output and "Q1131" in output
+    assert code == 4 and f"warning: the translation in {file}.tla cannot be compared" in output and "Q1131" in output
 
 
 def test_the_nearer_of_two_equal_algorithms_is_checked_and_the_other_gets_a_warning(quorate):
@@ -264,7 +267,7 @@ def test_a_model_of_assumptions_needs_no_algorithm(quorate):
 def test_the_algorithms_that_the_model_needs_are_translated(body, library, quorate):
     write_model(body, L=library)
     code, output = quorate("check M.tla")
-    assert code == 1 and "violated: Inv" in output and ("warning" in output) == ("while" in library)
+    assert code == 1 and "violated: Inv" in output and "warning" not in output
 
 
 @pytest.mark.every_commit
@@ -297,10 +300,10 @@ DAMAGED = "(* -- algorithm A \\* the lock\n { variables y = 0; { a: y := 1 } } *
     ],
     ids=["base", "outside", "damaged", "empty markers", "damaged with markers", "misspelt", "damaged first", "second"],
 )
-def test_all_that_looks_like_an_algorithm_and_is_not_checked_gets_a_warning(body, option, quorate):
+def test_all_that_looks_like_an_algorithm_and_is_not_checked_does_not_pass(body, option, quorate):
     write_model(body, L=USUAL_NAMES)
     code, output = quorate(f"check M.tla {option}")
-    assert code == 0 and "Q1131" in output and "warning: the translation in M.tla" in output
+    assert code == 4 and "Q1131" in output and "warning: the translation in M.tla" in output
 
 
 BRACES = "(* --algorithm U { variable x = 0; process (p = 1) { a: x := 7 } } *)\n"
@@ -332,10 +335,10 @@ BRACES = "(* --algorithm U { variable x = 0; process (p = 1) { a: x := 7 } } *)\
         "later prose",
     ],
 )
-def test_statements_after_the_end_of_the_algorithm_get_a_warning(algorithm, rest, is_dropped, quorate):
+def test_statements_after_the_end_of_the_algorithm_do_not_pass(algorithm, rest, is_dropped, quorate):
     write_model(replaced(algorithm, ("*)", f"\n{rest} *)")) + "Inv == x < 8")
     code, output = quorate("check M.tla")
-    assert code == 0 and ("Q1131" in output) == is_dropped
+    assert code == 4 * is_dropped and ("Q1131" in output) == is_dropped
 
 
 @pytest.mark.every_commit

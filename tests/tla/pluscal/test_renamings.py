@@ -3,6 +3,9 @@
 import pytest
 from quorate.cli import run
 
+from tests.edits import replaced
+from tests.entry_points import WAYS, run_through
+
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 MODULE = """---- MODULE Doors ----
@@ -22,9 +25,78 @@ def write_module(directory, formula):
 
 
 @pytest.mark.parametrize(("formula", "warns"), [('pc[1] # "open"', True), ("n = 0", True), ('pc[1] # "n"', False)])
-def test_an_old_name_gets_a_warning_that_does_not_fail(formula, warns, tmp_path, capsys):
+def test_tlc_keeps_its_answer_and_warns_of_an_old_name(formula, warns, tmp_path, capsys):
     assert run(["tlc", write_module(tmp_path, formula)]) == 0
     assert ("Q1132" in "".join(capsys.readouterr())) == warns
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("is_written", [False, True])
+@pytest.mark.parametrize(
+    ("formula", "is_error"),
+    [
+        (r'~(pc[1] = "open" /\ pc[2] = "open" /\ n = 1)', True),
+        (r'\A p \in {1} : pc[p] \notin {"open"}', True),
+        ('LET at(p, l) == pc[p] = l IN ~at(1, "open")', True),
+        (r'pc[1] \in {"open_", "Done"} /\ pc[1] # "open"', True),
+        ("n = 0", True),
+        (r"ENABLED open \/ TRUE", True),
+        (r'pc[2] \in {"open", "Done"}', False),
+        (r'\A p \in {1, 2} : pc[p] \in {"open_", "open", "Done"}', False),
+        ("n = n_", False),
+        (r'"open" \in {"open", "shut"}', False),
+        (r'[open |-> pc].open[1] # "Error"', False),
+        (r"ENABLED Next", False),
+        ('TRUE\nUnused == pc[1] # "open"', False),
+    ],
+)
+def test_a_checked_formula_with_an_old_name_is_an_error(formula, is_error, is_written, tmp_path, capsys):
+    path = write_module(tmp_path, formula)
+    assert not is_written or run(["pluscal", path]) == 0
+    assert run(["check", path]) == 2 * is_error
+    assert ("Q1132" in capsys.readouterr().err) == is_error
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("section", "arguments", "code"),
+    [
+        ("PROPERTY Always", ["check"], 2),
+        ("PROPERTY Always", ["check", "--without", "Always"], 0),
+        ("CONSTRAINT Outside", ["check"], 2),
+        ("INVARIANT Outside", ["prove"], 2),
+        ("", ["check", "--invariant", "n = 0"], 2),
+        ("", ["prove", "--lemma", "Outside"], 2),
+    ],
+)
+def test_each_kind_of_formula_is_searched_for_old_names(section, arguments, code, tmp_path):
+    path = write_module(tmp_path, 'TRUE\nLabel == "open"\nOutside == pc[1] # Label\nAlways == []Outside')
+    (tmp_path / "Doors.cfg").write_text(f"SPECIFICATION Spec INVARIANT Inv {section}")
+    assert run([*arguments, path]) == code
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "change",
+    [
+        ("{ open: skip }\n}", '{ open: assert pc[1] # "open" }\n}'),
+        ("Doors {", 'Doors { define { Outside == pc[1] # "open" }'),
+    ],
+    ids=["assertion", "definition"],
+)
+def test_an_old_name_in_the_algorithm_is_an_error(change, tmp_path, capsys):
+    path = write_module(tmp_path, "Outside" if "Outside" in change[1] else "TRUE")
+    (tmp_path / "Doors.tla").write_text(replaced((tmp_path / "Doors.tla").read_text(), change))
+    assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("way", WAYS)
+def test_an_old_name_fails_each_way(way, tmp_path):
+    write_module(tmp_path, 'pc[1] # "open"')
+    (tmp_path / "quorate.toml").write_text('[[module]]\npath = "Doors.tla"\n')
+    ran = run_through(way, tmp_path, "check", "Doors.tla")
+    assert ran.code == 2 and "Q1132" in ran.out + ran.err
 
 
 def test_the_command_names_the_renamings(tmp_path, capsys):

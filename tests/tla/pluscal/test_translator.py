@@ -422,11 +422,11 @@ def test_no_process_silently_uses_the_variable_of_another(text, message):
 
 
 @pytest.mark.every_commit
-@pytest.mark.parametrize(("statement", "warns"), [("x := t", True), ("t := 0", True), ("x := 1", False)])
-def test_a_procedure_gets_a_warning_for_a_variable_of_several_processes(statement, warns):
+@pytest.mark.parametrize(("statement", "is_used"), [("x := t", True), ("t := 0", True), ("x := 1", False)])
+def test_the_use_of_a_variable_of_several_processes_in_a_procedure_is_found(statement, is_used):
     owners = "process (A = 1) variable t = 1; { a: call P() } process (B = 2) variable t = 2; { b: t := 3 }"
     text = module(f"--algorithm M {{ variables x = 0; procedure P() {{ p: {statement}; return }} {owners} }}")
-    assert [warning.code for warning in reading(text).warnings] == ["Q1132"] * warns
+    assert [bool(each.foreign_use) for each in reading(text).names.renamings] == [is_used]
 
 
 def test_a_branch_of_an_if_can_be_empty():

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from quorate.source import Diagnostic, Severity
 
-_HARMLESS = frozenset({"Q1112", "Q1131", "Q1132"})
-"""A subscript that lacks a variable, and a stale translation or a renaming of PlusCal. TLC checks the same model."""
+_HARMLESS = frozenset({"Q1112", "Q1131", "Q1132", "Q1133"})
+"""A subscript that lacks a variable, and the doubts about PlusCal. TLC checks the same model."""
 _REFUSED_BY_SANY = "Q1120"
 
 

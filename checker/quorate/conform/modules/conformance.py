@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -16,12 +17,13 @@ from quorate.conform.reading import with_reading_warnings
 from quorate.conform.resolve.map_file import NameMap
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
+from quorate.tla.direct.assumptions import BRIEF_WORK
 from quorate.tla.errors import Undefined
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Op
 from quorate.tla.resolve.model import Model
-from quorate.verdict import CheckNotDone, Conformance, Conforms, Deviation, cut_text
+from quorate.verdict import Conformance, Conforms, Deviation, cut_text
 
 _NARROW_WIDTHS = 8, 128
 """The widths of the first passes. If very many states fit the events, any few of them often fit the later ones."""
@@ -36,11 +38,25 @@ def conform_module(
 ) -> Conformance:
     """Check whether the events of a file are a behaviour of the module, up to the first that is not.
 
+    If an algorithm differs from its translation, they must be a behaviour of both.
     Raises SpecError if the file is invalid, or has something that has no meaning for a module.
     """
     options, renaming = options or ConformanceOptions(), replace(renaming or NameMap(), used=set())
     with allow_deep_calls(module.sources[0].name):
-        return _conform(module, files, renaming, options, progress or (lambda done, total: None))
+        answer = _conform(module, files, renaming, options, progress or (lambda done, total: None))
+        if not module.stale_translations:
+            return answer
+        facts = ", and ".join(each.sentence for each in module.stale_translations)
+        if answer.answer is not Conforms.YES:
+            return replace(answer, warnings=(*answer.warnings, f"{facts}: this result is about the translation"))
+        if (request := module.algorithm_request) is None or options.follow or not all(map(os.path.isfile, files)):
+            return replace(answer, answer=Conforms.UNKNOWN, reason=f"the algorithm is not checked, and {facts}")
+        algorithm = LoadedModule(request, work=BRIEF_WORK)
+        algorithm.model.check_constants()
+        rest = replace(options, timeout=options.timeout and max(options.timeout - answer.seconds, 0.001))
+        answer = conform_module(algorithm, files, renaming, rest, progress)
+    warning = f"{facts}: this result is about the algorithm, and the translation passes"
+    return replace(answer, warnings=(*answer.warnings, warning))
 
 
 def _conform(
@@ -73,8 +89,7 @@ def _conform(
     trace.check_unchanged()
     answer = with_reading_warnings(answer, trace, renaming)
     if answer.answer is Conforms.YES:
-        stale = (CheckNotDone(f"the algorithm, because {each.sentence}") for each in module.stale_translations)
-        answer = replace(answer, not_done=(*answer.not_done, *trace.unchecked.checks_not_done(), *stale))
+        answer = replace(answer, not_done=(*answer.not_done, *trace.unchecked.checks_not_done()))
     return replace(answer, seconds=budget.clock.seconds)
 
 

@@ -472,6 +472,11 @@ def proof_graph_to_dot(graph: ProofGraph, name: str) -> str:
     return "\n".join([*lines, "}", ""])
 
 
+def assumption_advice(verdict: Verdict) -> list[str]:
+    """The notes that name an `ASSUME` which would exclude a violation. Even a brief report has them."""
+    return [note for note in verdict.notes if verdict.violations and "ASSUME " in note]
+
+
 def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
     if verdict.graph is not None and (unused := verdict.graph.unused):
         text = f"this proof did not need the lemma{'s' * (len(unused) > 1)} {', '.join(unused)}"

@@ -13,6 +13,7 @@ from quorate.report.text.translations import name_stale_translations
 from quorate.support.plurals import count
 from quorate.verdict import Status, Verdict
 from quorate.verdict.repair import ProofRepair
+from quorate.verdict.translations import UNCHECKED_ALGORITHM
 from quorate.verdict.words import Word, word_of_verdict
 
 _MAX_CANDIDATES = 12  # in a short report
@@ -120,6 +121,8 @@ def _failure_reason(found: ProofRepair) -> str:
             return f"the search ran out of {found.verdict.cut}"
         case _ if names := found.verdict.unprovable:
             return f"no lemma or ranking can prove {', '.join(names)}"
+        case _ if found.verdict.reason.startswith(UNCHECKED_ALGORITHM):
+            return found.verdict.reason
         case _ if found.verdict.is_safe_without_ranges:
             return f"the properties of safety are proved, but not the {' and the '.join(found.verdict.open_ranges)}"
         case _ if needs_only_rankings(found):

@@ -12,6 +12,6 @@ published algorithms, and recover from an error without saying what they expecte
 **The translation has the states of `pcal`'s,** and its names, since properties mention them. This includes its odd
 cases: a tail call leaves the caller's parameters as they are, and `self` is not defined in a single process.
 
-**A translation in the file is what gets checked,** as in TLC. The `comparison` with the algorithm is one of syntax
-trees. A checksum would miss the many files without one, and needs the internal form of `pcal`.
+**A translation in the file gets checked,** as in TLC, and so does its algorithm if the two differ. The `comparison` is
+one of syntax trees. A checksum would miss the many files without one, and needs the internal form of `pcal`.
 """

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import replace
 from functools import cached_property
 
 from tree_sitter import Node
 
-from quorate.source import Diagnostic, Source, Span
+from quorate.source import Source, Span
 from quorate.tla.errors import BadAlgorithm, Refusal, TooLarge
 from quorate.tla.lexical import Comment, Text
 from quorate.tla.nesting import check_nesting
@@ -16,17 +17,15 @@ from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.comparison import Form, declared_names, declared_variables, module_at, normal_units
 from quorate.tla.pluscal.layout import Block
 from quorate.tla.pluscal.mismatch import Mismatch
-from quorate.tla.pluscal.names import Renaming
 from quorate.tla.pluscal.options import FairnessOption, Options, read_options
 from quorate.tla.pluscal.origins import Origins, Position
 from quorate.tla.pluscal.parser import parse_algorithm
-from quorate.tla.pluscal.reading import DEFAULT_VALUE, Reading
+from quorate.tla.pluscal.reading import DEFAULT_VALUE, AlgorithmNames, Reading, Renaming
 from quorate.tla.pluscal.syntax import Algorithm
 from quorate.tla.pluscal.tokens import Token, read_tokens
 from quorate.tla.pluscal.translator import has_done_step, list_renamings, never_terminates, translate
 from quorate.tla.precedence import misread_prefix, precedence_conflict
 
-_STRING_OR_NAME = re.compile(r'"(?:\\.|[^"\\])*"|\\?\w+')
 _BEHAVIOUR_NAMES = frozenset({"Init", "Next", "Spec"})
 _GENERATED_NAMES = _BEHAVIOUR_NAMES | {"pc", "stack", "vars", "ProcSet", "Terminating", "Termination", DEFAULT_VALUE}
 
@@ -133,24 +132,20 @@ class EmbeddedAlgorithm:
         origins = {(rows.start + row + 1, column + 1): span for row, column, span in block.origins()}
         inserted = range(rows.start + 1, rows.start + 1 + len(new_lines))
         located = Origins(tuple(origins), tuple(origins.values()), self.header, inserted, extra_lines)
-        return Reading(Text(self._text.source, code, tuple(comments)), located, warnings=self._warn_of_old_names(rows))
+        names = self._describe_names(read_options(self._text.source), self.names)
+        return Reading(Text(self._text.source, code, tuple(comments)), located, names=names)
 
     @property
     def renamings(self) -> list[Renaming]:
         """The names that a new translation changes. Raises a Refusal."""
         return list_renamings(self._algorithm, read_options(self._text.source))
 
-    def _warn_of_old_names(self, replaced: range) -> tuple[Diagnostic, ...]:
-        """Return a warning at the first mention of each old name that the translation leaves as it is."""
-        if not (renamings := self.renamings):
-            return ()
-        mentions = {token.text: token.span for token in reversed(self.tokens) if token.text.startswith('"')}
-        for row, line in enumerate(self._code_lines):
-            for word in _STRING_OR_NAME.finditer("" if row in replaced else line):
-                span = Span(self._text.source, row + 1, word.start() + 1, row + 1, word.end() + 1)
-                mentions.setdefault(word[0], span)
-        places = ((renaming, renaming.foreign_use or mentions.get(renaming.old_spelling)) for renaming in renamings)
-        return tuple(renaming.warning_at(place) for renaming, place in places if place)
+    def _describe_names(self, options: Options, translated: Iterable[str]) -> AlgorithmNames:
+        """Return the renamings, and those names of the translation that the user has not defined."""
+        generated = frozenset(translated)
+        if definitions := self._algorithm.definitions:
+            generated -= declared_names(_parse_block(definitions.lay_out(), definitions.items[-1].span))
+        return AlgorithmNames(tuple(list_renamings(self._algorithm, options)), generated)
 
     def _check_nesting(self, block: Block) -> None:
         try:
@@ -177,17 +172,18 @@ class EmbeddedAlgorithm:
             options = self._infer_options(written)
             block, expected = self._expected_units(options)
             different = self._differing_units(written, expected)
+            names = self._describe_names(options, (unit.split()[-1] for unit in expected))
             if different == ["Spec"] and options.fairness is None:
                 for fairness in FairnessOption:
                     if not self._differing_units(written, self._expected_units(replace(options, fairness=fairness))[1]):
                         mismatch = Mismatch(self.header, fairness=fairness)
-                        return Reading(self._text, self._map_leaves(written, expected, block), mismatch)
+                        return Reading(self._text, self._map_leaves(written, expected, block), mismatch, names=names)
         except Refusal as error:
             fix = error.hint if error is self._header_error else None
             return Reading(self._text, mismatch=Mismatch(error.span or self.header, error=error.message, fix=fix))
         if different:
             return Reading(self._text, mismatch=self._mismatch_in(different[0], expected, block))
-        return Reading(self._text, self._map_leaves(written, expected, block))
+        return Reading(self._text, self._map_leaves(written, expected, block), names=names)
 
     def _infer_options(self, written: dict[str, Form]) -> Options:
         """Add what the command line or the version of `pcal` may have caused, as far as it changes no verdict.

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from dataclasses import replace
 
+from quorate.tla.errors import Refusal
 from quorate.tla.lexical import Text
 from quorate.tla.pluscal.mismatch import Mismatch
+from quorate.tla.pluscal.options import read_options
 from quorate.tla.pluscal.reading import Reading
 
 
@@ -31,6 +34,9 @@ def read_module(text: Text, *, translate: bool = False, retranslate: bool = Fals
                 reading, covered = algorithm.compare(), algorithm.header
             if not algorithm.has_marked_translation:
                 reading = replace(reading, untranslated=algorithm)
+        if covered:
+            with suppress(Refusal):  # it is the error of the mismatch
+                reading = replace(reading, termination=read_options(text.source).termination)
     if reading.mismatch and not reading.mismatch.fairness:
         return reading
     unchecked = next((span for span in find_lookalikes(text) if span != covered), None)

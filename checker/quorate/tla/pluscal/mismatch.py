@@ -37,7 +37,7 @@ class Mismatch:
     @property
     def warning(self) -> Diagnostic:
         command = shlex.join(["quorate", "pluscal", self.span.source.name])
-        hint = f"run `{command}`, or check the algorithm with `--retranslate`"
+        hint = f"run `{command}`, or check only the algorithm with `--retranslate`"
         message = "the translation differs from its algorithm" + (f" in `{self.name}`" if self.name else "")
         if self.fairness:
             message = (

@@ -7,11 +7,12 @@ from dataclasses import replace
 from enum import IntEnum
 from typing import TypeVar
 
-from quorate.source import Diagnostic, Severity, Span, did_you_mean
+from quorate.source import Span, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadAlgorithm
 from quorate.tla.pluscal import syntax as s
 from quorate.tla.pluscal.expressions import Expression
+from quorate.tla.pluscal.reading import Renaming
 from quorate.tla.pluscal.tokens import Token
 
 _AnyRoutine = TypeVar("_AnyRoutine", bound=s.Routine)
@@ -42,33 +43,6 @@ class _Symbol:
     owner: str
 
 
-@frozen
-class Renaming:
-    """A `symbol` that has a `new` name in the translation.
-
-    `foreign_use` is a place where a routine uses the old name without declaring it.
-    """
-
-    symbol: _Symbol
-    new: str
-    foreign_use: Span | None
-
-    @property
-    def old_spelling(self) -> str:
-        """How a formula would mention it by its old name."""
-        return f'"{self.symbol.name.text}"' if self.symbol.kind is _Kind.LABEL else self.symbol.name.text
-
-    @property
-    def description(self) -> str:
-        owner = f" of {self.symbol.owner}" if self.symbol.owner else ""
-        return f"{self.symbol.kind.noun} {self.symbol.name.text}{owner} is named {self.new}"
-
-    def warning_at(self, mention: Span) -> Diagnostic:
-        message = f"this may not mean what it seems to: in the translation, the {self.description}"
-        hint = "give each label and variable of the algorithm a name of its own"
-        return Diagnostic("Q1132", message, mention, hint, severity=Severity.WARNING)
-
-
 def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renaming]]:
     """Return the algorithm with unique names, and the changes. Raises BadAlgorithm."""
     symbols = _list_symbols(algorithm)
@@ -94,11 +68,21 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renamin
         procedures=tuple(map(rename_routine, algorithm.procedures)),
         processes=tuple(map(rename_routine, algorithm.processes)),
     )
-    return renamed, [
-        Renaming(symbol, name, foreign_uses.get(symbol.name.text) if _is_variable(symbol) else None)
-        for symbol, name in new_names.items()
-        if name != symbol.name.text
-    ]
+    changed = ((symbol, name) for symbol, name in new_names.items() if name != symbol.name.text)
+    return renamed, [_describe_renaming(algorithm, symbol, name, foreign_uses) for symbol, name in changed]
+
+
+def _describe_renaming(algorithm: s.Algorithm, symbol: _Symbol, new: str, foreign_uses: dict[str, Span]) -> Renaming:
+    old = symbol.name.text
+    owners = (each for each in algorithm.processes if each.name.text == symbol.owner and not each.is_set)
+    token = next((owner.identity.only_token for owner in owners), None)
+    process = token.text if token and (token.text.isdigit() or token.text.startswith('"')) else ""
+    use = None
+    if _is_variable(symbol) and new not in foreign_uses:
+        use = foreign_uses.get(old)
+    elif symbol.kind is _Kind.LABEL and f'"{new}"' not in foreign_uses:
+        use = foreign_uses.get(f'"{old}"')
+    return Renaming(symbol.kind.noun, old, new, symbol.owner, _is_variable(symbol), process, use)
 
 
 def _list_symbols(algorithm: s.Algorithm) -> list[_Symbol]:
@@ -133,7 +117,10 @@ def _check_declarations(symbols: list[_Symbol], reserved_variables: set[str]) ->
 
 
 class _Renamer:
-    """Applies the new names that one routine sees, and adds the names that it does not declare to `foreign_uses`."""
+    """Applies the new names that one routine sees, and adds the names that it does not declare to `foreign_uses`.
+
+    It also adds the strings of each expression that reads `pc`.
+    """
 
     def __init__(
         self, algorithm: s.Algorithm, routine: s.Routine, new_names: dict[_Symbol, str], foreign_uses: dict[str, Span]
@@ -164,6 +151,9 @@ class _Renamer:
         return name
 
     def _rename_expression(self, expression: Expression) -> Expression:
+        tokens = [*expression.tokens()]
+        if any(token.text == "pc" for token in tokens):
+            self._foreign_uses.update((token.text, token.span) for token in tokens if token.text.startswith('"'))
         return expression.substitute(self._rename_variable)
 
     def _rename_bindings(self, bindings: tuple[s.Binding, ...]) -> tuple[s.Binding, ...]:

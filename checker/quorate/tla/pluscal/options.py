@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 from enum import Enum
 
-from quorate.source import Source, did_you_mean
+from quorate.source import Source, Span, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadAlgorithm
 from quorate.tla.lexical import Places
@@ -29,11 +29,12 @@ class FairnessOption(Enum):
 class Options:
     """The options of a translation.
 
+    `termination` is the place of this option.
     Unless it `keeps_pc`, the translation of infinite loops has no `pc`. By default, `has_done_step` is derived.
     """
 
     fairness: FairnessOption | None = None
-    termination: bool = False
+    termination: Span | None = None
     adds_labels: bool = False
     label_root: str = "Lbl_"
     keeps_pc: bool = False
@@ -62,7 +63,7 @@ def read_options(source: Source) -> Options:
                 raise BadAlgorithm(f"`{name}` is a second option for fairness", span, "delete one of them")
             options = replace(options, fairness=fairness_options[name])
         elif name == "termination":
-            options = replace(options, termination=True)
+            options = replace(options, termination=span)
         elif name in ("label", "reportLabels"):
             options = replace(options, adds_labels=True)
         elif name == "labelRoot":

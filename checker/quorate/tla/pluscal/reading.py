@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
-from quorate.source import Diagnostic
+from quorate.source import Diagnostic, Span
 from quorate.support.frozen import frozen
 from quorate.tla.lexical import Text
 from quorate.tla.pluscal.mismatch import Mismatch
@@ -23,11 +23,55 @@ class UntranslatedAlgorithm(Protocol):
 
 
 @frozen
+class Renaming:
+    """A name of the algorithm that is `new` in the translation. `kind` is a noun, and `owner` declares it.
+
+    `process` is the number or the string that identifies the owner, if it is a single process with such a literal.
+    `foreign_use` is a place where the algorithm uses the `old` name, and does not say whose it is.
+    """
+
+    kind: str
+    old: str
+    new: str
+    owner: str
+    is_variable: bool
+    process: str
+    foreign_use: Span | None
+
+    @property
+    def is_label(self) -> bool:
+        return self.kind == "label"
+
+    @property
+    def description(self) -> str:
+        owner = f" of {self.owner}" if self.owner else ""
+        return f"{self.kind} {self.old}{owner} is named {self.new}"
+
+    def error_at(self, mention: Span) -> Diagnostic:
+        message = f"`{self.old}` does not mean what it seems to: in the translation, the {self.description}"
+        hint = f"rename that {self.kind} to `{self.new}` in the algorithm, and use the new name where you mean it"
+        return Diagnostic("Q1132", message, mention, hint)
+
+
+@frozen
+class AlgorithmNames:
+    """The `renamings` of a translation, and its `generated` names, which are not those of a `define` block."""
+
+    renamings: tuple[Renaming, ...]
+    generated: frozenset[str]
+
+
+@frozen
 class Reading:
-    """The `text` with its translation. It has `origins` if the steps of that are the steps of the algorithm."""
+    """The `text` with its translation.
+
+    It has `origins` and `names` if the steps of that are the steps of the algorithm. `termination` is the place of this
+    option, if the algorithm has it.
+    """
 
     text: Text
     origins: Origins | None = None
     mismatch: Mismatch | None = None
     untranslated: UntranslatedAlgorithm | None = None
-    warnings: tuple[Diagnostic, ...] = ()
+    names: AlgorithmNames | None = None
+    termination: Span | None = None

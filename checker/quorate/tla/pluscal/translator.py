@@ -12,9 +12,9 @@ from quorate.tla.pluscal.fairness import write_fairness
 from quorate.tla.pluscal.labels import add_labels
 from quorate.tla.pluscal.layout import Block, above, beside, bullet_list, conjunction, join_wrapped, word
 from quorate.tla.pluscal.macros import expand_macros
-from quorate.tla.pluscal.names import Renaming, make_names_unique
+from quorate.tla.pluscal.names import make_names_unique
 from quorate.tla.pluscal.options import Options
-from quorate.tla.pluscal.reading import DEFAULT_VALUE
+from quorate.tla.pluscal.reading import DEFAULT_VALUE, Renaming
 from quorate.tla.pluscal.steps import split_steps
 from quorate.tla.pluscal.tokens import Token
 

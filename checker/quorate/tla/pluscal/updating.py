@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from itertools import accumulate
 
 from quorate.source import Source, Span
@@ -12,7 +13,7 @@ from quorate.tla.modules import parse_reading
 from quorate.tla.nesting import check_nesting
 from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
 from quorate.tla.pluscal.finding import find_algorithm, marker_comments
-from quorate.tla.pluscal.options import read_options
+from quorate.tla.pluscal.options import Options, read_options
 from quorate.tla.pluscal.reading import Reading
 from quorate.verdict.repair import TextChange
 
@@ -95,9 +96,14 @@ def _changes_only_translation(text: Text, algorithm: EmbeddedAlgorithm, new_sour
             return False
         new_rows = new.replaced_rows() if algorithm.markers else range(new.markers[0] - 1, new.markers[1])
         is_rest_same = _text_outside(text, algorithm.replaced_rows()) == _text_outside(new_text, new_rows)
-        return is_rest_same and read_options(new_source) == read_options(text.source)
+        return is_rest_same and _options_without_places(new_source) == _options_without_places(text.source)
     except Refusal:
         return False
+
+
+def _options_without_places(source: Source) -> tuple[Options, bool]:
+    options = read_options(source)
+    return replace(options, termination=None), bool(options.termination)
 
 
 def _text_outside(text: Text, rows: range) -> tuple[list[str], list[str]]:

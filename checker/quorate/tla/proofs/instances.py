@@ -8,6 +8,7 @@ from functools import cached_property
 from itertools import chain, count
 
 from quorate.language.element_names import element_prefixes
+from quorate.support.plurals import count as count_of
 from quorate.tla.decoding import Decoder
 from quorate.tla.loading import LAST_NUMBER, LoadedModule
 from quorate.tla.proofs.assumptions import unconfigured_constants
@@ -69,6 +70,21 @@ class CounterexampleInstance:
         sorts = {sort: self._settings[sort] for sort in self._configured.written.sorts.values()}
         names = unconfigured_constants(values, sorts)
         return tuple(f"{constant.word} = {self._order.text(values[constant])}" for constant in names)
+
+    def describe_other_sizes(self) -> Iterator[str]:
+        """Yield a note for each set that has more elements than configured, with the assumption that excludes this.
+
+        A run is as small as possible, so fewer elements count only for a set of strings or numbers.
+        """
+        root = self._configured.translation.model.root
+        for name, sort in self._configured.written.sorts.items():
+            size, elements = self._origin.sizes[name], sort_elements(sort)
+            if size > len(elements) or (size < len(elements) and ModelValue not in map(type, elements)):
+                formula = f"Cardinality({sort.word}) = {len(elements)}"
+                if not root.find("Cardinality"):
+                    formula = f"LET FS == INSTANCE FiniteSets IN FS!{formula}"
+                fact = f"this run has {count_of(size, 'element')} of {sort.word}"
+                yield f"{fact}; if the real system has exactly {len(elements)}, add to the module: ASSUME {formula}"
 
     @cached_property
     def module(self) -> LoadedModule:

@@ -90,8 +90,9 @@ class ModuleVerdicts:
             old.name for old, new in zip(original.properties, results, strict=True) if new.status is Status.VIOLATED
         }
         run = next((result.trace for result in original.properties if result.trace), None)
-        runs = (result.trace for result in original.properties if result.trace and result.name in real)
-        unconfigured = [self._instance_of(trace).unconfigured for trace in runs]
+        instances = [self._instance_of(x.trace) for x in original.properties if x.trace and x.name in real]
+        unconfigured = [instance.unconfigured for instance in instances]
+        other_sizes = dict.fromkeys(note for instance in instances for note in instance.describe_other_sizes())
         verdict = replace(
             original,
             spec=self._runs.translation.model.modules.root.name,
@@ -101,7 +102,7 @@ class ModuleVerdicts:
                 self.convert_obligation(obligation, is_real=obligation.property in real)
                 for obligation in original.obligations
             ),
-            notes=(*self._runs.left_out_notes, *filter(None, map(self._convert_note, original.notes))),
+            notes=(*self._runs.left_out_notes, *filter(None, map(self._convert_note, original.notes)), *other_sizes),
             size_limit=describe_size_limit(
                 original.size_limit, self._spec, self._runs, self.printer, self._module, is_saved=self._request.is_saved
             ),

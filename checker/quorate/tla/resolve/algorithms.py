@@ -11,13 +11,15 @@ from quorate.source import Diagnostic
 from quorate.tla.configuration import Configuration, Setting, Word
 from quorate.tla.errors import Refusal, UnknownName
 from quorate.tla.modules import Module, Modules
-from quorate.tla.pluscal.comparison import declared_constants
+from quorate.tla.pluscal.comparison import declared_constants, declared_names, declared_variables
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.resolve.expressions import Definition, Expr
 from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.scope_check import find_scope_mistakes
 from quorate.tla.values import ModelValue, Order
+
+_TERMINATION = "Termination"
 
 
 class _MissingName(NamedTuple):
@@ -131,15 +133,38 @@ def _set_default_value(modules: Modules, config: Configuration) -> None:
             return
 
 
+def termination_property(modules: Modules, config: Configuration) -> Word | None:
+    """Return `Termination` if the model's algorithm has that option, and the configuration lacks the property.
+
+    This is the algorithm of the root, of a module that it extends, or of one that it instantiates without a name.
+    """
+    if not (config.specification or config.init) or any(word.text == _TERMINATION for word in config.properties):
+        return None
+    places = (module.termination for module in modules.exporters(modules.root))
+    return next((Word(_TERMINATION, place) for place in places if place), None)
+
+
 def relevant_mismatches(modules: Modules, config: Configuration) -> list[Mismatch]:
     """Return the mismatches between algorithms and translations that can change a result.
 
     Fairness needs a `PROPERTY` for that, and an algorithm a behaviour.
     """
-    mismatches = dict.fromkeys(module.mismatch for module in modules.by_name.values() if module.mismatch)
+    mismatches = dict.fromkeys(
+        x.mismatch for x in modules.by_name.values() if x.mismatch and not _is_unused(modules, x)
+    )
     has_behaviour = bool(config.specification or config.init or config.next)
     return [
         mismatch
         for mismatch in mismatches
         if (config.properties or not mismatch.fairness) and (has_behaviour or not mismatch.is_unchecked)
     ]
+
+
+def _is_unused(modules: Modules, module: Module) -> bool:
+    """Whether it is not the root, and has an untranslated algorithm that no other text may be a translation of."""
+    algorithm, visible = modules.untranslated.get(module), [*modules.exporters(modules.root)]
+    if algorithm is None or module is modules.root or not (module.mismatch and module.mismatch.is_unchecked):
+        return False
+    declared = [declared_names(each.node) for each in modules.exporters(module)]
+    declared += (declared_variables(each.node) for each in visible if module in visible)
+    return all(algorithm.names.isdisjoint(names) for names in declared)
