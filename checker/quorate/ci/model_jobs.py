@@ -101,7 +101,8 @@ def _source_digests(request: Request) -> tuple[tuple[tuple[str, str], ...], bool
 
     with allow_deep_calls(request.path):
         modules, config = read_model(request)
-        return digests(sources_of(modules, config)), may_read_inputs(modules, config)
+        has_other_algorithm = any(module.mismatch for module in modules.by_name.values())
+        return digests(sources_of(modules, config)), has_other_algorithm or may_read_inputs(modules, config)
 
 
 def _may_have_changed(source: Path, changed: frozenset[Path]) -> bool:

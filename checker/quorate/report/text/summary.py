@@ -43,6 +43,7 @@ def _failure_report(result: Result, style: Style) -> str:
         style.paragraph(printable(f"{p.name} is not proved: {p.message}"), "warn") for p in _untried_liveness(result)
     ]
     blocks += proof.counterexamples(verdict, style, View(), printable(f"`quorate prove --full {result.file}`"))
+    blocks += [style.paragraph(printable(note), "warn") for note in proof.assumption_advice(verdict)]
     return "\n\n".join(blocks)
 
 
