@@ -69,7 +69,9 @@ action wait
 refinement IsLamp of lamp
     is_on = glows
 """
-NO_RUN = replaced(LAMP, ("assuming no switch_off", "assuming not is_on\n    assuming no switch_off")) + "instance only\n"
+NO_RUN = (
+    replaced(LAMP, ("assuming no switch_off", "assuming not is_on\n    assuming no switch_off")) + "instance only\n"
+)
 JITTER = "spec Jitter" + backoff("pick jitter in 0..delay", "delay := 2 * delay + jitter")
 
 CASES = {

@@ -58,8 +58,6 @@ def test_assumptions_that_no_fair_run_satisfies_leave_the_property_unknown() -> 
     assert result(verdict, "L").status is Status.UNKNOWN
 
 
-
-
 def test_the_verdict_names_the_assumptions_about_steps() -> None:
     verdict = verdict_of(claiming("assuming n >= 0; assuming always eventually taken turn; eventually true"))
     assert {"L assumes, from some point on: `n >= 0`", "L assumes `always eventually taken turn`"} <= {*verdict.notes}

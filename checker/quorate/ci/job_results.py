@@ -9,7 +9,6 @@ import glob
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
-from quorate.check.beyond.known import may_have_known_run
 from quorate.ci.checked import JobVerdict
 from quorate.ci.job_events import Crash, JobAnswer, JobInterrupted, Overrun
 from quorate.ci.jobs import Job
@@ -190,7 +189,8 @@ def _rules_out(result: Result, path: str, entry: str) -> bool:
 
     This is also true if the entry is not about the job.
     """
-    if result.outcome not in _FINISHED or (result.verdict is not None and may_have_known_run(result.verdict)):
+    look = result.verdict and result.verdict.look
+    if result.outcome not in _FINISHED or (look and (look.run or look.cut)):  # a look ends at its first run
         return not _entry_concerns_job(entry, path, result.name)
     return not any(matches_pattern(entry, path, result.name, name) for name in _possible_violations(result))
 

@@ -55,6 +55,7 @@ class ExportedTrace:
     kind: str
     status: str
     clauses: tuple[Clause, ...]
+    sizes: tuple[tuple[str, str], ...]
     number: int = 1
     """Its position among the traces of a report that would have the same file name."""
 
@@ -85,13 +86,15 @@ def _traces(result: Result, witnesses: frozenset[str]) -> Iterator[ExportedTrace
         return
     for p in verdict.properties:
         if p.trace is not None and p.status in (Status.VIOLATED, Status.UNKNOWN):
-            yield ExportedTrace(result, p.trace, p.name, p.kind, "violation", p.clauses)
+            yield ExportedTrace(result, p.trace, p.name, p.kind, "violation", p.clauses, verdict.sizes_of(p))
         elif p.trace is not None and p.name in witnesses:
-            yield ExportedTrace(result, p.trace, p.name, p.kind, "ok", p.clauses)
+            yield ExportedTrace(result, p.trace, p.name, p.kind, "ok", p.clauses, verdict.sizes)
     for o in verdict.obligations:
         if o.failure is not None:
             clauses = () if o.failure.clause is None else (o.failure.clause,)
-            yield ExportedTrace(result, o.failure.trace, o.name, "counterexample to induction", "violation", clauses)
+            yield ExportedTrace(
+                result, o.failure.trace, o.name, "counterexample to induction", "violation", clauses, verdict.sizes
+            )
 
 
 def itf_document(shown: ExportedTrace, report: Report) -> str:
@@ -130,7 +133,7 @@ def _document_meta(shown: ExportedTrace, report: Report) -> JsonObject:
         "description": f"Created by Quorate {report.version}",
         "spec": verdict.spec,
         "instance": verdict.instance,
-        "sizes": dict(verdict.sizes),
+        "sizes": dict(shown.sizes),
         "property": shown.about,
         "kind": shown.kind,
         "clauses": [_clause_json(clause) for clause in shown.clauses],
