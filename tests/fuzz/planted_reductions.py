@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -39,9 +40,9 @@ def _all_conjuncts(walk, binders, conditions):
 
 REDUCTION_FAULTS = {
     "eager_exact_messages": Fault(12, "nodes.h", ((" && !step->sent->exact;", ";"),)),
-    "dead_only_for_now": Fault(26, "classes.h", (("classes = meet(w, classes, edge->to->latest);", "(void)0;"),)),
+    "dead_only_for_now": Fault(26, "classes.c", (("classes = meet(w, classes, edge->to->latest);", "(void)0;"),)),
     "subsumption_ignores_inboxes": Fault(
-        26, "store.h", (("few->inbox[i] & ~many->inbox[i]", "false"), ("return signature;", "return 0 * signature;"))
+        26, "store.c", (("few->inbox[i] & ~many->inbox[i]", "false"), ("return signature;", "return 0 * signature;"))
     ),
     "subsumption_ignores_counters": Fault(2, "counters.h", (("mask[i])) return false;", "mask[i])) return true;"),)),
     "lazy_visible_sends": Fault(
@@ -52,10 +53,10 @@ REDUCTION_FAULTS = {
     ),
     "negation_is_monotone": Fault(31, attribute=(polarity._Polarity, "flip", lambda place, really=True: place)),
     "summaries_are_all_equal": Fault(
-        0, "summaries.h", (("w->summary, *word)", "w->summary, 0 * *word)"),), "aggregates"
+        0, "summaries.c", (("w->summary, *word)", "w->summary, 0 * *word)"),), "aggregates"
     ),
     "summaries_ignore_chosen_nodes": Fault(
-        9, "goals.h", (("if (check->chosen & BIT(node)) forget_summaries(w);", ""),), "aggregates"
+        9, "goals.c", (("if (check->chosen & BIT(node)) forget_summaries(w);", ""),), "aggregates"
     ),
     "each_guard_closes": Fault(23, attribute=(lifetimes, "is_monotone", lambda *_: True), kind="guards"),
     "assignments_keep_guards": Fault(
@@ -86,9 +87,11 @@ def planted_reduction(name: str) -> Iterator[None]:
         copy = Path(shutil.copytree(library.SOURCES, Path(directory) / "runtime"))
         text = (copy / fault.file).read_text(encoding="utf-8")
         for right, wrong in fault.edits:
-            if text.count(right) != 1:
+            in_any_layout = r"\s+".join(map(re.escape, right.split(" ")))
+            pieces = re.split(in_any_layout, text)
+            if len(pieces) != 2:
                 raise ValueError(f"`{right}` must occur once in {fault.file}")
-            text = text.replace(right, wrong)
+            text = wrong.join(pieces)
         (copy / fault.file).write_text(text, encoding="utf-8")
         with (
             patch.object(library, "SOURCES", copy),

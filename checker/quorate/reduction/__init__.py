@@ -64,5 +64,6 @@ stored state.
 
 A successor is dropped if another one leads to it by silent steps, because its product is a part of the other's.
 
-In native/runtime/, goals.h evaluates properties on a product, symmetry.h renames states, and runs.h recovers real runs.
+native/runtime/search.c lists the parts in C, and each has a header that says what it offers. There, goals.h evaluates
+properties on a product, symmetry.h renames states, and runs.h recovers real runs.
 """

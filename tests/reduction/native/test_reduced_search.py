@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import signal
 import subprocess
 from dataclasses import replace
@@ -313,6 +314,25 @@ def test_a_large_sort_is_permuted_in_part():
     assert result.expanded == 8 * 2**5  # seven nodes are interchangeable, and five are not
 
 
-def test_the_search_compiles_without_warnings():
-    command = [*build.find_compiler().command, "-Wall", "-Wextra", "-Werror", "-fsyntax-only", f"-I{build.SOURCES}"]
-    subprocess.run([*command, library.SOURCES / "search.c"], check=True)
+def included_files(file):
+    """The files of the reduced search that one of them includes."""
+    names = re.findall(r'#include "(.*)"', file.read_text(encoding="utf-8"))
+    return [path for name in names if (path := (file.parent / name).resolve()).exists()]
+
+
+def test_the_search_and_each_of_its_parts_compile_alone_without_warnings():
+    """A function that is not `static` needs a prototype, so a part's header has all that other parts can call."""
+    flags = ["-Wall", "-Wextra", "-Wmissing-prototypes", "-Werror", "-fsyntax-only", f"-I{build.SOURCES}"]
+    subprocess.run(
+        [*build.find_compiler().command, *flags, library.SEARCH, *included_files(library.SEARCH)], check=True
+    )
+
+
+def test_each_part_of_the_search_includes_only_earlier_parts():
+    folder = library.SOURCES.resolve()
+    parts = [folder / "interface", folder / "data", folder / "worker"]
+    parts += [file.with_suffix("") for file in included_files(library.SEARCH)]
+    for file in folder.rglob("*.[ch]"):
+        if file.name not in ("search.c", "adaptor.c", "note.h"):
+            allowed = parts[: parts.index(file.with_suffix("")) + 1]
+            assert set(included_files(file)) <= {part.with_suffix(".h") for part in allowed}, file.name

@@ -7,8 +7,7 @@
 #ifndef COUNTERS_H
 #define COUNTERS_H
 
-#include "model_calls.h"
-#include "search.h"
+#include "worker.h"
 
 HOT uint64_t ordered_counters(const Task *task)
 {
@@ -16,14 +15,7 @@ HOT uint64_t ordered_counters(const Task *task)
 }
 
 /* The variables of the centre, with each counter at zero. */
-static Local *without_counters(Worker *w, Local *centre)
-{
-    uint64_t count = w->task->variable_words, words[count];
-    if (!ordered_counters(w->task)) return centre;
-    memcpy(words, centre->words, sizeof words);
-    for (uint64_t i = 0; i < w->task->counter_count * count; i++) words[i % count] &= ~w->task->counters[i];
-    return local_in(w, w->centre, words);
-}
+INTERNAL Local *without_counters(Worker *w, Local *centre);
 
 /* Whether no counter is higher in the first centre than in the second. A counter can lie in two words. */
 HOT bool has_counted_no_more(const Task *task, const Local *first, const Local *second)
