@@ -15,12 +15,12 @@
  *     #define BOUNDS 2         // number of bounds of the instance that can disable a step, at most 64
  *     #define LAST_NODES 2     // only if some are ends of orders of nodes: their bits. These do not prevent a deadlock
  *     #define STILL 0          // bits of the step properties that a step without any change can violate
- *     #define PARTIAL_GOALS 4  // only if some goals may be undefined: their bits. They are checked also after they are found
+ *     #define PARTIAL_GOALS 4  // only if some goals may be undefined: their bits. They stay checked once found
  *     #define SORTS 2          // only with symmetry: number of permuted sorts, at most MAX_SORTS
  *     #define VIEW_AT 3        // only with a view: its first word in a state
  *     #define TWINS 1          // only if it sets `twins` and `next_twins` of a worker (search.h)
  *     #define FAIRNESS 1       // only if it calls `fair`
- *     #define WALKS 1          // only if it has `expand_action`, and calls `admits`, `offer`, `accepts` and `begin_step`
+ *     #define WALKS 1          // only if it has `expand_action`, and calls `admits`, `offer`, `accepts`, `begin_step`
  *
  * Rules for generated code. Its functions have no side effects, except through calls of functions in this header:
  * no static variables (several threads run them), no allocation, no input or output. They have no undefined behaviour
