@@ -22,50 +22,33 @@ static void emit(Worker *w, UNUSED uint32_t action, UNUSED uint64_t touched, con
     tell(w, EVENT_STATE, 0, next);
 }
 
-HOT void emit_still(Worker *w, UNUSED uint32_t action)
-{
-    tell(w, EVENT_STATE, 0, w->state);
-}
+HOT void emit_still(Worker *w, UNUSED uint32_t action) { tell(w, EVENT_STATE, 0, w->state); }
 
-static inline void emit_initial(Worker *w, const State *state)
-{
-    tell(w, EVENT_STATE, 0, state);
-}
+static inline void emit_initial(Worker *w, const State *state) { tell(w, EVENT_STATE, 0, state); }
 
 static inline void undefined(Worker *w, UNUSED uint32_t finding, UNUSED uint32_t action)
 {
     tell(w, EVENT_UNDEFINED, 0, NULL);
 }
 
-static inline void cut(Worker *w, uint32_t bound)
-{
-    tell(w, EVENT_CUT, bound, NULL);
-}
+static inline void cut(Worker *w, uint32_t bound) { tell(w, EVENT_CUT, bound, NULL); }
 
 static inline void found(Worker *w, uint32_t finding, UNUSED const State *s)
 {
     tell(w, finding == ERROR ? EVENT_UNDEFINED : EVENT_HIT, 0, NULL);
 }
 
-static inline void found_step(Worker *w, uint32_t finding, const State *s, UNUSED uint32_t action, UNUSED const State *next)
+static inline void found_step(Worker *w, uint32_t finding, const State *s, UNUSED uint32_t action,
+                              UNUSED const State *next)
 {
     found(w, finding, s);
 }
 
-static inline void overflow(Worker *w)
-{
-    tell(w, EVENT_FULL, 0, NULL);
-}
+static inline void overflow(Worker *w) { tell(w, EVENT_FULL, 0, NULL); }
 
-static inline void note(Worker *w, uint64_t word)
-{
-    w->listener->hear(w->listener, EVENT_NOTE, 0, &word);
-}
+static inline void note(Worker *w, uint64_t word) { w->listener->hear(w->listener, EVENT_NOTE, 0, &word); }
 
-static void model_initial(Listener *listener)
-{
-    initial_states(&(Worker){listener, NULL});
-}
+static void model_initial(Listener *listener) { initial_states(&(Worker){listener, NULL}); }
 
 static void model_take(Listener *listener, uint32_t action, const uint64_t *state)
 {

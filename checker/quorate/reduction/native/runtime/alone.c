@@ -69,8 +69,10 @@ static Alone *begin_guess(Worker *w)
     Local **locals = (Local **)entries_of(w, LOCALS);
     for (uint32_t i = 0; i < count; i++) {
         if (!GET(locals[i]->rank)) continue;
-        if (locals[i]->node != w->centre) guess_local(w, alone, locals[i]);
-        else if (!alone->centre) alone->centre = locals[i];
+        if (locals[i]->node != w->centre)
+            guess_local(w, alone, locals[i]);
+        else if (!alone->centre)
+            alone->centre = locals[i];
     }
     for (uint32_t node = 0; node < w->centre; node++)
         for (uint32_t slot = 1; slot < GET(search->slots[node].count); slot++)

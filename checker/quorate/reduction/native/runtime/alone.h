@@ -1,7 +1,7 @@
 /* A guess of the graphs of the nodes: each node alone, with all messages that any node can send.
  *
- * The guess usually contains the real graphs, so that the next round is the last one. But it can be far larger. So it is
- * computed a little at a time, and used only if it is complete. Steps that use the centre see an initial one.
+ * The guess usually contains the real graphs, so that the next round is the last one. But it can be far larger. So it
+ * is computed a little at a time, and used only if it is complete. Steps that use the centre see an initial one.
  *
  * The *graph* of a node has its local states (values of its variables) and the steps between them. The classes of
  * messages (classes.h) are computed from it. A wrong guess costs only time: with too many edges fewer messages are

@@ -5,10 +5,7 @@
 #include "model_calls.h"
 #include "nodes.h"
 
-HOT uint32_t slot_count(const Worker *w, const Local *local)
-{
-    return GET(w->search->slots[local->node].count);
-}
+HOT uint32_t slot_count(const Worker *w, const Local *local) { return GET(w->search->slots[local->node].count); }
 
 /* The partition in which slots with the same key are in one class. The keys are in `numbers`. */
 static const Classes *classes_by_keys(Worker *w)

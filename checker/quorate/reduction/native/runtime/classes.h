@@ -17,9 +17,10 @@
 
 /* A local state in Tarjan's algorithm. */
 typedef struct {
-    const Edge *next;     /* the edge to follow */
-    uint32_t order, low;  /* from 1 */
-    uint32_t root, depth; /* of its component, once this is complete: its number from 1; for the root, the longest path */
+    const Edge *next;    /* the edge to follow */
+    uint32_t order, low; /* from 1 */
+    /* of its component, once this is complete: its number from 1; for the root, the longest path */
+    uint32_t root, depth;
 } Visit;
 
 typedef struct Analysis {

@@ -42,7 +42,7 @@ Component *changed_centre(Worker *w, const Component *centre, const Local *varia
     return component_of(w, draft);
 }
 
-/* --- dead messages of the centre ------------------------------------------------------------------------------------ */
+/* --- dead messages of the centre ---------------------------------------------------------------------------------- */
 
 static void drop_dead_messages(Worker *w, Component **state)
 {
@@ -58,7 +58,7 @@ static void drop_dead_messages(Worker *w, Component **state)
     if (differs) state[w->centre] = component_of(w, draft);
 }
 
-/* --- delivery ------------------------------------------------------------------------------------------------------- */
+/* --- delivery ----------------------------------------------------------------------------------------------------- */
 
 /* Add what a node sends eagerly for a message. */
 HOT void add_answers(Worker *w, Local *local, uint64_t slot)
@@ -113,7 +113,7 @@ void send(Worker *w, Component **state, const Batch *batch, bool centre_changed)
     if (w->search->has_lifetimes) drop_dead_messages(w, state);
 }
 
-/* --- moves ---------------------------------------------------------------------------------------------------------- */
+/* --- moves -------------------------------------------------------------------------------------------------------- */
 
 /* Set `sent` to the messages that a node has sent eagerly in this component. */
 static void stamp_eager(Worker *w, const Component *component)

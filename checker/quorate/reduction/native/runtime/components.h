@@ -39,10 +39,7 @@ HOT bool add_to_draft(Worker *w, Words *draft, uint32_t slot)
 INTERNAL Component *component_of(Worker *w, const Words *draft);
 
 /* A centre with only its exact messages, and without its counters. */
-HOT Component *exact_part(Component *centre)
-{
-    return centre->centre->exact ? centre->centre->exact : centre;
-}
+HOT Component *exact_part(Component *centre) { return centre->centre->exact ? centre->centre->exact : centre; }
 
 HOT bool has_slot(const Component *component, uint32_t slot)
 {
@@ -52,7 +49,7 @@ HOT bool has_slot(const Component *component, uint32_t slot)
 /* The centre with other variables and more messages. */
 INTERNAL Component *changed_centre(Worker *w, const Component *centre, const Local *variables, const Batch *sent);
 
-/* --- dead messages of the centre ------------------------------------------------------------------------------------ */
+/* --- dead messages of the centre ---------------------------------------------------------------------------------- */
 
 /* Whether a guard that stays false protects each `sent` that can match the message. */
 HOT bool is_shut_out(Worker *w, const Component *centre, const Message *message)
@@ -70,12 +67,9 @@ HOT bool is_dead_in_centre(Worker *w, Component *const *state, Message *message)
     return !is_live || is_shut_out(w, state[w->centre], message);
 }
 
-/* --- delivery ------------------------------------------------------------------------------------------------------- */
+/* --- delivery ----------------------------------------------------------------------------------------------------- */
 
-HOT void add_pending(Worker *w, const Batch *batch)
-{
-    APPEND(w, w->pending, batch->messages, batch_size(batch));
-}
+HOT void add_pending(Worker *w, const Batch *batch) { APPEND(w, w->pending, batch->messages, batch_size(batch)); }
 
 /* Send messages, and take eager steps until nothing is new. `centre_changed`: by the step that sends the messages. */
 INTERNAL void send(Worker *w, Component **state, const Batch *batch, bool centre_changed);
@@ -93,7 +87,7 @@ HOT bool is_old_news(Worker *w, Component *const *state, uint64_t sender, const 
     return true;
 }
 
-/* --- moves ---------------------------------------------------------------------------------------------------------- */
+/* --- moves -------------------------------------------------------------------------------------------------------- */
 
 /* The move to a local state. Its news are without the messages in `sent`. */
 INTERNAL Move move_to(Worker *w, const Component *from, Local *to, const Batch *sent);

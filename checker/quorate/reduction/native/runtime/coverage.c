@@ -9,7 +9,8 @@
 #include "nodes.h"
 #include "store.h"
 
-#define BUCKETS_AT_ONCE 256 /* for one thread; more need the shared cursor less often, but divide the work less evenly */
+/* for one thread; more need the shared cursor less often, but divide the work less evenly */
+#define BUCKETS_AT_ONCE 256
 
 static void mark_images(Worker *w, Local *local, uint64_t sample)
 {
@@ -63,7 +64,8 @@ static bool has_equivalent(Worker *w, const Component *component, Message *messa
 static bool is_live(Worker *w, const Component *centre, Local *const *locals, Message *message)
 {
     bool has_watcher = !message->watchers;
-    FOR_EACH_BIT(node, message->watchers) has_watcher |= class_of(locals[node]->latest, watched_slot(w, message, node)) != 0;
+    FOR_EACH_BIT(node, message->watchers)
+        has_watcher |= class_of(locals[node]->latest, watched_slot(w, message, node)) != 0;
     return has_watcher && !is_shut_out(w, centre, message);
 }
 
@@ -79,7 +81,8 @@ static bool has_messages(Worker *w, const Sample *sample, uint32_t renaming, Loc
         exact += message->exact;
     }
     if (node != w->centre) return true;
-    FOR_EACH_SLOT(slot, exact_part(component)) exact -= is_live(w, component, locals, message_at(w->search, node, slot));
+    FOR_EACH_SLOT(slot, exact_part(component))
+        exact -= is_live(w, component, locals, message_at(w->search, node, slot));
     return !exact;
 }
 

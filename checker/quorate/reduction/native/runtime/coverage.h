@@ -1,8 +1,8 @@
 /* A test of a complete search: whether it covers given states, which the interpreter has reached.
  *
  * A state is covered if one of its images is at most an element of the product of a stored state. This follows the
- * definition, and tries all stored states. Each local state knows the samples that have it in an image, so for nearly all
- * of them the closure of one node is enough to go on.
+ * definition, and tries all stored states. Each local state knows the samples that have it in an image, so for nearly
+ * all of them the closure of one node is enough to go on.
  *
  * A *sample* is such a state. An *image* is the result of a renaming. The *product* of a stored state has each
  * combination of the components that its nodes reach by silent steps (their *closures*, expansion.h). A state is *at

@@ -32,15 +32,16 @@ typedef struct {
     uint32_t hash, number, size; /* of the key, in bytes */
 } Entry;
 
-/* --- what is known about single nodes; it lasts for the whole search ------------------------------------------------ */
+/* --- what is known about single nodes; it lasts for the whole search ---------------------------------------------- */
 
 typedef struct Message {
     Entry entry;
     bool exact;
-    uint64_t readers;                   /* a bit for each node that handles it, and for the centre if it is observed */
-    uint64_t watchers;                  /* if not 0, the centre keeps it only while one of these nodes can read it there */
-    const uint32_t *_Atomic slots;      /* for each reader its bit in an inbox, then see `watched_slot`; NULL until announced */
-    struct Message **_Atomic images;    /* for each renaming */
+    uint64_t readers;  /* a bit for each node that handles it, and for the centre if it is observed */
+    uint64_t watchers; /* if not 0, the centre keeps it only while one of these nodes can read it there */
+    /* for each reader its bit in an inbox, then see `watched_slot`; NULL until announced */
+    const uint32_t *_Atomic slots;
+    struct Message **_Atomic images; /* for each renaming */
     /* key */
     uint64_t kind, code[];
 } Message;
@@ -106,22 +107,22 @@ typedef struct {
 /* The variables of one node, or of the centre. All other bits of `words` are zero. */
 struct Local {
     Entry entry;
-    _Atomic uint32_t rank;          /* its depth in the graph of the node, from 1; 0 if it is not in this graph */
-    uint32_t quiet;                 /* no message in a slot below this one has an eager step */
-    const Classes *classes;         /* that this round uses; NULL: each message is a class */
+    _Atomic uint32_t rank;  /* its depth in the graph of the node, from 1; 0 if it is not in this graph */
+    uint32_t quiet;         /* no message in a slot below this one has an eager step */
+    const Classes *classes; /* that this round uses; NULL: each message is a class */
     Effects *_Atomic effects;
     Local *_Atomic *_Atomic images; /* for each renaming */
     const Orbit *_Atomic orbit;
-    const uint32_t *_Atomic views;  /* for each part */
+    const uint32_t *_Atomic views; /* for each part */
     Edge *_Atomic edges;
-    const Classes *own;             /* by the effects in this state alone, as of the last analysis */
-    const Classes *latest;          /* of the last analysis */
-    uint64_t *samples;              /* see coverage.h */
+    const Classes *own;    /* by the effects in this state alone, as of the last analysis */
+    const Classes *latest; /* of the last analysis */
+    uint64_t *samples;     /* see coverage.h */
     /* key */
     uint64_t node, words[];
 };
 
-/* --- what one round finds ------------------------------------------------------------------------------------------- */
+/* --- what one round finds ----------------------------------------------------------------------------------------- */
 
 typedef struct Component Component;
 

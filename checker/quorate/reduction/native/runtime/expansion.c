@@ -16,8 +16,10 @@ static void add_delayed(Worker *w, Component *const *state, Members *members, si
     bool is_done = true;
     forget_steps(w);
     for (const Need *need = moves->needs; need < moves->needs + moves->need_count; need++) {
-        if (w->task->actions[need->action].delayable) take(w, need->action, from->local, need->message, state[w->centre]);
-        else is_done = false;
+        if (w->task->actions[need->action].delayable)
+            take(w, need->action, from->local, need->message, state[w->centre]);
+        else
+            is_done = false;
     }
     for (uint32_t i = 0; i < w->search->mark_words; i++) is_done &= !(w->marks[i] & ~w->search->known[i]);
     w->delayed.count = 0;
@@ -70,8 +72,8 @@ static void add_shared_steps(Worker *w, Check *check, Component *from)
     FOR_EACH_ITEM(step, w->steps) PUSH(w, *visibles, (Visible){{from, step->to, step->centre, step->sent}, {0}});
     for (Visible *visible = visibles->items + first; visible < visibles->items + visibles->count; visible++) {
         reach(w, visible->step.centre, GET(check->state->components[w->centre]->local->rank) + 1);
-        visible->move = node == w->centre ? (Move){from, visible->step.sent, visible->step.sent}
-                                          : shared_move(w, &visible->step);
+        visible->move =
+            node == w->centre ? (Move){from, visible->step.sent, visible->step.sent} : shared_move(w, &visible->step);
         if (w->search->has_steps) check_step(w, check, &visible->step);
     }
 }
@@ -94,7 +96,7 @@ static void visit_member(Worker *w, Check *check, Component *member, bool is_don
     add_shared_steps(w, check, member);
 }
 
-/* --- successors ----------------------------------------------------------------------------------------------------- */
+/* --- successors --------------------------------------------------------------------------------------------------- */
 
 static void take_visible(Worker *w, Component *const *state, const Visible *visible, Component **next)
 {
@@ -119,13 +121,15 @@ HOT bool same_others(const Worker *w, Component *const *a, Component *const *b, 
 HOT bool is_repeated(const Visible **recent, const Visible *visible)
 {
     const Move *move = &visible->move;
-    const Visible **place = &recent[mix(move->to->entry.number, move->news->entry.number) % RECENT_STEPS], *other = *place;
+    const Visible **place = &recent[mix(move->to->entry.number, move->news->entry.number) % RECENT_STEPS],
+                  *other = *place;
     *place = visible;
-    return other && other->move.to == move->to && other->move.news == move->news && other->step.centre == visible->step.centre;
+    return other && other->move.to == move->to && other->move.news == move->news
+           && other->step.centre == visible->step.centre;
 }
 
-/* Set `successors` to the states after the visible steps of a node. `order` gets their positions in its low half, sorted
- * by a hash of the other components in its high half. */
+/* Set `successors` to the states after the visible steps of a node. `order` gets their positions in its low half,
+ * sorted by a hash of the other components in its high half. */
 static void find_successors(Worker *w, const Stored *state, uint32_t node)
 {
     size_t width = w->centre + 1;
@@ -160,7 +164,8 @@ static void store_successors(Worker *w, const Stored *state, uint32_t node)
             if (is_member) continue;
         }
         if (covering && node != w->centre && same_others(w, next, covering, node)) {
-            if (next[node] == covering[node] || (is_closed && is_stamped(&w->covered, next[node]->entry.number))) continue;
+            if (next[node] == covering[node] || (is_closed && is_stamped(&w->covered, next[node]->entry.number)))
+                continue;
             if (w->task->reductions & LAZY && !(is_closed && is_stamped(&w->covered, covering[node]->entry.number))) {
                 find_closure(w, covering, node, &w->sibling_closure, NULL);
                 if (!is_closed) clear_stamps(&w->covered);
@@ -176,7 +181,7 @@ static void store_successors(Worker *w, const Stored *state, uint32_t node)
     }
 }
 
-/* --- the census ----------------------------------------------------------------------------------------------------- */
+/* --- the census --------------------------------------------------------------------------------------------------- */
 
 /* Add the variables of all elements of the product, in which the nodes before `node` have `words`, and their images. */
 static void count_product(Worker *w, uint32_t node, const uint64_t *words)
@@ -212,7 +217,7 @@ void expand(Worker *w, const Stored *state)
     if (w->task->census) count_product(w, 0, state->components[w->centre]->local->words);
 }
 
-/* --- initial states ------------------------------------------------------------------------------------------------- */
+/* --- initial states ----------------------------------------------------------------------------------------------- */
 
 typedef struct {
     Listener listener;
@@ -247,7 +252,4 @@ static void hear_initial(Listener *listener, Event event, UNUSED uint32_t bound,
     store_state(w, state, NULL, (Step){.sent = sent});
 }
 
-void store_initial_states(Worker *w)
-{
-    w->task->model->initial(&(Starter){{hear_initial}, w}.listener);
-}
+void store_initial_states(Worker *w) { w->task->model->initial(&(Starter){{hear_initial}, w}.listener); }

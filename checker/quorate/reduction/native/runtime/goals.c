@@ -8,7 +8,7 @@
 
 #define ALL_NODES UINT64_MAX
 
-/* --- findings ------------------------------------------------------------------------------------------------------- */
+/* --- findings ----------------------------------------------------------------------------------------------------- */
 
 HOT bool is_found(const Search *search, uint64_t finding)
 {
@@ -54,7 +54,7 @@ void report_undefined(Worker *w, const Stored *state, Component *from)
     report(w, ERROR, state, element, NULL);
 }
 
-/* --- views ---------------------------------------------------------------------------------------------------------- */
+/* --- views -------------------------------------------------------------------------------------------------------- */
 
 /* For each part, a number for what it sees of a local state and, unless `centre` is NULL, of its messages. */
 static const uint32_t *new_views(Worker *w, const Local *local, const Component *centre)
@@ -68,11 +68,13 @@ static const uint32_t *new_views(Worker *w, const Local *local, const Component 
         memset(key, 0, sizeof key);
         key[0] = local->node;
         for (uint32_t i = 0; i < task->variable_words; i++) key[1 + i] = local->words[i] & part->mask[i];
-        if (centre) FOR_EACH_SLOT(slot, centre) {
-            const Message *message = message_at(w->search, w->centre, slot);
-            if (!part->mask[task->kinds[message->kind].word] || (part->is_step && !message->exact)) continue;
-            put_bit(key + 1 + task->variable_words, (unsigned)slot);
-            size = 2 + task->variable_words + slot / 64;
+        if (centre) {
+            FOR_EACH_SLOT(slot, centre) {
+                const Message *message = message_at(w->search, w->centre, slot);
+                if (!part->mask[task->kinds[message->kind].word] || (part->is_step && !message->exact)) continue;
+                put_bit(key + 1 + task->variable_words, (unsigned)slot);
+                size = 2 + task->variable_words + slot / 64;
+            }
         }
         views[p] = ((Entry *)intern(w, VIEWS, key, 8 * size))->number;
     }
@@ -114,7 +116,7 @@ static Closure *closure_of(Worker *w, uint32_t node)
     return insert(w, CLOSURES, w->numbers.items, 8 * w->numbers.count, &(Closure){.choices = choices}, NULL);
 }
 
-/* --- evaluation ----------------------------------------------------------------------------------------------------- */
+/* --- evaluation --------------------------------------------------------------------------------------------------- */
 
 HOT Packed packed_element(Worker *w, const Check *check)
 {

@@ -22,12 +22,12 @@
 typedef struct {
     const Stored *state;
     struct Closure *closures[MOST_NODES];
-    const Step *step;  /* NULL while states are checked */
-    Component *after;  /* the centre after the step */
-    uint64_t moving;   /* the bit of the node of the step */
+    const Step *step; /* NULL while states are checked */
+    Component *after; /* the centre after the step */
+    uint64_t moving;  /* the bit of the node of the step */
     const Part *part;
-    uint64_t changed;  /* a group without one of these nodes is known to be decided; all bits are set if none is */
-    uint64_t chosen;   /* see summaries.h */
+    uint64_t changed; /* a group without one of these nodes is known to be decided; all bits are set if none is */
+    uint64_t chosen;  /* see summaries.h */
     Component *element[MOST_NODES + 1];
 } Check;
 

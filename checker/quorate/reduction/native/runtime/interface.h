@@ -17,7 +17,7 @@
 
 #include "ending.h"
 
-/* --- the model ----------------------------------------------------------------------------------------------------- */
+/* --- the model ---------------------------------------------------------------------------------------------------- */
 
 typedef enum {
     EVENT_STATE,     /* an initial state, or the state after a step */
@@ -33,7 +33,8 @@ typedef struct Listener {
 } Listener;
 
 /* After its goals, a model has these tests of the handled message, for each kind. The last two say whether `sent` may
- * read it: with these variables of the acting node, and with these messages of the centre or more. Its summaries follow. */
+ * read it: with these variables of the acting node, and with these messages of the centre or more. Its summaries
+ * follow. */
 enum { IS_ADDRESSED, IS_OBSERVED, IS_EXACT, IS_WATCHED, IS_OPEN, TESTS };
 
 typedef struct {
@@ -44,9 +45,9 @@ typedef struct {
     void (*rename)(const uint64_t *state, const void *renaming, uint64_t *out);
 } Model;
 
-/* --- the task ------------------------------------------------------------------------------------------------------ */
+/* --- the task ----------------------------------------------------------------------------------------------------- */
 
-#define MOST_NODES 63 /* with the centre, they are the bits of one word */
+#define MOST_NODES 63    /* with the centre, they are the bits of one word */
 #define MOST_SAMPLES 512 /* for `reduced_cover`; more test more, but each costs a bit in many local states */
 #define NO_KIND UINT32_MAX
 #define NO_SUMMARY UINT32_MAX
@@ -64,9 +65,9 @@ typedef struct {
 } Kind;
 
 typedef struct {
-    uint64_t nodes;  /* a bit for each node that has the action, or the bit of the centre */
-    uint64_t kind;   /* that it handles, or NO_KIND */
-    uint64_t shared; /* whether it may use the centre */
+    uint64_t nodes;     /* a bit for each node that has the action, or the bit of the centre */
+    uint64_t kind;      /* that it handles, or NO_KIND */
+    uint64_t shared;    /* whether it may use the centre */
     uint64_t delayable; /* it only reads messages there, and more of any kind never disable or change a step */
 } Action;
 
@@ -95,13 +96,13 @@ typedef struct {
     const uint8_t *stop_on;   /* for each finding, as numbered in model.h, a `Stop` */
     const uint8_t *findings;  /* for each finding, WITH_RUN, AT_ONCE and PARTIAL */
     uint64_t reductions;
-    uint64_t careful; /* keep idle steps, and evaluate step properties on every step */
+    uint64_t careful;       /* keep idle steps, and evaluate step properties on every step */
     uint64_t small_product; /* so many elements are enumerated without summaries */
-    uint64_t census;  /* collect the values of the variables in all reachable states */
+    uint64_t census;        /* collect the values of the variables in all reachable states */
     uint64_t threads, most_bytes, most_states;
 } Task;
 
-/* --- the search ---------------------------------------------------------------------------------------------------- */
+/* --- the search --------------------------------------------------------------------------------------------------- */
 
 typedef struct {
     uint64_t stored, expanded, waiting, transitions; /* in the current round */
@@ -112,17 +113,19 @@ typedef struct Search Search;
 
 Search *reduced_new(const Task *task); /* NULL: out of memory; the task must outlive the search */
 Ending reduced_run(Search *search);
-void reduced_stop(Search *search, Ending why);             /* from any thread */
+void reduced_stop(Search *search, Ending why);          /* from any thread */
 void reduced_counts(const Search *search, Counts *out); /* from any thread */
 /* From any thread: continue with the code of this library, which must stay loaded. Another one has made the search. */
 void reduced_adopt(Search *search);
 /* Whether an action has a step. The bounds follow the actions: whether the bound disables a step. */
 int reduced_occurs(const Search *search, uint32_t mark);
-/* The number of states in the run to a finding, or -1 if it was not found. Each has the messages that its step sends. */
+/* The number of states in the run to a finding, or -1 if it was not found. Each has the messages that its step
+ * sends. */
 int64_t reduced_finding(const Search *search, uint32_t finding, const uint64_t **states);
 uint64_t reduced_census(const Search *search, const uint64_t **variables);
-/* After a complete search: set `missed` to the first of these packed states that it does not cover, or to `count`. Each has
- * the messages that are new in its run, which `begins` with some of them. Returns COMPLETE, unless it is stopped. */
+/* After a complete search: set `missed` to the first of these packed states that it does not cover, or to `count`. Each
+ * has the messages that are new in its run, which `begins` with some of them. Returns COMPLETE, unless it is
+ * stopped. */
 Ending reduced_cover(Search *search, const uint64_t *states, const uint8_t *begins, uint64_t count, uint64_t *missed);
 void reduced_free(Search *search);
 

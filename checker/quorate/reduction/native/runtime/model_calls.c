@@ -3,7 +3,7 @@
 #include "containers/memory.h"
 #include "containers/table.h"
 
-/* --- from components to packed states ------------------------------------------------------------------------------- */
+/* --- from components to packed states ----------------------------------------------------------------------------- */
 
 HOT void put_handled(const Task *task, uint64_t *state, const Message *message)
 {
@@ -31,7 +31,7 @@ uint64_t *with_centre(Worker *w, int which, const Component *centre)
     return state;
 }
 
-/* --- goals ---------------------------------------------------------------------------------------------------------- */
+/* --- goals -------------------------------------------------------------------------------------------------------- */
 
 static void hear_goal(Listener *listener, Event event, UNUSED uint32_t bound, UNUSED const uint64_t *state)
 {
@@ -62,7 +62,7 @@ bool is_watched(Worker *w, const Local *local, const Message *message)
     return may_pass(w, IS_WATCHED, w->alone, message);
 }
 
-/* --- from packed states to components ------------------------------------------------------------------------------- */
+/* --- from packed states to components ----------------------------------------------------------------------------- */
 
 Local *local_in(Worker *w, uint64_t node, const uint64_t *state)
 {
@@ -134,7 +134,7 @@ const Batch *batch_of(Worker *w, Messages *messages)
     return insert(w, BATCHES, messages->items, size, &head, NULL);
 }
 
-/* --- actions -------------------------------------------------------------------------------------------------------- */
+/* --- actions ------------------------------------------------------------------------------------------------------ */
 
 static void hear_step(Listener *listener, Event event, uint32_t bound, const uint64_t *state)
 {
@@ -192,7 +192,7 @@ bool count_marks(Worker *w, const uint64_t *marks)
     return has_bit(marks, MARK_UNDEFINED(w->task));
 }
 
-/* --- renamings ------------------------------------------------------------------------------------------------------ */
+/* --- renamings ---------------------------------------------------------------------------------------------------- */
 
 const uint64_t *renamed_state(Worker *w, uint32_t renaming)
 {

@@ -14,10 +14,7 @@
 #include "worker.h"
 
 /* A mark says what happened in some steps. The first marks are the actions that were taken. The others follow. */
-HOT uint32_t mark_of_bound(const Task *task, uint32_t bound)
-{
-    return (uint32_t)task->action_count + bound;
-}
+HOT uint32_t mark_of_bound(const Task *task, uint32_t bound) { return (uint32_t)task->action_count + bound; }
 
 #define BOUND_MARKS 64 /* program.py refuses a model with more bounds */
 #define MARK_UNDEFINED(task) mark_of_bound(task, BOUND_MARKS)
@@ -25,15 +22,9 @@ HOT uint32_t mark_of_bound(const Task *task, uint32_t bound)
 #define MARK_WATCHED(task) mark_of_bound(task, BOUND_MARKS + 2) /* a step may read the message with `sent` */
 #define MARK_NEEDS_CENTRE(task, action) mark_of_bound(task, BOUND_MARKS + 3 + (action))
 
-HOT uint32_t inbox_words(const Component *component)
-{
-    return component->entry.size / 8 - 1;
-}
+HOT uint32_t inbox_words(const Component *component) { return component->entry.size / 8 - 1; }
 
-HOT size_t batch_size(const Batch *batch)
-{
-    return batch->entry.size / sizeof(Message *);
-}
+HOT size_t batch_size(const Batch *batch) { return batch->entry.size / sizeof(Message *); }
 
 HOT Message *message_at(const Search *search, uint64_t node, uint64_t slot)
 {
@@ -47,7 +38,7 @@ HOT Message *message_at(const Search *search, uint64_t node, uint64_t slot)
 #define FOR_EACH_MESSAGE(m, batch) \
     for (Message *const *m = (batch)->messages; m < (batch)->messages + batch_size(batch); m++)
 
-/* --- from components to packed states ------------------------------------------------------------------------------- */
+/* --- from components to packed states ----------------------------------------------------------------------------- */
 
 /* One of two packed states, with the variables and messages of a centre, and without the variables of nodes. */
 INTERNAL uint64_t *with_centre(Worker *w, int which, const Component *centre);
@@ -57,7 +48,7 @@ HOT void add_local(const Task *task, uint64_t *state, const Local *local)
     for (uint32_t i = 0; i < task->variable_words; i++) state[i] |= local->words[i];
 }
 
-/* --- goals ---------------------------------------------------------------------------------------------------------- */
+/* --- goals -------------------------------------------------------------------------------------------------------- */
 
 /* The events of a goal, as bits. It can be called while the model takes a step. */
 INTERNAL uint32_t look(Worker *w, uint64_t goal, const uint64_t *before, const uint64_t *after);
@@ -68,7 +59,7 @@ INTERNAL bool may_pass(Worker *w, uint32_t test, uint64_t *state, const Message 
 /* Whether a node with these variables may read the message with `sent`. */
 INTERNAL bool is_watched(Worker *w, const Local *local, const Message *message);
 
-/* --- from packed states to components ------------------------------------------------------------------------------- */
+/* --- from packed states to components ----------------------------------------------------------------------------- */
 
 /* The local state of a node in a packed state. */
 INTERNAL Local *local_in(Worker *w, uint64_t node, const uint64_t *state);
@@ -79,7 +70,7 @@ INTERNAL void gather_new(Worker *w, const uint64_t *before, const uint64_t *afte
 /* The batch of these messages, which are sorted for it. */
 INTERNAL const Batch *batch_of(Worker *w, Messages *messages);
 
-/* --- actions -------------------------------------------------------------------------------------------------------- */
+/* --- actions ------------------------------------------------------------------------------------------------------ */
 
 HOT void forget_steps(Worker *w)
 {
@@ -97,7 +88,7 @@ INTERNAL void take_all(Worker *w, const Local *local, const Message *message, co
 /* Count marks as those of steps from a reachable state. Returns whether a step is undefined. */
 INTERNAL bool count_marks(Worker *w, const uint64_t *marks);
 
-/* --- renamings ------------------------------------------------------------------------------------------------------ */
+/* --- renamings ---------------------------------------------------------------------------------------------------- */
 
 /* The state `alone` after a renaming. */
 INTERNAL const uint64_t *renamed_state(Worker *w, uint32_t renaming);

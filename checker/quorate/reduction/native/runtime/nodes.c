@@ -4,7 +4,7 @@
 #include "containers/table.h"
 #include "model_calls.h"
 
-/* --- images --------------------------------------------------------------------------------------------------------- */
+/* --- images ------------------------------------------------------------------------------------------------------- */
 
 Message *message_image(Worker *w, Message *message, uint32_t renaming)
 {
@@ -36,7 +36,7 @@ inline Local *local_image(Worker *w, Local *local, uint32_t renaming)
     return image;
 }
 
-/* --- slots ---------------------------------------------------------------------------------------------------------- */
+/* --- slots -------------------------------------------------------------------------------------------------------- */
 
 uint32_t add_slot(Worker *w, uint64_t node, Message *message)
 {
@@ -67,7 +67,7 @@ void announce(Worker *w, Message *message)
     }
 }
 
-/* --- effects -------------------------------------------------------------------------------------------------------- */
+/* --- effects ------------------------------------------------------------------------------------------------------ */
 
 /* The result of `steps`. */
 static const Result *result_of(Worker *w, const Local *from)
@@ -122,7 +122,8 @@ const Effect *new_effect(Worker *w, Local *local, uint64_t slot)
         effect = idle_effect(w, local, is_watched(w, local, message));
     } else {
         take_all(w, local, message, NULL);
-        effect = any_bit(w->marks, 0, 64 * search->mark_words) ? effect_of_steps(w, local) : idle_effect(w, local, false);
+        effect =
+            any_bit(w->marks, 0, 64 * search->mark_words) ? effect_of_steps(w, local) : idle_effect(w, local, false);
     }
     Effects *effects = GET(local->effects);
     if (!effects || slot >= effects->capacity) {
@@ -136,7 +137,7 @@ const Effect *new_effect(Worker *w, Local *local, uint64_t slot)
     return effect;
 }
 
-/* --- graphs --------------------------------------------------------------------------------------------------------- */
+/* --- graphs ------------------------------------------------------------------------------------------------------- */
 
 void reach(Worker *w, Local *local, uint32_t rank)
 {
@@ -150,7 +151,8 @@ void learn_edge(Worker *w, Local *from, Local *to)
 {
     reach(w, to, GET(from->rank) + 1);
     if (from == to || from->node == w->centre || !(w->task->reductions & DEAD)) return;
-    uint64_t ends = (uint64_t)from->entry.number << 32 | to->entry.number, *known = &w->edges[mix(1, ends) % KNOWN_EDGES];
+    uint64_t ends = (uint64_t)from->entry.number << 32 | to->entry.number,
+             *known = &w->edges[mix(1, ends) % KNOWN_EDGES];
     if (*known == ends) return;
     *known = ends;
     if (lookup(w, EDGES, (Local *[]){from, to}, 2 * sizeof from)) return;

@@ -15,7 +15,7 @@
 
 #include "worker.h"
 
-/* --- images --------------------------------------------------------------------------------------------------------- */
+/* --- images ------------------------------------------------------------------------------------------------------- */
 
 INTERNAL Message *message_image(Worker *w, Message *message, uint32_t renaming);
 
@@ -27,7 +27,7 @@ HOT const uint8_t *sources_of(const Worker *w, uint32_t renaming)
 /* The image of a local state. Those of the centre are not kept, because it may have as many states as the system. */
 INTERNAL Local *local_image(Worker *w, Local *local, uint32_t renaming);
 
-/* --- slots ---------------------------------------------------------------------------------------------------------- */
+/* --- slots -------------------------------------------------------------------------------------------------------- */
 
 /* Returns the new slot. The caller must hold the lock of the search, or be the only thread. */
 INTERNAL uint32_t add_slot(Worker *w, uint64_t node, Message *message);
@@ -54,17 +54,14 @@ HOT uint32_t class_of(const Classes *classes, uint64_t slot)
     return classes && slot < classes->entry.size / 4 ? classes->first[slot] : (uint32_t)slot;
 }
 
-/* --- effects -------------------------------------------------------------------------------------------------------- */
+/* --- effects ------------------------------------------------------------------------------------------------------ */
 
 HOT bool is_eager(const Worker *w, const Local *from, const Step *step)
 {
     return w->task->reductions & EAGER && step->to == from && !step->sent->exact;
 }
 
-HOT size_t outcome_count(const Result *result)
-{
-    return result->entry.size / sizeof(Outcome);
-}
+HOT size_t outcome_count(const Result *result) { return result->entry.size / sizeof(Outcome); }
 
 /* For `effect_of`: compute the effect, and remember it. */
 INTERNAL const Effect *new_effect(Worker *w, Local *local, uint64_t slot);
@@ -77,7 +74,7 @@ HOT const Effect *effect_of(Worker *w, Local *local, uint64_t slot)
     return effect ? effect : new_effect(w, local, slot);
 }
 
-/* --- graphs --------------------------------------------------------------------------------------------------------- */
+/* --- graphs ------------------------------------------------------------------------------------------------------- */
 
 /* Add a local state and its images to the graphs. Until the next analysis, `rank` is a guess of their depth. */
 INTERNAL void reach(Worker *w, Local *local, uint32_t rank);

@@ -34,10 +34,11 @@
 #define EDGE_WORK 128    /* or for each known edge: with large closures, a few states are much work */
 #define GUESS_SIZE 32768 /* local states, in addition to twice the known ones */
 
-/* A new round begins if more than one in so many local states has better classes. It has fewer states, but repeats work. */
+/* A new round begins if more than one in so many local states has better classes. It has fewer states, but repeats
+ * work. */
 #define CHANGED_ONE_IN 8
 
-/* --- jobs ----------------------------------------------------------------------------------------------------------- */
+/* --- jobs --------------------------------------------------------------------------------------------------------- */
 
 static void *run_job(void *worker)
 {
@@ -111,7 +112,8 @@ static void guess(Worker *w)
 {
     uint64_t for_states = GUESS_WORK * w->search->pause_at;
     uint64_t for_edges = EDGE_WORK * (count_of(w->search, EDGES) / w->task->renaming_count);
-    continue_guess(w, for_states > for_edges ? for_states : for_edges, GUESS_SIZE + 2 * (uint64_t)w->search->analysis->reached);
+    continue_guess(w, for_states > for_edges ? for_states : for_edges,
+                   GUESS_SIZE + 2 * (uint64_t)w->search->analysis->reached);
 }
 
 /* Accept what the round has found so far. */
@@ -138,7 +140,7 @@ static void collect_census(Worker *w)
 
 static const Jobs jobs = {explore, guess, begin_analysis, find_own_classes, end_analysis};
 
-/* --- rounds --------------------------------------------------------------------------------------------------------- */
+/* --- rounds ------------------------------------------------------------------------------------------------------- */
 
 static bool analyse(Search *search)
 {
@@ -148,10 +150,7 @@ static bool analyse(Search *search)
 }
 
 /* A number that grows with everything that the classes depend on. */
-static uint64_t knowledge(const Search *search)
-{
-    return count_of(search, EDGES) + own_knowledge(search);
-}
+static uint64_t knowledge(const Search *search) { return count_of(search, EDGES) + own_knowledge(search); }
 
 /* Explore until the search ends, or until other classes are needed or much better. Returns whether it goes on. */
 static bool run_round(Search *search)
@@ -195,17 +194,25 @@ Ending reduced_run(Search *search)
     return GET(search->end);
 }
 
-/* --- the other functions of interface.h ----------------------------------------------------------------------------- */
+/* --- the other functions of interface.h --------------------------------------------------------------------------- */
 
 static const size_t key_positions[TABLES] = {
-    [MESSAGES] = offsetof(Message, kind),     [BATCHES] = offsetof(Batch, messages),
-    [LOCALS] = offsetof(Local, node),         [RESULTS] = offsetof(Result, eager),
-    [EFFECTS] = offsetof(Effect, result),     [EDGES] = offsetof(Edge, from),
-    [CLASSES] = offsetof(Classes, first),     [VIEWS] = offsetof(Plain, words),
-    [COMPONENTS] = offsetof(Component, local), [BUCKETS] = offsetof(Bucket, numbers),
-    [SHARED_MOVES] = offsetof(SharedMove, step), [CLOSURES] = offsetof(Closure, locals),
-    [CHOICES] = offsetof(Plain, words),       [DECIDED] = offsetof(Plain, words),
-    [MEETS] = offsetof(Meet, of),             [CENSUS] = offsetof(Plain, words),
+    [MESSAGES] = offsetof(Message, kind),
+    [BATCHES] = offsetof(Batch, messages),
+    [LOCALS] = offsetof(Local, node),
+    [RESULTS] = offsetof(Result, eager),
+    [EFFECTS] = offsetof(Effect, result),
+    [EDGES] = offsetof(Edge, from),
+    [CLASSES] = offsetof(Classes, first),
+    [VIEWS] = offsetof(Plain, words),
+    [COMPONENTS] = offsetof(Component, local),
+    [BUCKETS] = offsetof(Bucket, numbers),
+    [SHARED_MOVES] = offsetof(SharedMove, step),
+    [CLOSURES] = offsetof(Closure, locals),
+    [CHOICES] = offsetof(Plain, words),
+    [DECIDED] = offsetof(Plain, words),
+    [MEETS] = offsetof(Meet, of),
+    [CENSUS] = offsetof(Plain, words),
 };
 
 Search *reduced_new(const Task *task)
@@ -228,7 +235,8 @@ Search *reduced_new(const Task *task)
         w->centre = (uint32_t)task->node_count;
     }
     for (uint32_t a = 0; a < task->action_count; a++) search->centre_acts |= task->actions[a].nodes >> task->node_count;
-    for (uint32_t k = 0; k < task->kind_count; k++) search->has_lifetimes |= task->kinds[k].watchers || task->kinds[k].closes;
+    for (uint32_t k = 0; k < task->kind_count; k++)
+        search->has_lifetimes |= task->kinds[k].watchers || task->kinds[k].closes;
     for (const Part *part = task->parts; part < task->parts + task->part_count; part++) {
         search->has_steps |= part->is_step;
         search->has_wide_steps |= is_wide_step(task, part);
@@ -245,15 +253,9 @@ Search *reduced_new(const Task *task)
     return search;
 }
 
-void reduced_stop(Search *search, Ending why)
-{
-    end_search(search, why);
-}
+void reduced_stop(Search *search, Ending why) { end_search(search, why); }
 
-void reduced_adopt(Search *search)
-{
-    SET(search->jobs, &jobs);
-}
+void reduced_adopt(Search *search) { SET(search->jobs, &jobs); }
 
 void reduced_counts(const Search *search, Counts *out)
 {
@@ -262,10 +264,7 @@ void reduced_counts(const Search *search, Counts *out)
     for (uint32_t i = 0; i < search->task->threads; i++) out->transitions += GET(search->workers[i].transitions);
 }
 
-int reduced_occurs(const Search *search, uint32_t mark)
-{
-    return has_bit(search->known, mark);
-}
+int reduced_occurs(const Search *search, uint32_t mark) { return has_bit(search->known, mark); }
 
 int64_t reduced_finding(const Search *search, uint32_t number, const uint64_t **states)
 {

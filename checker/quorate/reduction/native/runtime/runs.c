@@ -22,7 +22,7 @@ typedef struct {
     Words states;           /* after each of them */
 } Run;
 
-/* --- the steps ------------------------------------------------------------------------------------------------------ */
+/* --- the steps ---------------------------------------------------------------------------------------------------- */
 
 static void add_silent_steps(Worker *w, Run *run, const Stored *state, const Component *to)
 {
@@ -58,7 +58,8 @@ static void rename_run(Worker *w, Run *run, uint32_t renaming)
     }
 }
 
-/* Set the initial `locals` and messages, and the `steps`, with the names that the nodes have in the state of the finding. */
+/* Set the initial `locals` and messages, and the `steps`, with the names that the nodes have in the state of the
+ * finding. */
 static void collect_steps(Worker *w, Run *run, const Finding *finding)
 {
     VECTOR(const Stored *) path = {0};
@@ -76,14 +77,15 @@ static void collect_steps(Worker *w, Run *run, const Finding *finding)
     if (finding->step.from) PUSH(w, run->steps, finding->step);
 }
 
-/* --- real inboxes --------------------------------------------------------------------------------------------------- */
+/* --- real inboxes ------------------------------------------------------------------------------------------------- */
 
 /* Add a state with the current variables, and the messages of `packed`. */
 static void add_state(Worker *w, Run *run, const uint64_t *packed, Taken taken)
 {
     PUSH(w, run->taken, taken);
     APPEND(w, run->states, packed, w->task->state_words);
-    uint64_t *state = memset(run->states.items + run->states.count - w->task->state_words, 0, 8 * w->task->variable_words);
+    uint64_t *state =
+        memset(run->states.items + run->states.count - w->task->state_words, 0, 8 * w->task->variable_words);
     for (uint32_t node = 0; node <= w->centre; node++) add_local(w->task, state, run->locals[node]);
 }
 
@@ -132,7 +134,8 @@ static bool sends_news(const Worker *w, const Step *step)
     return false;
 }
 
-/* Whether a step sends the same new messages as one of the search, whose centre may lack some old ones that are dead. */
+/* Whether a step sends the same new messages as one of the search, whose centre may lack some old ones that are
+ * dead. */
 static bool sends_the_same(const Worker *w, const Step *step, const Step *wanted)
 {
     Message *const *own = step->sent->messages, *const *end = own + batch_size(step->sent);

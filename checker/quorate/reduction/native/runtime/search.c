@@ -1,8 +1,8 @@
 /* The search over nodes and inboxes as one translation unit. interface.h has its functions.
  *
- * Each part has a header, which says what it offers, and a `.c` file. The parts are listed from the bottom up: each uses
- * only earlier ones, and the types of data.h and worker.h. Each also compiles alone. They are compiled together so that
- * the compiler starts once and can inline across them, and so that the library exports no names such as `send`.
+ * Each part has a header, which says what it offers, and a `.c` file. The parts are listed from the bottom up: each
+ * uses only earlier ones, and the types of data.h and worker.h. Each also compiles alone. They are compiled together so
+ * that the compiler starts once and can inline across them, and so that the library exports no names such as `send`.
  */
 #define INTERNAL static
 

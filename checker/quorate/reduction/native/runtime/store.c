@@ -113,8 +113,10 @@ void store_state(Worker *w, Component *const *state, const Stored *parent, Step 
     FOR_EACH_ITEM(tie, w->ties) {
         Component **image = w->images.items + w->images.count;
         state_image(w, state, *tie, image);
-        if (!bucket) bucket = bucket_of(w, image);
-        else if (!memcmp(image, w->images.items, width * sizeof *image)) continue;
+        if (!bucket)
+            bucket = bucket_of(w, image);
+        else if (!memcmp(image, w->images.items, width * sizeof *image))
+            continue;
         if (is_subsumed(w, bucket, image)) return;
         w->images.count += width;
     }
@@ -123,7 +125,8 @@ void store_state(Worker *w, Component *const *state, const Stored *parent, Step 
     memcpy(stored->components, w->images.items, width * sizeof *state);
     lock(w, &w->search->bucket_locks[bucket->entry.number % BUCKET_LOCKS]);
     bool is_new = true;
-    for (size_t at = 0; at < w->images.count && is_new; at += width) is_new = !is_subsumed(w, bucket, w->images.items + at);
+    for (size_t at = 0; at < w->images.count && is_new; at += width)
+        is_new = !is_subsumed(w, bucket, w->images.items + at);
     for (size_t at = 0; at < w->images.count && is_new; at += width) remove_subsumed(w, bucket, w->images.items + at);
     if (is_new) add_maximal(w, bucket, stored);
     unlock(w);

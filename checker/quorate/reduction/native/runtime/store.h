@@ -2,8 +2,8 @@
  *
  * A state *subsumes* another if both have the same variables and exact messages, and each of its inboxes contains that
  * of the other. A message is *exact* if it may disable or change a step, or hide a finding. The others are assumed to
- * only enable more, so the larger state has all steps and findings of the smaller one, which is dropped. Counters are not
- * among these variables: they only must not be higher in the larger state (counters.h).
+ * only enable more, so the larger state has all steps and findings of the smaller one, which is dropped. Counters are
+ * not among these variables: they only must not be higher in the larger state (counters.h).
  *
  * A *bucket* has the states with the same variables and exact messages, in their least form (symmetry.h). A *signature*
  * folds all inboxes into one word, to reject most pairs quickly. The test for subsumption is repeated under the lock of

@@ -24,7 +24,8 @@
 
 #define APART __attribute__((aligned(OWN)))
 
-/* PRIVATE memory lasts, too. It is for what one thread keeps changing, which must not share cache lines with the rest. */
+/* PRIVATE memory lasts, too. It is for what one thread keeps changing, which must not share cache lines with the
+ * rest. */
 typedef enum { LASTING, ROUND, PRIVATE, LIFETIMES } Lifetime;
 
 /* With more locks, threads wait less often, but each table is larger. */
@@ -48,8 +49,24 @@ typedef struct {
 } Table;
 
 typedef enum {
-    MESSAGES, BATCHES, LOCALS, RESULTS, EFFECTS, EDGES, CLASSES, VIEWS, /* these last */
-    COMPONENTS, BUCKETS, SHARED_MOVES, CLOSURES, CHOICES, DECIDED, MEETS, CENSUS, TABLES
+    /* the tables up to this one last for the whole search */
+    MESSAGES,
+    BATCHES,
+    LOCALS,
+    RESULTS,
+    EFFECTS,
+    EDGES,
+    CLASSES,
+    VIEWS,
+    COMPONENTS,
+    BUCKETS,
+    SHARED_MOVES,
+    CLOSURES,
+    CHOICES,
+    DECIDED,
+    MEETS,
+    CENSUS,
+    TABLES
 } TableName;
 
 /* A set of numbers that can be emptied at no cost. */
@@ -136,7 +153,7 @@ struct Worker {
     VECTOR(uint16_t) ties;
     Renamed *image_cache, *hash_cache;
     VECTOR(Waiting) fresh;
-    bool has_learnt; /* an edge, in this expansion */
+    bool has_learnt;             /* an edge, in this expansion */
     const Effect *idle[2];       /* without steps: of a message that is not watched, and of one that is */
     uint64_t edges[KNOWN_EDGES]; /* some that are learnt, as the numbers of their ends */
 };

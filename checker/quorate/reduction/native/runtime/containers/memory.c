@@ -70,7 +70,7 @@ void release(Worker *w, Lifetime lifetime)
     memset(&w->arenas[lifetime], 0, sizeof w->arenas[lifetime]);
 }
 
-/* --- vectors ------------------------------------------------------------------------------------------------------- */
+/* --- vectors ------------------------------------------------------------------------------------------------------ */
 
 void *enlarged(Worker *w, void *items, size_t *capacity, size_t needed, size_t size)
 {

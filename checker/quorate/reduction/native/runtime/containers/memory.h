@@ -44,12 +44,12 @@ INTERNAL void *copied(Worker *w, Lifetime lifetime, const void *old, size_t old_
 /* Free the arena of this thread for a lifetime. */
 INTERNAL void release(Worker *w, Lifetime lifetime);
 
-/* --- vectors ------------------------------------------------------------------------------------------------------- */
+/* --- vectors ------------------------------------------------------------------------------------------------------ */
 
 /* For vector.h. The old items stay in the arena, so a vector doubles. */
 INTERNAL void *enlarged(Worker *w, void *items, size_t *capacity, size_t needed, size_t size);
 
-/* --- stamps -------------------------------------------------------------------------------------------------------- */
+/* --- stamps ------------------------------------------------------------------------------------------------------- */
 
 HOT void clear_stamps(Stamps *stamps)
 {

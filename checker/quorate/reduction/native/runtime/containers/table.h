@@ -33,7 +33,8 @@ HOT uint32_t hash_of(const void *key, size_t size)
 /* The value with this key, or NULL. */
 INTERNAL void *lookup(const Worker *w, TableName name, const void *key, size_t size);
 
-/* The value with this key. If it is new, the fields before its key are those of `head`, or zero; and `is_new` is set. */
+/* The value with this key. If it is new, the fields before its key are those of `head`, or zero; and `is_new` is
+ * set. */
 INTERNAL void *insert(Worker *w, TableName name, const void *key, size_t size, const void *head, bool *is_new);
 
 /* The value with this key, which is added if it is new. */
@@ -42,10 +43,7 @@ INTERNAL void *intern(Worker *w, TableName name, const void *key, size_t size);
 /* All values of a table by their numbers. No other thread may change the table. */
 INTERNAL void **entries_of(Worker *w, TableName name);
 
-HOT uint32_t count_of(const Search *search, TableName name)
-{
-    return GET(search->tables[name].count);
-}
+HOT uint32_t count_of(const Search *search, TableName name) { return GET(search->tables[name].count); }
 
 /* Forget all values. Their memory stays until its arena is freed. */
 INTERNAL void clear_table(Table *table);
