@@ -18,22 +18,11 @@ Message *message_image(Worker *w, Message *message, uint32_t renaming)
     return images[renaming];
 }
 
-static Local *new_image(Worker *w, const Local *local, uint32_t renaming)
+Local *new_image(Worker *w, const Local *local, uint32_t renaming)
 {
     uint32_t node = 0;
     while (sources_of(w, renaming)[node] != local->node) node++;
     return local_in(w, node, renamed_variables(w, local, renaming));
-}
-
-inline Local *local_image(Worker *w, Local *local, uint32_t renaming)
-{
-    if (!renaming) return local;
-    if (local->node == w->centre) return new_image(w, local, renaming);
-    Local *_Atomic *images = GET(local->images);
-    if (!images) SET(local->images, images = allocate(w, LASTING, w->task->renaming_count * sizeof *images));
-    Local *image = GET(images[renaming]);
-    if (!image) SET(images[renaming], image = new_image(w, local, renaming));
-    return image;
 }
 
 /* --- slots -------------------------------------------------------------------------------------------------------- */

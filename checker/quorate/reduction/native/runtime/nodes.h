@@ -13,6 +13,7 @@
 #ifndef NODES_H
 #define NODES_H
 
+#include "containers/memory.h"
 #include "worker.h"
 
 /* --- images ------------------------------------------------------------------------------------------------------- */
@@ -24,8 +25,20 @@ HOT const uint8_t *sources_of(const Worker *w, uint32_t renaming)
     return w->task->sources + renaming * (w->centre + 1);
 }
 
+/* For `local_image`: compute the image. */
+INTERNAL Local *new_image(Worker *w, const Local *local, uint32_t renaming);
+
 /* The image of a local state. Those of the centre are not kept, because it may have as many states as the system. */
-INTERNAL Local *local_image(Worker *w, Local *local, uint32_t renaming);
+static inline Local *local_image(Worker *w, Local *local, uint32_t renaming)
+{
+    if (!renaming) return local;
+    if (local->node == w->centre) return new_image(w, local, renaming);
+    Local *_Atomic *images = GET(local->images);
+    if (!images) SET(local->images, images = allocate(w, LASTING, w->task->renaming_count * sizeof *images));
+    Local *image = GET(images[renaming]);
+    if (!image) SET(images[renaming], image = new_image(w, local, renaming));
+    return image;
+}
 
 /* --- slots -------------------------------------------------------------------------------------------------------- */
 
