@@ -48,6 +48,11 @@ def direct_verdict_of(path: str, options: Options | None = None, **request: obje
     return DirectCheck(Request(path, **request)).check(options or Options(threads=1))
 
 
+def was_repeated(verdict: Verdict) -> bool:
+    """Whether a tie under a declared symmetry has caused a search without it."""
+    return any("repeated without symmetry" in note for note in verdict.notes) and not verdict.census.symmetry
+
+
 def result_of(verdict: Verdict) -> str:
     """As in `constructs.txt`."""
     if verdict.violations:

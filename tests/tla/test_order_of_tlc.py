@@ -15,7 +15,7 @@ from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH
 from tests.export.tlc import needs_tlc, tlc
-from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of, written
+from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of, was_repeated, written
 from tests.tla.random_ties import RandomModel
 from tests.tla.recorded_words import LIBRARY, derive_words
 
@@ -60,7 +60,7 @@ def test_a_translation_has_the_same_result_and_warning(model, tmp_path):
 
 @pytest.mark.compiler
 @pytest.mark.every_commit
-def test_a_tie_without_a_warning_keeps_the_symmetry_an_assumption(tmp_path):
+def test_a_tie_without_a_warning_repeats_the_search_without_symmetry(tmp_path):
     text = r"""CONSTANT Node
 VARIABLE x
 Init == x = {}
@@ -68,11 +68,11 @@ Next == x # Node /\ x' = x \cup {CHOOSE n \in Node : n \notin x}
 Symmetry == Permutations(Node)
 -- CONSTANT Node = {a, b} SYMMETRY Symmetry"""
     verdict, lines = check_directly(written(tmp_path, text))
-    assert verdict.assumes_view and not lines
+    assert was_repeated(verdict) and not lines
 
 
 @pytest.mark.compiler
-def test_a_choice_that_is_undefined_in_another_order_keeps_the_symmetry_an_assumption(tmp_path):
+def test_a_choice_that_is_undefined_in_another_order_repeats_the_search_without_symmetry(tmp_path):
     text = r"""CONSTANT Node
 VARIABLE q
 Init == q = [n \in Node |-> <<>>]
@@ -81,7 +81,7 @@ Inv == (\A n \in Node : q[n] = <<>>) \/ q[CHOOSE n \in Node : Head(q[n]) = 1] # 
 Symmetry == Permutations(Node)
 -- CONSTANT Node = {a, b} SYMMETRY Symmetry INVARIANT Inv"""
     verdict, _ = check_directly(written(tmp_path, text))
-    assert verdict.assumes_view
+    assert was_repeated(verdict)
 
 
 @pytest.mark.compiler

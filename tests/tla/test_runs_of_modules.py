@@ -297,7 +297,7 @@ Wide(n) == IF n = 0 THEN TLCGet("diameter") > x ELSE Wide(n - 1)
         ("1 - x", "TRUE", "CONSTRAINT Late"),
     ],
 )
-def test_a_search_that_merges_levels_says_that_it_assumes_a_view(quorate, step, invariant, config):
+def test_a_search_that_merges_levels_is_tested_like_a_view(quorate, step, invariant, config):
     module = f"""VARIABLE x
 INSTANCE TLC
 Deep == TLCGet("level") > 3
@@ -308,9 +308,12 @@ Next == x' = {step}
 Inv == {invariant}
 Early == [][Shallow]_x
 """
-    _, out, _ = quorate("check", f"INVARIANT Inv {config}", module=module)
-    assert "holds, assuming that `VIEW <<x>>` hides nothing" in out
-    assert "count the steps in a variable" in " ".join(out.split())
+    code, out, _ = quorate("check", f"INVARIANT Inv {config}", module=module)
+    if config == "CONSTRAINT Late":
+        assert code == 0 and "holds, assuming that `VIEW <<x>>` hides nothing" in out
+        assert "count the steps in a variable" in " ".join(out.split())
+    else:
+        assert code == 1 and "`VIEW <<x>>` hides behaviour" in out
 
 
 def test_until_does_not_continue_a_run_whose_last_step_is_cut(quorate):

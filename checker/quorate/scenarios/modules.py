@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import islice
@@ -16,7 +17,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.tla.direct.evaluator.interface import Row, Successor
 from quorate.tla.loading import allow_deep_calls
-from quorate.tla.values import ModelValue, Order, Value
+from quorate.tla.values import InexactNumber, ModelValue, Order, Value
 from quorate.verdict import Cut
 
 _Run = tuple[Row, Sequence[Successor]]
@@ -124,6 +125,8 @@ def _json_value(value: Value, order: Order) -> Json:
     match value:
         case int() | str():
             return value
+        case InexactNumber():
+            return json.loads(value.text)
         case ModelValue(name):
             return name
         case frozenset() | tuple():

@@ -28,7 +28,7 @@ def incomparable_kinds(first: Any, second: Any) -> IncomparableKinds | None:
     if first_kind != second_kind or first is second:
         return (first_kind, second_kind) if first_kind and second_kind and first_kind != second_kind else None
     if InexactNumber in (type(first), type(second)) and first != second:
-        return first if isinstance(first, InexactNumber) else second  # type: ignore[no-any-return]
+        return first if isinstance(first, InexactNumber) else second
     if not isinstance(first, frozenset | tuple | Function) or len(first) != len(second):
         return None
     if isinstance(first, frozenset):

@@ -13,7 +13,7 @@ from quorate.tla.errors import TooLarge
 from quorate.tla.request import Request
 from quorate.verdict import Status
 
-from tests.tla.importing import direct_verdict_of, result_of, written
+from tests.tla.importing import direct_verdict_of, result_of, was_repeated, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
 
@@ -53,7 +53,7 @@ def test_liveness_says_that_it_ignores_a_view(tmp_path):
     path = written(tmp_path, f"CONSTANT Days\n{_CLOCK}-- CONSTANT Days = 5 PROPERTY Noon VIEW Hour")
     verdict = direct_verdict_of(path)
     assert verdict.census.states == 3
-    assert "ignores `VIEW Hour`, which could hide one, and took 15 states of its own" in verdict.notes[-1]
+    assert "ignores `VIEW Hour`, which could hide one, and took 15 states of its own" in verdict.notes[-2]
 
 
 def test_an_endless_search_without_the_view_recommends_a_constraint(tmp_path):
@@ -96,7 +96,7 @@ def test_a_run_through_many_subsets_is_replayed(step, tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("among", "test", "is_assumed"),
+    ("among", "test", "is_tie"),
     [
         ("Node", "s = x", False),
         ("Node", "Cardinality(s) >= Cardinality(x)", True),
@@ -104,7 +104,7 @@ def test_a_run_through_many_subsets_is_replayed(step, tmp_path):
         (r"(Node \cup {<<i>> : i \in 1..30})", r"s = x \/ Cardinality(s) = 33", True),
     ],
 )
-def test_a_choice_of_a_subset_notices_each_tie(among, test, is_assumed, tmp_path):
+def test_a_choice_of_a_subset_notices_each_tie(among, test, is_tie, tmp_path):
     text = rf"""{_SETS}CONSTANT Node
 Init == x = {{}}
 Next == \E n \in Node : x' = x \cup {{n}}
@@ -112,7 +112,7 @@ Inv == Cardinality(CHOOSE s \in SUBSET {among} : {test}) = Cardinality(x)
 Symmetry == Permutations(Node)
 -- CONSTANT Node = {{a, b, c}} SYMMETRY Symmetry INVARIANT Inv"""
     verdict = direct_verdict_of(written(tmp_path, text))
-    assert (result_of(verdict), verdict.assumes_view) == ("4", is_assumed)
+    assert (result_of(verdict), was_repeated(verdict)) == ("8" if is_tie else "4", is_tie)
 
 
 @pytest.mark.parametrize(

@@ -77,8 +77,8 @@ COUNTER = "VARIABLE x\nInit == x = 0\nNext == x' = 1 - x\nInv == x < 2\n"
 UNBOUNDED = r" \A n \in Nat : n < 9" + "\n" + COUNTER
 
 FAULTS = {
-    "symmetry": (LOCK, SYMMETRIC + "Inv", 1, "repeated without symmetry"),
-    "view": (MAIL, VIEWED + "Inv", 1, "hides behaviour"),
+    "symmetry": (LOCK, SYMMETRIC + "Inv", 1, "Inv is violated after 2 steps"),
+    "view": (MAIL, VIEWED + "Inv", 1, "Inv is violated after 5 steps"),
     "tie": (TIE, STEPS + "INVARIANT Inv", 4, "order of values"),
     "no behaviour": (STUCK, "SPECIFICATION Spec PROPERTY Saves", 4, "has no behaviour"),
     "number": (LOGGED + "Log[2].time < 2", STEPS + "INVARIANT Inv", 1, "4294967297"),

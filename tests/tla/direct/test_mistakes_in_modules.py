@@ -143,9 +143,10 @@ def test_a_wrong_assumption_is_an_error(assumption, message, tmp_path):
         Import(Request(written(tmp_path, text), for_proof=True))
 
 
-def test_an_assumption_with_a_missing_operator_of_the_library_is_a_warning(tmp_path):
+def test_an_assumption_with_a_missing_operator_of_the_library_leaves_the_result_unknown(tmp_path):
     module = ModuleInstance(Request(written(tmp_path, f"ASSUME JavaTime > 0\n{_COUNTER}")))
-    assert result_of(module.check(Options(threads=1))) == "4" and [each.code for each in module.warnings] == ["Q1109"]
+    assert "cannot be evaluated" in result_of(module.check(Options(threads=1)))
+    assert [each.code for each in module.warnings] == ["Q1109"]
 
 
 @pytest.mark.parametrize("engine", ["auto", "interpreter"])
@@ -245,7 +246,7 @@ Shallow == Level < 9
 Short == {formula}
 -- {section} Short"""
     verdict = checked(tmp_path, text + "\nInv == x < 99\n-- INVARIANT Inv")
-    assert (verdict.census.states, verdict.assumes_view) == (5, not is_depth)
+    assert (verdict.census.states, bool(verdict.view)) == (5, not is_depth)
     assert ("depth 2, within the depth that `Short` allows" in answer(verdict)[0]) == is_depth
 
 
@@ -253,7 +254,7 @@ Short == {formula}
 def test_a_bound_on_the_level_within_next_can_hide_a_deadlock(deadlock, limit, tmp_path):
     text = 'VARIABLE x\nInit == x = 0\nNext == TLCGet("level") < 9 /\\ x\' = 1 - x\nInv == x < 2\n'
     verdict = checked(tmp_path, text + f"-- INVARIANT Inv CHECK_DEADLOCK {deadlock}")
-    assert (verdict.depth_limit, verdict.assumes_view) == (limit, not limit)
+    assert (verdict.depth_limit, [each.kind for each in verdict.violations]) == (limit, [] if limit else ["deadlock"])
 
 
 @pytest.mark.parametrize("link", ["[parent |-> tip, height |-> n]", "<<n, tip>>", "{tip}"])

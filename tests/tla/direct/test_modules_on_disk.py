@@ -23,7 +23,7 @@ from quorate.tla.request import Request
 from quorate.verdict import Assurance
 
 from tests.tla.direct.random_modules import random_module
-from tests.tla.importing import direct_verdict_of, models, result_of, written
+from tests.tla.importing import direct_verdict_of, models, result_of, was_repeated, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
 
@@ -103,10 +103,10 @@ def test_a_run_is_a_shortest_one(section, on_disk):
     assert len(result.trace.steps) == 6
 
 
-def test_a_tie_before_a_checkpoint_keeps_the_symmetry_an_assumption(on_disk):
-    assert not on_disk(TIE, Options(depth=4), directory="early").assumes_view
-    assert on_disk(TIE, Options(depth=7)).assumes_view
-    assert on_disk(TIE, resume=True).assumes_view
+def test_a_tie_before_a_checkpoint_repeats_the_search_without_symmetry(on_disk):
+    assert not was_repeated(on_disk(TIE, Options(depth=4), directory="early"))
+    assert was_repeated(on_disk(TIE, Options(depth=7)))
+    assert was_repeated(on_disk(TIE, resume=True))
 
 
 @pytest.mark.parametrize(
@@ -184,7 +184,7 @@ Inside == Within
 def test_a_tie_in_memory_is_part_of_the_checkpoint(from_memory):
     from_memory(TIE, Options(depth=8), interval=0.0)
     verdict = from_memory(TIE, resume=True)
-    assert verdict.notes[0].startswith("resumed") and verdict.assumes_view
+    assert verdict.notes[0].startswith("resumed") and was_repeated(verdict)
 
 
 def test_an_interrupt_saves_the_search_in_memory(from_memory, tmp_path):

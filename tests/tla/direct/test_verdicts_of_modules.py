@@ -12,7 +12,7 @@ from quorate.tla.errors import Difference, Undefined, Unsupported
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
 
-from tests.tla.importing import direct_verdict_of, result_of, written
+from tests.tla.importing import direct_verdict_of, result_of, was_repeated, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
 
@@ -33,14 +33,17 @@ _COUNTER = "VARIABLE x\nNext == x' = x + 1\nSpec == x = 0 /\\ [][Next]_x /\\ WF_
     [
         ("Cardinality(on) < 4", 4, ""),
         ("FoldSet(LAMBDA n, sum : sum + 1, 0, on) < 4", 4, ""),
+        ('ToString(Cardinality(on)) # ""', 4, ""),
         (r"First \in on \/ on # Node", 6, ""),
         (r"on = {} \/ (CHOOSE n \in on : TRUE) \in on", 4, "SYMMETRY Symmetry"),
         (f"on # {_SECOND} \\/ on # {{}}", 4, "SYMMETRY Symmetry"),
         (r'\A n \in on : ToString(n) # ""', 4, "SYMMETRY Symmetry"),
     ],
 )
-def test_symmetry_is_an_assumption_if_order_or_names_can_matter(invariant, states, assumed, tmp_path):
-    verdict = direct_verdict_of(written(tmp_path, _SETS + invariant))
+def test_only_tlc_assumes_a_symmetry_if_order_or_names_can_matter(invariant, states, assumed, tmp_path):
+    path = written(tmp_path, _SETS + invariant)
+    assert was_repeated(direct_verdict_of(path)) == bool(assumed)
+    verdict = direct_verdict_of(path, replaces_tlc=True)
     assert (result_of(verdict), verdict.view, verdict.assumes_view) == (str(states), assumed, bool(assumed))
 
 

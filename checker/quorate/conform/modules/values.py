@@ -5,11 +5,12 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from decimal import Decimal
 from functools import lru_cache
 
 from quorate.conform.modules.keys import key_as_json
 from quorate.conform.read.events import Json
-from quorate.tla.values import Function, ModelValue, Value, entries, is_same
+from quorate.tla.values import Function, InexactNumber, ModelValue, Value, entries, is_same
 
 
 def describes(logged: Json, value: Value) -> bool:
@@ -19,6 +20,8 @@ def describes(logged: Json, value: Value) -> bool:
             return logged is value
         case int():
             return logged == value and not isinstance(logged, bool)
+        case InexactNumber():
+            return not isinstance(logged, bool) and logged in (json.loads(value.text), Decimal(value.text))
         case str():
             return bool(logged == value)
         case ModelValue(name):

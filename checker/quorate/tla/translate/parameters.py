@@ -222,6 +222,7 @@ class Parameters:
                 return functions.function(
                     ty, key := sets.element_name("key", keys), keys, self._table_lookup(key, value)
                 )
+        assert isinstance(value, frozenset)  # no translation reads JSON
         wholes = [sort for sort in self._model_value_sorts if sort_elements(sort) <= value]
         self.fix(setting for sort in wholes for setting in self._settings_of_sort(sort))
         others = [*map(self.literal, ordered(value.difference(*map(sort_elements, wholes))))]

@@ -20,6 +20,7 @@ from quorate.tla.values import Atom, Function, ModelValue, Value, is_same
 
 _MAX_PERMUTATIONS = 50_000
 _COMMUTATIVE = frozenset({Code.PLUS, Code.TIMES, Code.UNION, Code.INTERSECTION, Code.AND, Code.OR})
+_NUMBERS = frozenset({Code.PLUS, Code.MINUS, Code.TIMES, Code.QUOTIENT, Code.REMAINDER, Code.LENGTH, Code.CARDINALITY})
 _SET_BUILDERS = frozenset({
     Code.NAME, Code.SET, Code.TUPLE, Code.RANGE, Code.SUBSETS, Code.FUNCTIONS, Code.PRODUCT, Code.UNION,
     Code.INTERSECTION, Code.DIFFERENCE, Code.WITH, Code.WITHOUT, Code.APPLY, Code.PLUS, Code.MINUS, *INFINITE,
@@ -51,7 +52,7 @@ class Symmetry:
         return [
             n
             for n in self._operations
-            if n.code in (Code.TO_STRING, Code.TO_JSON)
+            if (n.code in (Code.TO_STRING, Code.TO_JSON) and n.parts[0].code not in _NUMBERS)
             or (n in flags and (NodeFlag.TIE in flags[n] or (NodeFlag.ORDER in flags[n] and not is_commutative(n))))
         ]
 
