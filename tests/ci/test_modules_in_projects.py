@@ -23,7 +23,7 @@ Next == fill < Most /\ fill' = fill + 1
 Dry == fill < Rim
 Low == fill < Rim + 1
 Rising == Dry /\ [][fill' > fill /\ fill < Rim]_fill
-Tied == (CHOOSE word \in {"+", "-"} : TRUE) # ""
+Mixed == <<fill, 1>> # <<"empty", 2>>
 ====
 """
 SAFE = '[[module]]\npath = "tla/Tank.tla"\nlibraries = ["lib"]\ndeadlock = false\n'
@@ -156,10 +156,10 @@ def test_the_cache_depends_on_all_that_is_read(name, text, quorate):
 
 
 def test_a_warning_of_the_search_survives_the_cache(quorate):
-    write("tla/Tank.cfg", configuration(2, "INVARIANT Tied"))
+    write("tla/Tank.cfg", configuration(2, "INVARIANT Mixed"))
     for _ in range(2):
         code, _, err = quorate("ci", "deny-warnings = true\n" + SAFE)
-        assert code == 1 and "Q1108" in err and "Tank.tla:10" in err
+        assert code == 1 and "Q1113" in err and "Tank.tla:10" in err
     assert outcomes(quorate, "ci")[1]["model"] == "passed*"
 
 

@@ -652,7 +652,7 @@ def test_a_tie_with_an_unknown_order_in_any_state_is_reported(late, config, warn
     code, output = quorate(
         "check Lock.tla --jobs 1", replaced(CHOOSING, ("LATE", late)), f"SPECIFICATION Spec {config}"
     )
-    assert (code, output.count("warning[Q1108]")) == (0, warnings), output
+    assert (code, output.count("warning[Q1108]")) == (4 if warnings else 0, warnings), output
 
 
 @pytest.mark.parametrize("condition", ["v # Nil", r"v # Nil \/ x = 70"])
