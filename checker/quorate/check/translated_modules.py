@@ -111,9 +111,7 @@ class TranslatedCheck:
         """Return the verdict of a search of the spec, in the terms of the module."""
 
         def search_with_spec_names(spec: Spec, decl: InstanceDecl) -> Verdict:
-            names = self._import.runs.property_names
-            known = options.known | {in_spec for in_spec, in_module in names.items() if in_module in options.known}
-            verdict = search(spec, decl, replace(options, known=known))
+            verdict = search(spec, decl, self._import.search_options(options))
             return self._watcher.annotate_verdict(verdict) if self._watcher else verdict
 
         return replace(self._import.run_search(search_with_spec_names), instance=self._instance_name)

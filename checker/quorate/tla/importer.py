@@ -13,6 +13,7 @@ from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import LoadedSpec, load_source
 from quorate.language.syntax.added_invariants import with_invariants
 from quorate.search.engine import Unavailable
+from quorate.search.problem import Options
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.tla.comparison import Comparison, TranslationMismatch
@@ -159,6 +160,12 @@ class Import:
             if isinstance(original, Definition) and original.span != self._span_in_module(defined.span):
                 message = f"`{defined.name}` is not the same in the module and in its translation"
                 raise BadModule(message, original.span, "write the expression in TLA+")
+
+    def search_options(self, options: Options) -> Options:
+        """Return the options for a search of the spec, given those for the module."""
+        names = self.runs.property_names
+        known = options.known | {in_spec for in_spec, in_module in names.items() if in_module in options.known}
+        return replace(options, known=known, assumes_premises=not self.runs.translation.has_temporal_assumptions)
 
     def run_search(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
         """Run a search on the spec, and return its verdict about the module. Repeat it if a guess was wrong."""

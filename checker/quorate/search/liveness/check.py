@@ -36,7 +36,7 @@ from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.liveness.queries import FairRuns, FoundRun, GraphUnfinished, RunQuery, RunsOf, UndefinedFormula
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.results import LivenessResults, liveness_result, result_of_error, undecided_result
-from quorate.search.liveness.vacuity import dead_end_note, missing_run_reason, vacuity_reason
+from quorate.search.liveness.vacuity import NO_FAIR_RUN, dead_end_note, missing_run_reason, vacuity_reason
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.forecast import command_line
@@ -320,11 +320,12 @@ class _PropertyChecker:
         if stopped and not self.over_approx.has_headroom(property_.name, self.runs.states):
             used_up = self.diagnosis.find_used_up(self.property_, stopped[1])
             return undecided_result(property_, note_text(describe_used_up(used_up, self.confirmation.command)))
-        if why := missing_run_reason(self.runs, self.confirmation.steps.interpreter.spec, property_):
+        why = missing_run_reason(self.runs, self.confirmation.steps.interpreter.spec, property_)
+        if why and not (self.options.assumes_premises and why == NO_FAIR_RUN):
             if not self.has_all_runs_itself() and (bound := self.diagnosis.find_vacuous(property_, self.runs)):
                 why = note_text(why, describe_obstacle([property_.name], bound, self.confirmation.command))
             return undecided_result(property_, why)
-        vacuous = vacuity_reason(self.runs, property_)
+        vacuous = vacuity_reason(self.runs, property_) or (why and f"vacuous: {why}")
         if not vacuous and (hidden := dead_end_note(self.runs, self.confirmation.steps.interpreter, property_)):
             self.notes.append(hidden)
         return self.vacuous_result(vacuous) if vacuous else _holding_result(property_, "", all_runs=all_runs)

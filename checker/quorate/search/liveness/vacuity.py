@@ -12,6 +12,8 @@ from quorate.search.liveness.advice import step_name
 from quorate.search.liveness.queries import FairRuns, RunQuery
 from quorate.verdict.notes import Note, NoteKind, note_text
 
+NO_FAIR_RUN = "no fair run satisfies the assumptions"
+
 _MAX_STEPS = 12  # that a note names
 
 
@@ -47,7 +49,7 @@ def missing_run_reason(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) ->
     both = [name for name in property_.excluded if name in fair]
     others = tuple(name for name in property_.excluded if name not in fair)
     if not both or not _has_fair_run(runs, replace(property_, excluded=others)):
-        return "no fair run satisfies the assumptions"
+        return NO_FAIR_RUN
     lines = " with ".join(f"`assuming no {name}`" for name in both)
     fact = f"{lines} contradicts the fairness of the same steps, so no run is left to check"
     return note_text(Note(NoteKind.ASSUMPTION, fact, "remove one of them"))
