@@ -1,6 +1,7 @@
 """The reports of a command that has ended early. Without them, a program would read nothing, or an earlier success.
 
-The command line may be wrong, so its words are searched for the options, and no file but a report is replaced.
+The command line may be wrong, so its words are searched for the options, and only a report of the same format is
+replaced.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from quorate.cli.app import quorate
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import written_reports
-from quorate.cli.output.replacing import is_same_file, reserve_report
+from quorate.cli.output.replacing import REPORTS, is_same_file, require_replaceable
 from quorate.cli.output.report_files import STDOUT, Formats, JsonCommand, report_of, with_json_values
 from quorate.report.results import Report, invalid_result
 from quorate.source import Diagnostic, SpecError
@@ -42,7 +43,7 @@ def write_missing_reports(arguments: Sequence[str], code: Exit, diagnostics: Seq
         with suppress(SpecError, OSError):  # the first error is the one to report
             if target not in written_reports and _may_write(name, target):
                 if target != STDOUT:
-                    reserve_report(target, name)
+                    require_replaceable(target, REPORTS[name])
                 Formats(((name, target),), brief=is_brief).write(Console(), report)
 
 

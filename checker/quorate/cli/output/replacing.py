@@ -27,12 +27,14 @@ REPORTS = {
         rb'(// [^\n]*\n)+digraph [^\n]*\n  node \[shape=box, style="rounded,filled", fillcolor="#ffffff"'
         rb"|digraph [^\n]*\n  rankdir=TB; node \[shape=box, fontname=Helvetica\];"
     ),
-    "dump": rb'(?!\{"trace":1[,}]|[^\n]*"type":"invoke")\{("[\w.]+":\S|\}\n)',
     "tlc": rb'State 1:|strict digraph DiskGraph|\{\s*("vars":\s*\[[^]]*\],\s*)?"counterexample"',
 }
-"""The beginnings of reports, by format. A dump has JSON without spaces, and is not a trace or a history."""
+"""The beginnings of reports, by format."""
 
-ANY_REPORT = b"|".join(beginning for name, beginning in REPORTS.items() if name != "dump")
+ANY_REPORT = b"|".join(REPORTS.values())
+
+REPORT_OR_STATES = ANY_REPORT + rb'|(?!\{"trace":1[,}]|[^\n]*"type":"invoke")\{("[\w.]+":\S|\}\n)'
+"""Also the JSON without spaces that `--dump` writes, unless it begins a trace or a history."""
 
 EXPORT = rb"(-+ MODULE \w+ -+\r?\n)?\\\* \S+, written by `quorate export"
 """The beginning of an exported module or configuration."""
@@ -62,9 +64,9 @@ def protect_inputs() -> Iterator[None]:
         _reserved.clear()
 
 
-def reserve_report(target: str, format_: str) -> None:
+def reserve_report(target: str, earlier: bytes = ANY_REPORT) -> None:
     """Like `require_replaceable`, before the work begins. From now on, reading the file is an error."""
-    require_replaceable(target, REPORTS[format_])
+    require_replaceable(target, earlier)
     if not is_stream(target):
         _reserved.add(target)
 
@@ -81,7 +83,7 @@ def require_replaceable(target: str, earlier: bytes) -> None:
     if any(is_same_file(target, name) for name in _inputs):
         raise _input_error(target)
     if os.path.isfile(target) and os.path.getsize(target) and not begins_like(target, earlier):
-        what, other = ("export", "directory with `--out`") if is_export else ("report in this format", "file")
+        what, other = ("export", "directory with `--out`") if is_export else ("report", "file")
         message = f"`{target}` is not replaced, because it is not an earlier {what}"
         raise usage_error("Q0725", message, f"name another {other}, or delete this file if you do not need it")
 

@@ -17,7 +17,7 @@ from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
 from quorate.cli.output.help_layout import GroupedCommand
 from quorate.cli.output.output_files import make_directory, save_document, save_report, save_text
-from quorate.cli.output.replacing import reserve_report
+from quorate.cli.output.replacing import ANY_REPORT, REPORT_OR_STATES, reserve_report
 from quorate.report.results import Report, Result
 from quorate.source import Diagnostic
 from quorate.support.cache_directory import work_tree
@@ -39,9 +39,6 @@ _TEXT_FORMATS = {
     "html": "quorate.report.html.page",
 }
 """Formats with one text for the whole report: the name of the option, and the module with a function of that name."""
-
-_FORMAT_OF_OPTION = {"out": "json", "graph": "html", "dot": "graph", "proof-graph": "graph"}
-"""The options for output files that are not named after their format."""
 
 _DIRECTORY_OPTIONS = ("itf",)
 """Options that may name a directory."""
@@ -165,8 +162,7 @@ def check_output_file(_: click.Context, parameter: click.Parameter, value: str |
     """Checks that an output file can be written, and replaces no file of the user."""
     if value is None:
         return value
-    name = parameter.opts[-1].removeprefix("--")
-    reserve_report(value, _FORMAT_OF_OPTION.get(name, name))
+    reserve_report(value, REPORT_OR_STATES if parameter.name == "dump" else ANY_REPORT)
     path = Path(value)
     if parameter.name in _DIRECTORY_OPTIONS and path.suffix != ".json":
         return value
