@@ -67,8 +67,13 @@ def start(
 def _postpone_interrupts() -> Iterator[None]:
     """A block at whose end Ctrl-C and SIGTERM are handled. An interrupt within `Popen` would lose the new process."""
     arrived: list[int] = []
+
+    def raise_arrived() -> None:
+        for number in arrived:
+            signal.raise_signal(number)
+
     with ExitStack() as restore:
-        restore.callback(lambda: [signal.raise_signal(number) for number in arrived])
+        restore.callback(raise_arrived)
         for number in (signal.SIGINT, signal.SIGTERM) if threading.current_thread() is threading.main_thread() else ():
             if callable(handler := signal.getsignal(number)):
                 restore.callback(signal.signal, number, handler)
