@@ -202,7 +202,9 @@ SEVERAL_HEADERS = {
 @pytest.mark.parametrize("name", SEVERAL_HEADERS)
 def test_what_a_reader_leaves_out_is_named(name, tmp_path):
     named, *logs = SEVERAL_HEADERS[name]
-    found = unchecked(check(tmp_path, spec_of(PINGS.format("lossy, reordering")), *logs))
+    answer = check(tmp_path, spec_of(PINGS.format("lossy, reordering")), *logs)
+    found = answer.reason if named == "an event inside" else unchecked(answer)
+    assert (answer.answer is YES) == (named != "an event inside")
     assert found.startswith(named) and bool(found) == bool(named)
 
 

@@ -42,7 +42,7 @@ class UncheckedLines:
         """The reasons why the log may have an event that was not read."""
         for (what, file), lines in self._lines.items():
             if what in (WRAPPED_EVENT, REPEATED_KEY) or (what == NOT_TEXT and not self.is_last(file, min(lines))):
-                yield f"{what} can hide a deviation ({_format_line_ranges(lines)} of {file}); repair the log"
+                yield f"{what} can hide a deviation ({_format_line_ranges(lines)} of {file}); correct or delete it"
 
     def checks_not_done(self) -> Iterator[CheckNotDone]:
         for (what, file), lines in self._lines.items():
