@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import os
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Generator
+from contextlib import AbstractContextManager, nullcontext
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -70,6 +71,28 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
 
         return SpecFile.from_parent(parent, path=file_path)
     return None
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, Any, Any]:
+    with _distrust_checkout(collector):
+        return (yield)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, Any, Any]:
+    with _distrust_checkout(item):
+        return (yield)
+
+
+def _distrust_checkout(node: pytest.Collector | pytest.Item) -> AbstractContextManager[None]:
+    """A block for the work of one node. Tests in Python keep the rules of the API."""
+    if type(node).__module__ != "quorate.pytest_items":
+        return nullcontext()
+    from quorate.support.checkout import distrust
+
+    here = node.config.invocation_params.dir
+    return distrust([here, *(here / argument.partition("::")[0] for argument in node.config.args)])
 
 
 @pytest.fixture(scope="session")

@@ -9,6 +9,7 @@ from functools import reduce
 from pathlib import Path
 
 from quorate.source import has_spec_suffix, is_configuration, is_module
+from quorate.support.checkout import why_forbidden
 
 _WINDOW, _BASE, _END = 100, 37, 0xFFFF
 
@@ -19,6 +20,8 @@ def line_hashes(file: str) -> list[str]:
     It is a polynomial hash of the next 100 units of UTF-16 besides blanks, and the number of that hash in the file.
     """
     if not (has_spec_suffix(file) or is_module(file) or is_configuration(file)) or not os.path.isfile(file):
+        return []
+    if why_forbidden(file):
         return []
     try:
         text = re.sub("[ \t]", "", Path(file).read_text(encoding="utf-8", errors="replace"))
