@@ -39,8 +39,8 @@ from quorate.verdict.words import Word
 VERDICT_TEST = "verdict"
 """The name of the test for an instance or proof as a whole."""
 
-_LEFT_OUT = ("Q0804", "Q0815")
-"""The warnings that a spec has no instance, and that a refinement does not inherit a liveness property."""
+_NO_INSTANCE = "Q0804"
+"""The warning that a spec has no instance."""
 
 # --- one session ------------------------------------------------------------------------------------
 
@@ -153,11 +153,11 @@ class SpecFile(_File):
             yield InstanceTests.from_parent(
                 self, name=job.name, settings=settings, job=job, cases=_test_lines(spec, job)
             )
-        if warnings := [each for each in planned.warnings if each.code in _LEFT_OUT]:
+        if warnings := [each for each in planned.warnings if each.code == _NO_INSTANCE]:
             text = "\n".join(each.render() for each in warnings)
             yield LeftOutWarning.from_parent(self, name="warnings", text=text, fails=settings.deny_warnings)
         for gap in planned.gaps:
-            text = f"{gap.name} is {gap.message}"
+            text = f"{path if gap.outcome is Outcome.NOTHING else gap.name} is {gap.message}"
             yield LeftOutWarning.from_parent(self, name=gap.name, text=text, fails=is_failure(gap))
 
 

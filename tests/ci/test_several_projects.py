@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 
-from tests.ci.projects import Project, good, unlisted
+from tests.ci.projects import PROVED, Project, good, unlisted
 from tests.entry_points import exit_code, run_through, write_project
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
@@ -147,6 +147,25 @@ def test_a_spec_without_text_or_target_is_an_error(root):
     Path("empty.quorate").unlink()
     Path("moved.spec").symlink_to("gone.spec")
     assert run(["ci", "--jobs=1"]) == 2
+
+
+def test_a_spec_without_an_instance_must_be_used_or_skipped(root):
+    write_project(root, {"good.spec": good(2), "base.spec": good(3).partition("instance")[0]})
+    assert codes() == (5, 1)
+    write_project(root, {"quorate.toml": 'skip = ["base.spec"]'})
+    assert codes() == (0, 0)
+    write_project(
+        root, {"quorate.toml": "", "user.spec": "spec User extends base\ninstance only\n    expect states 4\n"}
+    )
+    assert codes("base.spec", "good.spec") == (0, 0)
+
+
+def test_liveness_that_a_proof_leaves_to_no_instance_fails_the_build(root):
+    write_project(
+        root,
+        {"a.spec": PROVED.partition("instance")[0] + "liveness Never\n    forall n in Node: eventually token != n\n"},
+    )
+    assert codes() == (4, 1)
 
 
 RESTARTS = """\

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import resource
 import shutil
 import subprocess
 import sys
@@ -12,6 +13,7 @@ from quorate.native.compiler.program import generate
 from quorate.reduction.native import engine, library
 from quorate.reduction.split import split
 from quorate.search.problem import Options
+from quorate.support.nesting import large_stack
 
 from tests.reduction.native.test_reduced_search import ELECTION, problem_of
 
@@ -84,3 +86,40 @@ def test_a_state_can_be_larger_than_the_default_stack_of_a_thread(command, tmp_p
     words = [sys.executable, "-c", WITH_SMALL_STACKS, *command.split(), "-q", "--jobs", "2", "disk.spec"]
     ran = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True)
     assert (ran.returncode, "NotFull" in ran.stdout) == (1, True), ran.stderr
+
+
+RELEASES_A_PAGE = """
+#include "model_thread.h"
+#include <unistd.h>
+int main(void)
+{
+    size_t page = (size_t)getpagesize();
+    char *pages = mmap(NULL, 3 * page, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    memset(pages, 1, 3 * page);
+    release_pages(pages + page, page);
+    return !(pages[page - 1] == 1 && pages[page]++ == 0 && pages[2 * page] == 1);
+}
+"""
+
+
+@pytest.mark.compiler
+def test_a_page_that_is_released_as_on_macos_is_empty_and_usable(tmp_path):
+    (tmp_path / "main.c").write_text(RELEASES_A_PAGE)
+    subprocess.run(["cc", "-DREMAPS_PAGES", f"-I{build.SOURCES}", "main.c", "-o", "main"], cwd=tmp_path, check=True)
+    assert subprocess.run([tmp_path / "main"]).returncode == 0
+
+
+@pytest.mark.parametrize("is_refused", [False, True])
+def test_macos_allows_as_many_nested_calls_as_linux_unless_that_is_unsafe(is_refused, monkeypatch):
+    def refuse(*_):
+        raise ValueError("not allowed to raise maximum limit")
+
+    with large_stack():
+        on_linux = sys.getrecursionlimit()
+    usual = sys.getrecursionlimit()
+    monkeypatch.setattr(sys, "platform", "darwin")
+    if is_refused:
+        monkeypatch.setattr(resource, "getrlimit", lambda _: (8 << 20, 64 << 20))
+        monkeypatch.setattr(resource, "setrlimit", refuse)
+    with large_stack():
+        assert sys.getrecursionlimit() == (usual if is_refused and sys.version_info < (3, 12) else on_linux)

@@ -10,7 +10,7 @@ import pytest
 from quorate.cli.exit_codes import Exit
 from quorate.report.results import Result
 from quorate.source import Severity
-from quorate.verdict import Outcome, RecordValue, ShownValue, Trace, Verdict
+from quorate.verdict import Outcome, RecordValue, ShownValue, Step, Trace, Verdict
 
 SCHEMA = json.loads((Path(__file__).parents[2] / "docs" / "verdict.schema.json").read_text())
 DEFINED = SCHEMA["$defs"]
@@ -43,7 +43,7 @@ def described(hint, schema, above=()):
         yield path, [member.name.lower() for member in hint], schema.get("enum", ())
     elif dataclasses.is_dataclass(hint):
         names, hints = [field.name for field in dataclasses.fields(hint)], typing.get_type_hints(hint)
-        names = [name for name in names if (hint, name) != (Trace, "origin")]  # files do not store it
+        names = [name for name in names if (hint, name) not in ((Trace, "origin"), (Step, "extent"))]  # not stored
         names += ["model_values"] * (hint is Verdict)  # it follows from the values
         yield path, names, schema["properties"]
         for name in (name for name in names if name in schema["properties"] and name in hints and name != "states"):

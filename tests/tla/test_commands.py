@@ -677,5 +677,5 @@ def test_an_import_takes_one_configuration(quorate):
 def test_ci_names_the_modules_that_it_leaves_out(quorate):
     Path("Base.tla").touch()
     Path("quorate.toml").touch()
-    output = quorate("ci")[1]
-    assert "lists them: Lock.tla;" in output and "Base" not in output
+    code, output = quorate("ci")
+    assert code == 2 and "`Lock.cfg` is not checked" in output and "Base" not in output

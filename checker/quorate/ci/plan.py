@@ -34,7 +34,7 @@ class JobPlan:
     """The jobs of all files in order, the results of files that cannot be read, and the warnings of the others.
 
     `names` has the names of all jobs, also of specs that did not change. It is None if a spec has errors that the
-    results show. `gaps` has a result for each liveness property that no job is about.
+    results show. `gaps` has a result for each spec or liveness property that no job is about.
     """
 
     jobs: tuple[Job, ...] = ()
@@ -61,7 +61,7 @@ def find_specs(settings: ProjectSettings, paths: Iterable[str]) -> tuple[str, ..
 
 
 def plan_specs(
-    settings: ProjectSettings, files: Iterable[str], cache: VerdictCache, changed: frozenset[Path] | None = None
+    settings: ProjectSettings, files: Sequence[str], cache: VerdictCache, changed: frozenset[Path] | None = None
 ) -> JobPlan:
     """Return the plan with all jobs of the files.
 
@@ -92,8 +92,22 @@ def plan_specs(
             continue
         warnings += outline.warnings
         jobs += file_jobs
+        if not (file_jobs or settings.skips(file) or _is_used_by_another(settings, file, files, cache)):
+            why = "not checked: add an instance, or put the file into `skip`"
+            gaps.append(Result(file, "instance", "file", Outcome.NOTHING, message=why))
         gaps += _liveness_gaps(settings, file, outline, [job for job in file_jobs if not job.skipped])
     return JobPlan(tuple(jobs), tuple(refused), tuple(warnings), None if refused else frozenset(names), tuple(gaps))
+
+
+def _is_used_by_another(settings: ProjectSettings, file: str, files: Sequence[str], cache: VerdictCache) -> bool:
+    """Return whether a spec is a source of another, among these files or in the project."""
+    own = os.path.realpath(file)
+    for other in (*files, *specs_at(filter(os.path.exists, (settings.root / path for path in settings.paths)))):
+        with suppress(SpecError):
+            sources = {os.path.realpath(name) for name, _ in outline_of(other, cache).sources}
+            if os.path.realpath(other) != own and own in sources:
+                return True
+    return False
 
 
 def _may_be_base(path: Path) -> bool:
@@ -141,12 +155,12 @@ def _jobs_of_spec(settings: ProjectSettings, file: str, outline: Outline, cache:
 def _liveness_gaps(settings: ProjectSettings, file: str, outline: Outline, jobs: Sequence[Job]) -> Iterator[Result]:
     """Yield a result for each liveness property that none of these jobs proves or checks.
 
-    With `deny-warnings`, it is a failure if a proof has left the property to the instances.
+    It is a failure if a proof has left the property to the instances, and there is none or warnings are denied.
     """
     for p in outline.liveness if jobs else ():
         if not any(job.name in p.instances if job.kind == "instance" else p.name not in job.left_out for job in jobs):
             why = "`skip` excludes each instance that checks it" if p.instances else "no instance checks it"
-            fails = settings.deny_warnings and any(job.left_out for job in jobs)
+            fails = (settings.deny_warnings or not outline.instances) and any(job.left_out for job in jobs)
             outcome = Outcome.WEAK if fails else Outcome.SKIPPED
             yield Result(file, p.name, "file", outcome, message=f"neither proved nor checked: {why}", place=p.place)
 

@@ -194,10 +194,11 @@ class Projects:
                 yield invalid_result([_unlisted_error(config, project.settings)], config), project
 
     def skippable(self, project: Project) -> list[str]:
-        """Return the files without a job that the `skip` of a project can be meant for."""
+        """Return the files that the `skip` of a project can be meant for, even if they have no job."""
+        specs = [file for file, owner in self.specs if owner is project]
         configs = [config for config, owner in self._configurations if owner is project]
         inner = (file for place, owner in self.places if owner is project for file in files_in(place))
-        return [*configs, *map(_module_of, configs), *(str(file) for file in inner if file.name in FILES)]
+        return [*specs, *configs, *map(_module_of, configs), *(str(file) for file in inner if file.name in FILES)]
 
 
 def _model_directories(project: Project) -> list[Path]:
