@@ -130,12 +130,6 @@ def _read_diagnostic(data: Mapping[str, Any], read_source: Callable[[str], Sourc
     span = None
     if place := data["place"]:
         with suppress(SpecError):  # a module of the library has no file
-            source, line, end_line = read_source(os.path.abspath(place["file"])), place["line"], place["end_line"]
-            start = _column_in_text(source.line(line), place["column"])
-            span = Span(source, line, start, end_line, _column_in_text(source.line(end_line), place["end_column"]))
+            source = read_source(os.path.abspath(place["file"]))
+            span = Span(source, place["line"], place["column"], place["end_line"], place["end_column"])
     return Diagnostic(data["code"], data["message"], span, data["hint"], severity=Severity(data["severity"]))
-
-
-def _column_in_text(line: str, column: int) -> int:
-    """Convert a column of TLA+, which has a tab stop every eight columns, to one that counts characters."""
-    return next((n for n in range(len(line)) if len(line[:n].expandtabs(8)) >= column - 1), len(line)) + 1

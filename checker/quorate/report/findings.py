@@ -238,7 +238,7 @@ def _outcome_finding(result: Result) -> Finding:
 
 
 def _diagnostic_finding(diagnostic: Diagnostic, file: str) -> Finding:
-    span = diagnostic.span
+    span = diagnostic.span and diagnostic.span.as_written
     place = None if span is None else Place(span.source.name, span.line, span.column, span.source.line(span.line))
     if span is not None and not is_option(name := (span.source.host or span.source).name):
         file = name

@@ -236,7 +236,7 @@ def test_a_constant_with_a_longer_name_is_not_the_default_value(quorate):
 def test_ci_follows_an_instance_in_an_untranslated_algorithm(quorate):
     algorithm = replaced(ALGORITHM, ("begin", "define H == INSTANCE L end define; begin"), ("7", "H!Step"))
     write_model(f"{algorithm}Inv == x < 2", L="Step == 1")
-    Path("quorate.toml").write_text('[[module]]\npath = "M.tla"\n')
+    Path("quorate.toml").write_text('skip = ["Seats.cfg"]\n[[module]]\npath = "M.tla"\n')
     assert quorate("ci")[0] == 0
     edit(("1", "5"), file="L.tla")
     code, output = quorate("ci")
@@ -410,6 +410,6 @@ def test_an_endless_algorithm_gets_no_warning_about_its_end(quorate):
     algorithm = "--algorithm Loop { variable x = 0; { a: x := 1 - x; goto a } }"
     Path("Loop.tla").write_text(f"---- MODULE Loop ----\nEXTENDS Integers\n(* {algorithm} *)\nBit == x < 2\n====")
     Path("Loop.cfg").write_text("SPECIFICATION Spec INVARIANT Bit")
-    Path("quorate.toml").write_text('deny-warnings = true\n[[module]]\npath = "Loop.tla"\n')
+    Path("quorate.toml").write_text('deny-warnings = true\nskip = ["Seats.cfg"]\n[[module]]\npath = "Loop.tla"\n')
     code, output = quorate("ci --jobs 1")
     assert code == 0 and "holds" in output and "never taken" not in output
