@@ -143,3 +143,9 @@ def test_a_configuration_without_the_mark_is_an_export_only_beside_one(capsys: p
     configuration.write_text(unmarked)
     module.unlink()
     assert_refused("export lamp.spec", capsys)
+
+
+def test_a_dump_keeps_json_lines_that_are_about_other_variables(capsys: pytest.CaptureFixture[str]) -> None:
+    Path("orders.jsonl").write_text('{"order":7}\n')
+    assert run(["check", "lamp.spec", "--dump", "orders.jsonl"]) == 2 and "Q0725" in capsys.readouterr().err
+    assert Path("orders.jsonl").read_text() == '{"order":7}\n'

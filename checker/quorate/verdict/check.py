@@ -188,7 +188,7 @@ class Verdict:
 
     def larger_run(self, result: PropertyResult) -> LargerRun | None:
         """The run of the `look`, if it is that of this result."""
-        run = self.look and self.look.run
+        run = self.look.run if self.look else None
         return run if run is not None and run.violation == result else None
 
     def sizes_of(self, result: PropertyResult) -> tuple[tuple[str, str], ...]:

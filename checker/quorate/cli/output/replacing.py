@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -34,7 +34,9 @@ REPORTS = {
 ANY_REPORT = b"|".join(REPORTS.values())
 
 REPORT_OR_STATES = ANY_REPORT + rb'|(?!\{"trace":1[,}]|[^\n]*"type":"invoke")\{("[\w.]+":\S|\}\n)'
-"""Also the JSON without spaces that `--dump` writes, unless it begins a trace or a history."""
+"""Also the JSON without spaces that `--dump` writes, unless it begins a trace or a history.
+
+This is all that is known before the search; see `report_or_states_of`."""
 
 EXPORT = rb"(-+ MODULE \w+ -+\r?\n)?\\\* \S+, written by `quorate export"
 """The beginning of an exported module or configuration."""
@@ -62,6 +64,11 @@ def protect_inputs() -> Iterator[None]:
         files.observers.remove(_note_input)
         _inputs.clear()
         _reserved.clear()
+
+
+def report_or_states_of(variables: Iterable[str]) -> bytes:
+    """The beginning of a report, or of a dump with one of these variables. Other JSON may be a log of the user."""
+    return b"|".join([ANY_REPORT, rb"\{\}\n", *(re.escape(f'{{"{name}":'.encode()) for name in variables)])
 
 
 def reserve_report(target: str, earlier: bytes = ANY_REPORT) -> None:

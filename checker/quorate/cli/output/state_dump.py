@@ -7,14 +7,14 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from functools import cache, lru_cache
-from itertools import islice
+from itertools import chain, islice
 from operator import call
 from typing import TYPE_CHECKING
 
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_pieces
 from quorate.cli.output.progress import ProgressLine
-from quorate.cli.output.replacing import REPORT_OR_STATES
+from quorate.cli.output.replacing import report_or_states_of
 from quorate.cli.output.report_files import STDOUT
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
@@ -94,7 +94,9 @@ def write_dump(verdict: Verdict, states: Dump | None, target: str, console: Cons
                 if line.is_due(elapsed := line.clock.seconds):
                     line.show(f"{done:,} of {states.answer.states:,} states", elapsed)
 
-            save_pieces((f"{piece}\n".encode() for piece in _line_batches(states, progress)), target, REPORT_OR_STATES)
+            first = next(states.lines, "{}")
+            batches = _line_batches(replace(states, lines=chain([first], states.lines)), progress)
+            save_pieces((f"{piece}\n".encode() for piece in batches), target, report_or_states_of(json.loads(first)))
     gaps = list(_incompleteness_warnings(states.answer, verdict))
     where, whole = "stdout" if target == STDOUT else target, "" if gaps else ": all that this instance reaches"
     console.note(f"wrote {count(states.answer.states, 'state')} to {where}{whole}")
