@@ -167,16 +167,19 @@ class ModuleProof:
             return narrow
         with suppress(SpecError, Stopped):
             narrow = attempt(self.with_configured_sets(), replace(options, explore=0.0))
-            if narrow.cut == "interrupted" or is_safety_proved(narrow):
+            if narrow.cut == "interrupted":
                 return narrow
+            if is_safety_proved(narrow):
+                may_be_undefined = any(o.kind == "defined" and o.status is not Status.HOLDS for o in wide.obligations)
+                return (self._find_refutation(options) if may_be_undefined else None) or narrow
         return wide
 
     def _find_refutation(self, options: ProofOptions) -> Verdict | None:
-        """Hunt for a run that violates a property of safety, and return its verdict if the module confirms it."""
+        """Hunt for a run that violates safety or is undefined, and return its verdict if the module confirms it."""
         names = [claim.name for claim in self.spec.properties if claim.kind in ("invariant", "step")]
         with suppress(SpecError, Stopped), self.errors_in_module():
             searches = ShortSearches(self.spec, options.seed, options.jobs, None)
-            if found := find_refutation(searches, names, options.total.sub_budget(MAX_HUNT_SECONDS)):
+            if found := find_refutation(searches, names, options.total.sub_budget(MAX_HUNT_SECONDS), or_undefined=True):
                 verdict = self.run_prover(self.spec, options, lambda *_: found, has_liveness=False)
                 return verdict if is_refuted(verdict) else None
         return None

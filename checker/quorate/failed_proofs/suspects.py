@@ -19,6 +19,7 @@ from quorate.search.progress import OnProgress
 from quorate.search.reporting.forecast import command_line
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.verdict import Assurance, ObligationResult, ProofGraph, PropertyResult, Status, Verdict
+from quorate.verdict.check import ERROR_NAMES
 from quorate.verdict.notes import Note, NoteKind, note_text
 from quorate.verdict.proof import SpuriousRun
 
@@ -120,20 +121,27 @@ def _merge_refutation(proof: Verdict, hunted: Verdict | None) -> Verdict:
 
 
 def find_refutation(
-    searches: ShortSearches, names: Collection[str], budget: Budget, *, has_false_lemma: bool = False
+    searches: ShortSearches,
+    names: Collection[str],
+    budget: Budget,
+    *,
+    has_false_lemma: bool = False,
+    or_undefined: bool = False,
 ) -> Verdict | None:
     """Return a verdict of the prover with a run that violates one of these properties, if the hunt finds one in time.
 
-    It hunts in the largest instance, and then in the first one with ever more elements. Raises KeyboardInterrupt.
+    It hunts in the largest instance, and then in the first one with ever more elements. With `or_undefined`, a false
+    assertion or an undefined operation counts too. Raises KeyboardInterrupt.
     """
 
     def within(declared: ir.InstanceDecl, decl: ir.InstanceDecl, rounds: int = ROUNDS) -> Verdict | None:
         verdict = searches.find_violation(decl, budget, rounds)
         return verdict and _as_prover_verdict(
-            searches, verdict, names, tuple(_refutation_notes(searches.spec, declared, decl))
+            searches, verdict, wanted, tuple(_refutation_notes(searches.spec, declared, decl))
         )
 
-    if not names or not (usable := searches.usable_instances(names)):
+    wanted = (*names, ERROR_NAMES["undefined"]) if or_undefined else names
+    if not wanted or not (usable := searches.usable_instances(names)):
         return None
     largest, first = max(usable, key=lambda decl: sum(size for _, size in decl.sizes)), usable[0]
     if verdict := within(largest, largest):
@@ -156,6 +164,7 @@ def _as_prover_verdict(
         violated.get(p.name) or PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span))
         for p in searches.spec.provable_claims
     )
+    properties += tuple(p for p in violated.values() if p.is_error)
     return Verdict(
         verdict.spec,
         verdict.instance,
