@@ -219,7 +219,8 @@ def test_ci_looks_unless_that_is_turned_off_and_a_baseline_excuses_the_run(comma
     code, printed = command(BOOTS, "ci")
     assert code == 0 and "known violation" in printed and "`baseline`" not in printed
     assert command(replaced(BOOTS, ("instance", "invariant New\n    Server.boots != 2\ninstance")), "ci")[0] == 1
-    assert "`baseline`" in command(CORRECT, "ci")[1]
+    Path("quorate.toml").write_text('deny-warnings = true\nbaseline = ["a.spec:small:FewBoots"]\n')
+    assert "`baseline`" not in command(BOOTS, "ci")[1] and "`baseline`" in command(CORRECT, "ci")[1]
 
 
 # --- no false alarms --------------------------------------------------------------------------------
@@ -334,5 +335,16 @@ def test_only_grow_lengthens_an_order_whose_end_a_step_sees_and_it_names_the_way
     assert "`assume size(Epoch) == 2`" in " ".join(quorate.loads(text).check(grow=600).look.run.notes)
 
 
-def test_an_instance_with_an_expected_violation_gets_no_look():
-    assert look_of(replaced(BOOTS, ("boots < 3", "boots < 1")) + "    expect violated FewBoots\n") is None
+@pytest.mark.every_commit
+def test_an_expected_violation_hides_no_run_of_another_property():
+    text = replaced(BOOTS, ("instance", "invariant NoBoot\n    Server.boots < 1\ninstance"))
+    verdict = quorate.loads(text + "    expect violated NoBoot\n").check(look=True)
+    assert [each.name for each in verdict.failures] == ["FewBoots"]
+
+
+@pytest.mark.slow
+@pytest.mark.every_commit
+def test_a_known_violation_hides_no_run_of_another_property(command):
+    Path("quorate.toml").write_text('baseline = ["a.spec:small:NoBoot"]\n')
+    code, printed = command(replaced(BOOTS, ("instance", "invariant NoBoot\n    Server.boots < 1\ninstance")), "ci")
+    assert code == 1 and "FewBoots is violated" in printed

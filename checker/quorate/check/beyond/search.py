@@ -23,7 +23,7 @@ from quorate.support.budget import STOPS, Budget, Stopped, cause_of, stop_for
 from quorate.support.resource_limits import strict_guard
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict import Assurance, Cut, Outcome, PropertyResult, Verdict
-from quorate.verdict.check import LargerRun, Look, Trial
+from quorate.verdict.check import LargerRun, Look, Trial, outcome
 
 LOOK_TIMEOUT_SECONDS = 10.0
 """The seconds after which a part of a short look is given up, if its work was counted far too low."""
@@ -33,9 +33,10 @@ _ROUNDS, _FAIR_ROUNDS, _STEPS = 16, 12, 4_000  # of a short hunt; the steps are 
 _FEW_STATES = 100  # an instance with more is seldom small enough for the interpreter if its bounds are higher
 
 
-def can_look_beyond(verdict: Verdict) -> bool:
-    """Whether the whole instance was searched, and has no violation, not even an expected one."""
-    return verdict.outcome is Outcome.PASSED and verdict.assurance is Assurance.EXHAUSTIVE and not verdict.violations
+def can_look_beyond(verdict: Verdict, known: Collection[str]) -> bool:
+    """Whether the whole instance was searched, and each of its violations is expected or `known`."""
+    is_complete = verdict.assurance is Assurance.EXHAUSTIVE or verdict.error_free is Assurance.EXHAUSTIVE
+    return is_complete and outcome(verdict, known) in (Outcome.PASSED, Outcome.KNOWN)
 
 
 @contextmanager
@@ -82,7 +83,7 @@ class SearchBeyond:
 
     def add_short_look(self, verdict: Verdict, progress: OnProgress = None) -> Verdict:
         """Return the verdict with a short look, unless there is nothing to look for."""
-        if can_look_beyond(verdict):
+        if can_look_beyond(verdict, self.options.known):
             with self._short_budget() as budget:
                 self._run_short_look(verdict, budget, stage_progress(progress, _STAGE))
                 self._look_for_known(verdict, budget, stage_progress(progress, _STAGE))
@@ -90,7 +91,7 @@ class SearchBeyond:
 
     def search_larger_instances(self, verdict: Verdict, seconds: float, progress: OnProgress = None) -> Verdict:
         """Return the verdict of a larger instance with a violation, or else this one with what was tried."""
-        if not can_look_beyond(verdict):
+        if not can_look_beyond(verdict, self.options.known):
             return self._add_result(verdict)
         budget = Budget(seconds, self.options.budget.memory)
         self._notes += (f"{name} was left out, because {why}" for name, why in self._left_out.items())
@@ -193,7 +194,7 @@ class SearchBeyond:
 
     def _look_for_known(self, verdict: Verdict, budget: Budget, progress: OnProgress) -> None:
         """Look again as if no violation were known, so that the report shows what a baseline excuses."""
-        if self.options.known and self._run is None:
+        if self.options.known and self._run is None and not verdict.failures:
             plain = SearchBeyond(self.spec, self.decl, replace(self.options, known=frozenset()))
             plain._run_short_look(verdict, budget, progress)
             self._run = plain._run
