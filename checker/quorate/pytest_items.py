@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from quorate.ci.checked import JobVerdict
+from quorate.ci.git_changes import is_affected
 from quorate.ci.job_results import is_failure, job_result
 from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import plan_models
@@ -52,6 +53,7 @@ class SharedResults:
         here = config.invocation_params.dir
         self._start = here if here.is_relative_to(config.rootpath) else config.rootpath
         paths = [shown_path(here / argument.partition("::")[0]) for argument in config.args]
+        self.paths = frozenset(Path(path).resolve() for path in paths)
         self._is_chosen = config.args_source is config.ArgsSource.ARGS and not config.getini("spec_paths")
         self.projects = Projects(self._start, paths, limits={"timeout": config.getoption("--spec-timeout")})
         self.shared = _shared_directory(config)
@@ -162,25 +164,21 @@ class SpecFile(_File):
 
 
 class ConfigurationFile(_File):
-    """A configuration of TLC, which has a failing test if it is neither listed nor skipped."""
+    """A configuration of TLC, which has a failing test if it is neither listed nor skipped.
+
+    It has the tests of its models if their modules are not in the paths that pytest collects.
+    """
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
-        if error := session.unlisted.get(os.path.realpath(self.path)):
+        own = os.path.realpath(self.path)
+        if error := session.unlisted.get(own):
             text = "\n".join(diagnostic.render() for diagnostic in error.diagnostics)
             yield LeftOutWarning.from_parent(self, name="listed", text=text, fails=True)
-
-
-class ModuleFile(ConfigurationFile):
-    """A module of TLA+, which contains an `InstanceTests` for each of its models. It can have a configuration too."""
-
-    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
-        yield from super()._collect(session)
-        for project in session.projects.all:
-            chosen = [model for model, owner in session.projects.models if owner is project]
-            is_chosen = any(os.path.realpath(model.request.path) == os.path.realpath(self.path) for model in chosen)
-            models = models_of(shown_path(self.path), project.listed or chosen)
-            if is_chosen or (chosen and models[0].request.config is not None):  # the latter is a saved proof
-                yield from self._instances(project.settings, plan_models(project.settings, models, session.cache))
+        for model, project in session.projects.models:
+            if os.path.realpath(model.request.config_path) == own and not is_affected(
+                model.request.path, session.paths
+            ):
+                yield from self._instances(project.settings, plan_models(project.settings, [model], session.cache))
 
     def _instances(self, settings: ProjectSettings, planned: JobPlan) -> Iterator[InstanceTests]:
         from quorate.check.modules import ModuleInstance
@@ -195,6 +193,19 @@ class ModuleFile(ConfigurationFile):
             )
             lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
             yield InstanceTests.from_parent(self, name=job.name, settings=settings, job=job, cases=lines)
+
+
+class ModuleFile(ConfigurationFile):
+    """A module of TLA+, which contains an `InstanceTests` for each of its models. It can have a configuration too."""
+
+    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
+        yield from super()._collect(session)
+        for project in session.projects.all:
+            chosen = [model for model, owner in session.projects.models if owner is project]
+            is_chosen = any(os.path.realpath(model.request.path) == os.path.realpath(self.path) for model in chosen)
+            models = models_of(shown_path(self.path), project.listed or chosen)
+            if is_chosen or (chosen and models[0].request.config is not None):  # the latter is a saved proof
+                yield from self._instances(project.settings, plan_models(project.settings, models, session.cache))
 
 
 class LeftOutWarning(pytest.Item):

@@ -210,3 +210,15 @@ def test_the_workflow_is_in_the_root_and_names_the_folder_and_the_branch(folder,
     assert run(["init", "second", "--ci", "github"]) == 0
     assert Path(".github/workflows/specs.yml").read_text() == workflow
     assert "arguments: second" in capfd.readouterr().out
+
+
+def test_a_path_inside_of_another_project_is_checked(root):
+    settings = {"quorate.toml": 'paths = ["app/design", "app"]\n', "app/quorate.toml": 'paths = ["specs"]\n'}
+    write_project(root, {**settings, "app/specs/good.spec": good(2), "app/design/bug.spec": BUG})
+    assert run(["ci", "--jobs=1"]) == 1
+
+
+def test_a_folder_of_configurations_has_the_checks_of_their_module(root):
+    table = '[[module]]\npath = "Dial.tla"\nconfigs = ["models/tight.cfg"]\n'
+    write_project(root, {"Dial.tla": DIAL, "quorate.toml": table, "models/tight.cfg": WRONG, "models/a.spec": good(2)})
+    assert codes("models") == (1, 1)

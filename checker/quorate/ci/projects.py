@@ -134,7 +134,8 @@ class Projects:
                 owner = self.nearest(Path(file))
                 if owner is searcher or owner.settings.file is None or owner.encloses(searcher):
                     pairs[file, searcher] = None
-                elif owner not in self.whole:  # otherwise its own `paths` decide
+                elif owner not in self.whole or not owner.settings.root.is_relative_to(place.resolve()):
+                    # The project's own `paths` decide only for a place that contains all of it.
                     pairs[file, owner] = None
         taken = {os.path.realpath(file) for file, project in pairs if project.settings.file}
         return [
