@@ -413,3 +413,9 @@ def test_an_endless_algorithm_gets_no_warning_about_its_end(quorate):
     Path("quorate.toml").write_text('deny-warnings = true\nskip = ["Seats.cfg"]\n[[module]]\npath = "Loop.tla"\n')
     code, output = quorate("ci --jobs 1")
     assert code == 0 and "holds" in output and "never taken" not in output
+
+
+def test_the_copy_of_the_earlier_file_replaces_no_other_file(quorate):
+    write_model(ALGORITHM + BEGIN + "Mine == 1\n" + END)
+    Path("M.old").write_text("my notes")
+    assert "kept as M.2.old" in quorate("pluscal M.tla")[1] and Path("M.old").read_text() == "my notes"

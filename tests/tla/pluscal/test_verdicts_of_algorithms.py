@@ -137,3 +137,13 @@ def test_termination_holds_in_a_check_and_is_open_in_a_proof(quorate):
     assert code == 0 and "Termination" in output
     assert quorate('prove Tank.tla --lemma level<=1/\\(pc="fill"=>level=0)')[0] == 4
     assert quorate("infer Tank.tla --without Termination --write")[0] == 0
+
+
+def test_termination_has_its_fairness_also_with_init_and_next(quorate):
+    edit(OPTION, ("Low ==", "Start == Init\nLow =="))
+    Path("Tank.cfg").write_text("INIT Init NEXT Next INVARIANT Low")
+    assert quorate("check Tank.tla")[0] == 0
+    edit(("fill: level := level + 1;", ENDLESS))
+    assert "Termination is violated" in quorate("check Tank.tla")[1]
+    Path("Tank.cfg").write_text("INIT Start NEXT Next INVARIANT Low")
+    assert [quorate(f"check Tank.tla {more}")[0] for more in ("", "--without Termination")] == [2, 0]

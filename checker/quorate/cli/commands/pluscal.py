@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from itertools import count
 from pathlib import Path
 
 import click
@@ -13,6 +14,7 @@ from quorate.cli.next_command import recommend_page
 from quorate.cli.options import console_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
+from quorate.cli.output.replacing import begins_like
 from quorate.source import Diagnostic, SpecError, printable
 
 
@@ -62,7 +64,14 @@ def _translate(file: str) -> str:
         raise usage_error("Q0715", f"`{file}` is not written, because it has just changed", "run the command again")
     outcome = "translated"
     if any(line.strip() for change in changes for line in source.lines[change.line - 1 : change.end_line - 1]):
-        save_bytes(before, backup := file.removesuffix(".tla") + ".old")
+        save_bytes(before, backup := _backup_name(file))
         outcome += f"; the earlier file is kept as {printable(backup)}"
     save_bytes(apply_changes(before, changes), os.path.realpath(file))
     return outcome + "".join(f"; the {renaming}" for renaming in renamings)
+
+
+def _backup_name(file: str) -> str:
+    """Return `NAME.old`, or `NAME.2.old` and so on if a file of this name is not an earlier copy."""
+    stem = file.removesuffix(".tla")
+    names = (f"{stem}.old" if number == 1 else f"{stem}.{number}.old" for number in count(1))
+    return next(name for name in names if not os.path.lexists(name) or begins_like(name, rb".*BEGIN TRANSLATION"))

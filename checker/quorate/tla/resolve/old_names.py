@@ -1,7 +1,7 @@
 """Finds where a checked formula has the old name of a label or variable that a translation of PlusCal has renamed.
 
-The old name then means something else, so the formula can hold by accident. A definition that also has the new names
-is taken to mean what it says, and so is a string that is not a value of `pc`.
+The old name then means something else, so the formula can hold by accident. A conjunct that also spells out the new
+name is taken to mean what it says, and so is a string that is not a value of `pc`.
 """
 
 from __future__ import annotations
@@ -50,10 +50,10 @@ class _Formula:
         self._has_labels = self._reads_control(self._bodies)
 
     def find_mentions(self, renamings: Sequence[Renaming]) -> Iterator[tuple[Span, Renaming]]:
-        for body in self._bodies:
-            names = {_name_of(part) for part in _walk([body], self._is_generated)}
+        for conjunct in (part for body in self._bodies for part in _conjuncts(body)):
+            names = {_name_of(part) for part in _walk([conjunct], lambda _: True)}
             unknown = [renaming for renaming in renamings if renaming.new not in names]
-            yield from self._mentions_in(body, renamings, unknown)
+            yield from self._mentions_in(conjunct, renamings, unknown)
 
     def _mentions_in(
         self, expr: Expr, renamings: Sequence[Renaming], suspects: Sequence[Renaming]
@@ -105,6 +105,10 @@ def _walk(roots: Iterable[Expr], is_skipped: Callable[[Definition], bool]) -> It
             todo += part.args
             if isinstance(part.data, Definition) and not is_skipped(part.data):
                 todo += _body_of(part.data)
+
+
+def _conjuncts(expr: Expr) -> list[Expr]:
+    return [part for operand in expr.args for part in _conjuncts(operand)] if expr.op is Op.AND else [expr]
 
 
 def _body_of(definition: Definition) -> list[Expr]:
