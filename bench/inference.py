@@ -116,7 +116,7 @@ def _reduced(text: str, properties: Sequence[str], ghosts: bool) -> str:
                 pass
             case ["ghost" | "after", *words] if not ghosts or "assert" in words:
                 pass
-            case ["proof" | "instance" | "deprecated", *_]:
+            case ["proof" | "instance", *_]:
                 pass
             case _:
                 kept.append(declaration)

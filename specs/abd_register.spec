@@ -213,6 +213,3 @@ instance two_replicas
     Turn = 2
     allow deadlock
     expect states 34748
-
-deprecated ReaderReadsTheWritten = WriteIsRead
-deprecated WritersMeet = WritesOverlap

@@ -106,6 +106,3 @@ instance three
     commander = g0
     check LoyalCommanderIsObeyed
     expect violated LoyalCommanderIsObeyed after 8 steps
-
-deprecated Obedience = DecisionIsFinal
-deprecated TheyWereToldDifferently = CommanderSendsDifferentOrders

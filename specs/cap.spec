@@ -133,6 +133,3 @@ instance available_one
     consistent = false
     check ReadsAreFresh
     expect violated ReadsAreFresh after 4 steps
-
-deprecated ReadsAreFreshInContact = ReadsAreFreshWithoutPartition
-deprecated NothingComesIn = NothingArrivesDuringPartition

@@ -144,5 +144,3 @@ instance three
     Update = 2
     allow deadlock
     expect states 501300
-
-deprecated LineClosesOverAGap = ChainSkipsFailedServer

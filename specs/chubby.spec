@@ -289,7 +289,3 @@ instance clocks_apart
     allow unchecked errors
     check SessionsAreAlive
     expect violated SessionsAreAlive after 5 steps
-
-deprecated GraceIsHonoured = GracePeriodIsKept
-deprecated OverIsOver = EndedSessionIsNotResumed
-deprecated OldHolderWakesUp = PausedHolderResumes

@@ -59,5 +59,3 @@ instance five_left_first
     lower_first = false
     check SomeoneCanProceed
     expect violated SomeoneCanProceed after 5 steps
-
-deprecated SomeoneCanGoOn = SomeoneCanProceed

@@ -304,6 +304,3 @@ instance strict_quorums
     expect unreachable SpareHasHint
     expect unreachable HintIsHandedOver
     expect unreachable AllReplicasHaveWrite
-
-deprecated SpareKeepsIt = SpareHasHint
-deprecated AllHaveIt = AllReplicasHaveWrite

@@ -114,5 +114,3 @@ instance clocks_apart
     allow deadlock
     check EveryWriteCanBeRead
     expect violated EveryWriteCanBeRead after 8 steps
-
-deprecated NoWriteIsInVain = EveryWriteCanBeRead

@@ -246,5 +246,3 @@ instance three_of_four
     Classic = 3 of Acceptor
     Fast = 3 of Acceptor
     expect states 676174
-
-deprecated CollisionIsSortedOut = CollisionIsResolved

@@ -102,5 +102,3 @@ instance two_crashes_three_rounds
     rounds = 3
     crashes <= 2
     expect states 3325980
-
-deprecated SomeHearOfIt = ValueReachesOnlySome

@@ -146,9 +146,3 @@ instance one_crash_two_rounds
     rounds = 2
     crashes <= 1
     expect states 7856
-
-deprecated AgreedForEver = AgreementIsPermanent
-deprecated AllTogether = NodesAreInStep
-deprecated OwnWordIsKnown = OwnMessageIsKnown
-deprecated NothingNewForEver = NothingNewArrives
-deprecated DecidedForTheLeast = DecidedOnTheLeast

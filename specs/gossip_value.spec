@@ -44,5 +44,3 @@ instance grows
     expect states 277620
     expect unreachable BelowZero
     expect unreachable DecrementBeforeItsIncrement
-
-deprecated NeverTooMuch = CountsAreNotTooHigh

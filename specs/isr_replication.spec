@@ -265,8 +265,3 @@ instance unclean_election
     allow deadlock
     check CommittedIsKept
     expect violated CommittedIsKept after 9 steps
-
-deprecated InSyncIsInSync = InSyncHasCommitted
-deprecated FollowerIsCutBack = FollowerTruncatesItsLog
-deprecated CommittedWithoutOne = CommittedWithoutAllReplicas
-deprecated OneComesBack = ReplicaRejoins

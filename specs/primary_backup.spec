@@ -122,5 +122,3 @@ instance cut_off
     allow deadlock
     check AnswersAreFresh
     expect violated AnswersAreFresh after 7 steps
-
-deprecated LastOneAnswers = LastServerAnswers

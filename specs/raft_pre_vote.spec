@@ -130,5 +130,3 @@ instance three_servers_unlimited
         CommittedStays, CommittedIsNeverLost, CommitIndexIncreases, TermsNeverDecrease,
         OneVoteInATerm, VoteIsKept, CandidateVotesForItself, BeforeIsInLog, NextTermAfterALeader,
         SuffixIsTruncated
-
-deprecated WillingForAReason = PreVotesAreJustified

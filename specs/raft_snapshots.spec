@@ -308,28 +308,3 @@ instance witnesses
     engine reduced
     allow unchecked errors
     check RestartedServerVotes
-
-# --- for older extensions -------------------------------------------------------------------------
-#
-# These lines count only in a spec that uses their names.
-
-deprecated lemma AcceptedAgrees
-    forall m in sent AppendEntries, n in Server, i in Index:
-        n.term <= m.term and n.agrees(m.prev_index, m.prev_term) and
-        (i <= m.prev_index or i <= n.saved) => whole[n][i] == leader_log[m.term][i]
-
-deprecated lemma InstalledAgrees
-    forall m in sent InstallSnapshot, n in Server, i in Index:
-        n.term <= m.term and i <= m.last_index and
-        (m.last_index <= n.known or
-            m.last_index <= n.last and n.term_at(m.last_index) == m.last_term) =>
-                whole[n][i] == leader_log[m.term][i]
-
-deprecated proof AcceptedAgrees
-    from LeadersHaveTheSnapshot, TermIsWhole, LogAgreesWithLeader, AppendIsOfTheLeader, LogEnds
-deprecated proof InstalledAgrees
-    from KnownIsCommitted, SentSnapshotIsCommitted, SentSnapshotIsOfTheLeader, TermIsWhole,
-        LogAgreesWithLeader, LogEnds
-deprecated replace proof UpToDateHasIt
-    from LaterLeaderHasIt, PrefixIsOfALeader, EntryIsOfALeader, LogEnds, TermsGrow, TermIsWhole,
-        SnapshotFits

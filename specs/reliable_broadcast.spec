@@ -165,5 +165,3 @@ instance source_lies
     faulty = {n0}
     allow deadlock
     expect states 5800
-
-deprecated SourceIsBelievedDifferently = SourceSendsDifferentValues

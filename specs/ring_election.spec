@@ -104,6 +104,3 @@ instance four
     Id = 4
     Place = 4
     expect states 48384
-
-deprecated LeaderForGood = LeaderIsFinal
-deprecated ElectedWhileOthersSleep = OneStarterIsEnough

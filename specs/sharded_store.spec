@@ -164,5 +164,3 @@ instance three_nodes
     expect states 64968
 
 # Larger instances: two nodes with three numbers and at most two messages have 331300 states.
-
-deprecated NobodyOwnsIt = KeyHasNoOwner

@@ -180,5 +180,3 @@ instance split
     partitions <= 1
     check Consistency
     expect violated Consistency after 12 steps
-
-deprecated NobodyIsStuck = NobodyIsBlocked

@@ -68,5 +68,3 @@ instance three
     Number = 5
     allow deadlock
     expect states 179
-
-deprecated SignGoesOn = SignNeverDecreases

@@ -63,5 +63,3 @@ instance four_machines
     K = 4
     bound = 13
     expect states 1384
-
-deprecated OneBeforeIsNotEnough = BoundIsTight

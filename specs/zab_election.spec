@@ -297,10 +297,3 @@ instance witnesses
     allow unchecked errors
     check SuffixIsDropped
     expect states 901933
-
-deprecated LeavesForAReason = ElectionEndsByQuorum
-deprecated VotesWereSaid = CountedVotesWereSent
-deprecated SaysWhatIsSo = NotificationsAreCorrect
-deprecated NobodyVotesForLess = VotesAreNotBehind
-deprecated RoundsGoOn = RoundsIncrease
-deprecated WhoLooksIsInNoPhase = LookingOnlyInElection

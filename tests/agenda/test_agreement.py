@@ -20,7 +20,7 @@ from tests.mutants import MUTANTS, SPECS, load_mutant
 from tests.pages import BLOCKS
 
 INSTANCE = re.compile(r"^instance \w+.*$", re.MULTILINE)
-CLAIMS = ("invariant", "lemma", "step", "reachable", "liveness", "proof", "deprecated", "folded", "instance")
+CLAIMS = ("invariant", "lemma", "step", "reachable", "liveness", "proof", "folded", "instance")
 SMALL = ("spin_lock", "peterson", "token_ring", "lock_epochs", "ticket_lock", "two_phase_commit", "classic/echo")
 LARGE = ("echo_starts_again", "peterson_keeps_seen_processes")  # mutants with too many states after the violation
 
