@@ -77,7 +77,7 @@ class Checker:
         """Compares the count of the plain search. If the symmetries differ, both tools count without any."""
 
         def compare(theirs: Answer, symmetry: str) -> tuple[Standing, Answer]:
-            again = quorate_answer(model, self.warm, self.limit, [*without, "--engine=native", symmetry])
+            again = quorate_answer(model, self.warm, self.limit, [*without, "--engine=plain", symmetry])
             if again.result is Result.REFUSED:
                 again = quorate_answer(model, self.warm, self.limit, [*without, symmetry])
             found = standing(theirs, again, safety_only=bool(without), any_failure=self.any_failure)

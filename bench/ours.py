@@ -62,7 +62,7 @@ def search(spec: ir.Spec, decl: ir.InstanceDecl, settings: Options) -> tuple[int
 
     prepare = vars(pipelines).get("for_safety") or pipelines.prepare_for_safety  # an older baseline has the first
     task = problem(Interpreter(instantiate(prepare(spec, decl), decl)), settings)
-    answer = engine("native").answer(task, settings)
+    answer = engine("plain").answer(task, settings)
     assert answer.end is End.COMPLETE, answer.end
     return answer.states, answer.transitions
 

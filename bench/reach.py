@@ -34,7 +34,7 @@ runtime_job = getattr(kernels, "runtime_job", None) or kernels.runtime  # its na
 build.build(runtime_job(SOURCES / "search.c"))
 spec = quorate.load("specs/paxos_proposers.spec")
 name = spec.typed.instances[0].name
-spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="native"), spec.hunt(name, timeout=5)
+spec.check(name), spec.check(name, engine="reduced"), spec.check(name, engine="plain"), spec.hunt(name, timeout=5)
 live = quorate.load("specs/paxos_duel.spec")
 live.check("duel"), live.hunt("duel", timeout=20)
 quorate.loads('''spec Count
@@ -105,7 +105,7 @@ def main(names: tuple[str, ...], limit: float, deadlock: bool) -> None:
             within += decided == engines and cpu <= limit
             by, ratio = "+".join(sorted(set(decided))), ""
             if by == "native" and decided == engines:
-                ratio = f"{cpu / measured(name, 'native', limit, alone, kinds)[1]:.2f}"
+                ratio = f"{cpu / measured(name, 'plain', limit, alone, kinds)[1]:.2f}"
             count = f"{len(decided)} of {len(engines)}"
             print(f"{name:24} {count:>8} {by:>8} {cpu:6.1f} {ratio:>7}", flush=True)
         print(f"\n{within} of {len(names)} are decided within {limit:g} s")

@@ -52,7 +52,7 @@ def search(path: str, instance: str, states: int, seconds: float) -> None:
             raise Stopped("time")
 
     spec = quorate.load(path)
-    spec.check(instance, engine="native" if states else "auto", threads=1, timeout=seconds, progress=watch)
+    spec.check(instance, engine="plain" if states else "auto", threads=1, timeout=seconds, progress=watch)
     if not figures or (states and not early):
         raise SystemExit("the search is too short for this measurement, or the time limit has ended it")
     print(json.dumps(figures))

@@ -97,4 +97,4 @@ def test_any_of_a_wide_enum_is_left_to_the_interpreter():
     cases = ", ".join(f"c{i}(f{i}: 0..255)" for i in range(8))
     spec = quorate.loads(f"spec S\nenum E = {cases}\nstate x: E = any\naction a\n    skip\n")
     with pytest.raises(quorate.SpecError, match="is not compiled"):
-        spec.check(engine="native")
+        spec.check(engine="plain")

@@ -70,7 +70,7 @@ jobs:
         run: |
           cd "$RUNNER_TEMP"
           empty/bin/quorate examples paxos --out .
-          empty/bin/quorate check --engine native --html paxos.html paxos.spec
+          empty/bin/quorate check --engine plain --html paxos.html paxos.spec
           empty/bin/quorate prove paxos.spec
 
   publish:

@@ -5,7 +5,7 @@
     # command: check --keep-going
     # status Low: violated
     # steps Low: 3
-    # command: prove --timeout 2
+    # command: prove --solver-limit 2
     # status Low: not holds
 
 `command` starts the lines about one answer. The other keys are in `OF_VERDICT`, `OF_PROPERTY` and `OTHER_KEYS`.
@@ -53,7 +53,7 @@ OTHER_KEYS = (
 )
 
 _WORDS = {"status": {each.value for each in Status}, "assurance": {each.name.lower() for each in Assurance}}
-_COMMAND = re.compile(r"check( --keep-going)?( --no-deadlock)?|prove( --timeout [\d.]+)?")
+_COMMAND = re.compile(r"check( --keep-going)?( --no-deadlock)?|prove( --solver-limit [\d.]+)?")
 
 
 @dataclass(frozen=True)

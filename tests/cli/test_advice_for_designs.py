@@ -51,7 +51,7 @@ def test_a_limit_is_also_advised_if_the_time_ends_in_the_compiler(output, monkey
         raise Stopped("time")
 
     monkeypatch.setattr("quorate.native.engine.load_first_library", too_late)
-    assert "--set messages=3" in output(METER, "check", "--engine", "native")
+    assert "--set messages=3" in output(METER, "check", "--engine", "plain")
 
 
 @pytest.mark.slow

@@ -209,7 +209,7 @@ def test_a_wrong_option_is_reported_before_the_search(options, message, capsys):
     assert message in output.err and "holds" not in output.out and "proved" not in output.out
 
 
-@pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("engine", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 def test_a_dump_has_each_state_once(engine, capsys):
     assert command(f"check --engine {engine} --dump -") == 0
     output = capsys.readouterr()

@@ -122,7 +122,7 @@ def test_an_unknown_example_is_an_error(quorate, tmp_path, name, hint):
         ("docs/trace-format.md", "# The trace format"),
         ("ci", "# Continuous integration"),
         ("docs/ci", "# Continuous integration"),
-        ("failure-models", "# Faults, disks and clocks"),
+        ("faults", "# Faults, disks and clocks"),
         ("SECURITY.md", "# Security"),
         ("README", "# Quorate"),
         ("verdict.schema.json", "{"),

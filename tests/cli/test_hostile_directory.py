@@ -82,7 +82,7 @@ def quorate(directory: Path, *arguments: str, **variables: str) -> subprocess.Co
     )  # fmt: skip
 
 
-PROVE, CHECK = ("prove", "lamp.spec"), ("check", "lamp.spec", "--engine", "native")
+PROVE, CHECK = ("prove", "lamp.spec"), ("check", "lamp.spec", "--engine", "plain")
 
 
 def assert_safe(hostile: Path, ran: subprocess.CompletedProcess[str]) -> None:

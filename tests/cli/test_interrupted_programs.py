@@ -56,7 +56,7 @@ def run_interrupted(root: Path, moment: str, line: str) -> subprocess.CompletedP
     return subprocess.run(command, cwd=root / "project", env=environment, capture_output=True, text=True, timeout=30)
 
 
-@pytest.mark.parametrize("line", ["check lamp.spec --engine native", "check Flip.tla", "tlc Flip.tla"])
+@pytest.mark.parametrize("line", ["check lamp.spec --engine plain", "check Flip.tla", "tlc Flip.tla"])
 def test_a_compiler_that_has_just_started_is_ended(line: str, tmp_path: Path) -> None:
     ran = run_interrupted(tmp_path, 'interrupt_after(subprocess.Popen, "__init__", lambda p: "-o" in p.args)', line)
     compiler = int(ran.stdout.partition("program ")[2].split()[0])

@@ -79,7 +79,7 @@ def test_expected_violations(
     spec: str, instance: str, output: Output, golden: Golden, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(ROOT)
-    engine = "native" if spec in COMPILED else "interpreter"
+    engine = "plain" if spec in COMPILED else "interpreter"
     golden(f"violation_{spec}_{instance}", output(f"specs/{spec}.spec", engine, instance))
 
 

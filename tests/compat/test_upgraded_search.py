@@ -42,7 +42,7 @@ class Search:
         """The notes of the verdict, which must be that of a search in memory."""
         found, expected = (
             self.verdict(*options, "--disk", "states", "--resume"),
-            self.verdict(*options, "--engine", "native"),
+            self.verdict(*options, "--engine", "plain"),
         )
         assert (found["census"], found["properties"]) == (expected["census"], expected["properties"])
         assert found["notes"][0].startswith("resumed from a checkpoint")

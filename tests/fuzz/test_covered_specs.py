@@ -111,7 +111,7 @@ def test_coverage_agrees_with_a_log_of_conditions():
     branches = []
     for family in ("safety", "disks", "steps"):
         for number in range(5):
-            engine = "native" if number == 1 and has_compiler() else "interpreter"
+            engine = "plain" if number == 1 and has_compiler() else "interpreter"
             branches += compare(KINDS[family][0](1, number), engine)
     assert {each.taken for each in branches} == {True, False}
 
@@ -120,6 +120,6 @@ def test_coverage_agrees_with_a_log_of_conditions():
 @pytest.mark.compiler
 def test_branches_that_are_not_expanded_have_the_same_coverage():
     with nothing_expanded():
-        branches = compare((Path(__file__).parents[1] / "native/little/calls.spec").read_text(), "native")
-        branches += compare(KINDS["steps"][0](1, 1), "native")
+        branches = compare((Path(__file__).parents[1] / "native/little/calls.spec").read_text(), "plain")
+        branches += compare(KINDS["steps"][0](1, 1), "plain")
     assert {each.taken for each in branches} == {True, False}

@@ -113,7 +113,7 @@ ONE_EPOCH = replaced(IN_ORDER, ("Epoch = 3", "Epoch = 2"), ("timeouts <= 1", "ti
 
 
 def checked(text):
-    return quorate.loads(text, str(ROOT / "specs" / "in_order.spec")).check(engine="native", threads=1)
+    return quorate.loads(text, str(ROOT / "specs" / "in_order.spec")).check(engine="plain", threads=1)
 
 
 @pytest.mark.compiler

@@ -173,7 +173,7 @@ PAIRS = "sort Node\nstate x: 0..1499 = any\nstate y: 0..1499 = any\ninitially x 
 @pytest.mark.slow
 def test_more_initial_states_than_a_list_may_have_are_checked() -> None:
     text = PAIRS + "invariant Never\n    x != y + 1\nreachable Last\n    x + y == 2998" + INSTANCE
-    verdict = verdict_of(text, engine("native"), threads=1)
+    verdict = verdict_of(text, engine("plain"), threads=1)
     assert verdict.census.states == 1500**2 - 1499
     assert (result(verdict, "Never").status, result(verdict, "Last").status) == (Status.HOLDS, Status.REACHED)
 
@@ -200,4 +200,4 @@ state y: 0..120 = any
 define below(l in Limit) = x + y <= 236 + l.base + l.extra
 initially below(Limit(0, 4))
 """
-    assert verdict_of(text + INSTANCE, engine("native")).census.states == 121 * 121
+    assert verdict_of(text + INSTANCE, engine("plain")).census.states == 121 * 121

@@ -277,7 +277,7 @@ instance viewed
 instance constrained
     view without total, Node.count
     constraint total < 3
-    engine native
+    engine plain
     check Counts.initially
     expect states 3 up to symmetry
 

@@ -108,7 +108,7 @@ def states(network: str) -> int:
     ("network", "name"),
     [
         *((network, "interpreter") for network in (SET, "reordering", "fifo", "fifo, breaking")),
-        *(pytest.param(network, "native", marks=pytest.mark.slow) for network in (SET, "fifo, breaking")),
+        *(pytest.param(network, "plain", marks=pytest.mark.slow) for network in (SET, "fifo, breaking")),
     ],
 )
 @pytest.mark.every_commit

@@ -27,7 +27,7 @@ instance i
 """
 
 
-@pytest.mark.parametrize("engine", ["interpreter", "native"])
+@pytest.mark.parametrize("engine", ["interpreter", "plain"])
 @pytest.mark.parametrize(
     ("claim", "holds"),
     [

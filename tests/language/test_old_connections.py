@@ -128,7 +128,7 @@ def successors(s):
         yield s._replace(echoed=s.echoed[1:], echoes=s.echoes | {s.echoed[0]})
 
 
-@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 def test_the_nodes_receive_the_same_as_if_one_waited_in_the_sync(name):
     seen, todo = {Talk()}, [Talk()]
     while todo:
@@ -232,7 +232,7 @@ def relay_successors(s):
         yield s._replace(hello=False, heard=10 * s.heard + 3)
 
 
-@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 @pytest.mark.parametrize("crashes", [1, 2])
 @pytest.mark.slow
 @pytest.mark.every_commit

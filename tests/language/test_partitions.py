@@ -145,7 +145,7 @@ instance two
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["interpreter", "native"])
+@pytest.mark.parametrize("name", ["interpreter", "plain"])
 @pytest.mark.parametrize(
     ("flags", "reached"),
     [
@@ -156,7 +156,7 @@ instance two
     ],
 )
 @pytest.mark.every_commit
-def test_delivery_during_partitions(name: Literal["interpreter", "native"], flags: str, reached: set[str]) -> None:
+def test_delivery_during_partitions(name: Literal["interpreter", "plain"], flags: str, reached: set[str]) -> None:
     """A queue waits, unless it breaks. In a synchronous network, a message that does not arrive in its round is
     lost."""
     of = spec(replaced(TALK, ("{network}", flags)))

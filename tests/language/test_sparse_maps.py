@@ -36,7 +36,7 @@ def checked(text: str, **options):
     return quorate.loads(text).check(**{"engine": "interpreter", "symmetry": False, **options})
 
 
-@pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("engine", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 def test_a_key_type_is_never_enumerated(engine: str) -> None:
     verdict = checked(BAG, engine=engine)
     (last,) = verdict.properties[0].trace.states[-1]
@@ -100,7 +100,7 @@ def test_errors_say_why_a_map_is_not_sparse() -> None:
     ((note, place),) = raised.value.diagnostics[0].notes
     assert why in note and place.line == 4
     with pytest.raises(SpecError, match=rf"{why} \(text.spec:4\)"):
-        checked(replaced(text, ("0..80", "0..1")), engine="native")
+        checked(replaced(text, ("0..80", "0..1")), engine="plain")
 
 
 def test_zero_is_out_of_a_range_without_it() -> None:

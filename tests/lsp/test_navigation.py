@@ -28,7 +28,7 @@ ALL = [
 PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS, *OVERRIDABLE_FUNCTIONS} | word_set(
     """next prev moved reaches majority Deadlock on lose heal crashes timeouts partitions messages lossy duplicating
     reordering fifo breaking synchronous crash stop byzantine partition link fair restart synced queued any copies
-    ahead positions initially auto interpreter native reduced every step"""
+    ahead positions initially auto interpreter plain reduced every step"""
 )
 GENERATED = word_set("self from to stopped crash stop")
 

@@ -20,7 +20,7 @@ instance i
 """
 
 
-@pytest.mark.parametrize("name", ["native", "reduced"])
+@pytest.mark.parametrize("name", ["plain", "reduced"])
 @pytest.mark.slow
 def test_a_variable_may_be_named_world(name):
     loaded = spec(TEXT)

@@ -100,13 +100,13 @@ def test_what_needs_the_missing_element_is_not_evaluated(step):
 @pytest.mark.parametrize("step", [*LOOPS, *ONLY_CUT])
 @pytest.mark.parametrize("first", ["true", "false"] if THOROUGH else ["false"])
 def test_compiled_code_agrees(step, first):
-    assert codes(spec_with(step, first), "native") == (["Q0601"] if step in LOOPS else [])
+    assert codes(spec_with(step, first), "plain") == (["Q0601"] if step in LOOPS else [])
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("step", LOOPS if THOROUGH else LOOPS[:1])
 def test_compiled_code_only_disables_the_step_if_each_element_is_defined(step):
-    assert codes(spec_with(step, "true", "true"), "native") == []
+    assert codes(spec_with(step, "true", "true"), "plain") == []
 
 
 @pytest.mark.slow

@@ -290,4 +290,4 @@ instance one
     expect violated Deadlock
     expect states 7
 """
-    assert [p.kind for p in verdict_of(text, engine("native")).failures] == ["undefined"]
+    assert [p.kind for p in verdict_of(text, engine("plain")).failures] == ["undefined"]

@@ -78,7 +78,7 @@ instance one
 """
 
 
-@pytest.mark.parametrize("command", ["check --engine native", "check --disk states", "hunt"])
+@pytest.mark.parametrize("command", ["check --engine plain", "check --disk states", "hunt"])
 def test_a_state_can_be_larger_than_the_default_stack_of_a_thread(command, tmp_path):
     (tmp_path / "disk.spec").write_text(LARGE_STATES)
     words = [sys.executable, "-c", WITH_SMALL_STACKS, *command.split(), "-q", "--jobs", "2", "disk.spec"]

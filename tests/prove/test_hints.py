@@ -136,7 +136,7 @@ def test_an_assertion_is_given_to_later_ones_and_to_the_properties() -> None:
     assert [given[name] & {"One", "Two"} for name in given] == [set(), {"One"}, {"One", "Two"}]
 
 
-@pytest.mark.parametrize("engine", ["interpreter", "native"])
+@pytest.mark.parametrize("engine", ["interpreter", "plain"])
 def test_a_search_finds_a_false_assertion(engine: str) -> None:
     text = CHAIN + "after finish(t)\n    if flag\n        let before = t.prev\n        assert First: before == zero\n"
     loaded = spec(text + f"instance three\n    Term = 3\n    engine {engine}\n")

@@ -1,4 +1,4 @@
-"""Rankings are checked on instances if their proof fails, and `--suggest` looks for better ones."""
+"""Rankings are checked on instances if their proof fails, and `infer` looks for better ones."""
 
 from __future__ import annotations
 

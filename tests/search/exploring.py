@@ -54,5 +54,5 @@ def result(verdict: Verdict, name: str) -> PropertyResult:
 
 
 def engine_named(name: str) -> Engine:
-    """The engine for `--engine`, or the evaluator, which no option selects."""
-    return engines.EVALUATOR if name == "evaluator" else engines.engine(name)
+    """The engine for `--engine`, or one of the two forms of the plain search in C: `native` code or the `evaluator`."""
+    return engines.EVALUATOR if name == "evaluator" else engines.engine("plain" if name == "native" else name)

@@ -136,7 +136,7 @@ def test_a_broken_twin_does_not_hold(name):
     assert not holds_abstractly(spec_of(replaced(*FAILING[name])))
 
 
-COMPILED = pytest.param("native", marks=[pytest.mark.compiler, pytest.mark.slow])
+COMPILED = pytest.param("plain", marks=[pytest.mark.compiler, pytest.mark.slow])
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator", COMPILED])

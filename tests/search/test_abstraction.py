@@ -324,7 +324,7 @@ def test_an_abstraction_has_each_real_violation(text, edits, holds):
     assert holds_abstractly(spec_of(replaced(text, *edits))) == holds
 
 
-@pytest.mark.parametrize("engine", ["interpreter", "evaluator", pytest.param("native", marks=pytest.mark.compiler)])
+@pytest.mark.parametrize("engine", ["interpreter", "evaluator", pytest.param("plain", marks=pytest.mark.compiler)])
 @pytest.mark.parametrize("text", [BACKLOG, CHASE, STAMPS, QUEUE], ids=["backlog", "chase", "stamps", "queue"])
 def test_each_engine_tries_the_abstraction(text, engine):
     assert answer(text, engine) == ALL

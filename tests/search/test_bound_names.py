@@ -59,7 +59,7 @@ def test_a_value_outside_of_the_range_is_checked(start, names, goal, witness) ->
     "clause", ["i in Low union {3}: eventually x >= i", "m in {Mark(3)}: eventually x >= m.height"]
 )
 def test_compiled_goals_have_these_values(clause) -> None:
-    assert result(f"forall {clause}", "native").status is Status.VIOLATED
+    assert result(f"forall {clause}", "plain").status is Status.VIOLATED
 
 
 def test_exported_fairness_has_these_values() -> None:

@@ -55,7 +55,7 @@ action up
 """
 
 
-@pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.compiler)])
+@pytest.mark.parametrize("engine", ["interpreter", pytest.param("plain", marks=pytest.mark.compiler)])
 def test_a_branch_counts_if_a_step_of_some_world_completes_it(engine):
     verdict = loads(SPEC).check(engine=engine, coverage=True)
     assert [(b.place.line, b.kind, b.taken) for b in verdict.coverage.branches] == [
@@ -89,15 +89,15 @@ def test_only_a_complete_search_says_never(source, depth):
 @pytest.mark.compiler
 def test_large_counts_are_estimated(monkeypatch):
     monkeypatch.setattr(spread, "MAX_SECONDS", 1000)
-    found = loads(WIDE).check(engine="native", coverage=True).coverage.spread
+    found = loads(WIDE).check(engine="plain", coverage=True).coverage.spread
     assert (found.states, found.estimated) == (600_000, True)
     assert [(v.name, v.values) for v in found.variables] == [("x", 300), ("flag", 2), ("y", 1000), ("copy", 1000)]
     assert [v.without for v in found.variables] == [2000, pytest.approx(300_000, rel=0.02), 600_000, 600_000]
     monkeypatch.setattr(spread, "MAX_SECONDS", 0)
-    assert "variables in the first 65,536 states" in as_text(loads(WIDE).check(engine="native", coverage=True))
+    assert "variables in the first 65,536 states" in as_text(loads(WIDE).check(engine="plain", coverage=True))
 
 
-@pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.compiler)])
+@pytest.mark.parametrize("engine", ["interpreter", pytest.param("plain", marks=pytest.mark.compiler)])
 def test_an_interrupted_search_has_coverage(engine):
     def interrupt(now):
         if now.states > 100:

@@ -229,7 +229,7 @@ def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkey
     assert result(verdict_of(text, stop_at_first=False), "L").only_within_bounds
 
 
-@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 @pytest.mark.parametrize("most", [0, 1])
 @pytest.mark.every_commit
 def test_a_limit_does_not_enable_a_step_that_changes_nothing(name: str, most: int) -> None:

@@ -132,7 +132,7 @@ def test_a_small_instance_is_reduced_if_that_is_asked_for(symmetry, states):
         ("interpreter", THREE, ": the engine `interpreter` does not support it"),
         ("auto", COUNTER + "instance i\n    allow deadlock\n", ": no sort with several elements"),
         ("auto", LAMPS + "    Node = 2\n    broken = {n0}\n", " for `Node`: every renaming changes `broken`"),
-        ("native", LAMPS + "    Node = 4\n    broken = 1 of Node\n", " for `Node`: a renaming must keep each possible"),
+        ("plain", LAMPS + "    Node = 4\n    broken = 1 of Node\n", " for `Node`: a renaming must keep each possible"),
         ("auto", LAMPS + "    Node = 8\n    broken = {n0}\n", " for `Node`: it supports at most 7 elements of a sort"),
     ],
 )
@@ -145,6 +145,6 @@ def test_the_verdict_says_why_symmetry_reduction_is_not_used(name, text, reason)
 
 @pytest.mark.compiler
 def test_the_api_accepts_hash_compaction():
-    verdict = quorate.loads("spec Lamps\n" + THREE).check(engine="native", hash_compact=True, symmetry=False)
+    verdict = quorate.loads("spec Lamps\n" + THREE).check(engine="plain", hash_compact=True, symmetry=False)
     assert verdict.census.states == 8
     assert verdict.notes[0].endswith(f"the expected number of missed states is {8 * 7 / 2 / 2**64:.1g}")

@@ -15,8 +15,8 @@ ENGINES = pytest.mark.parametrize(
     ("name", "symmetry"),
     [
         ("interpreter", False),
-        pytest.param("native", False, marks=pytest.mark.slow),
-        pytest.param("native", True, marks=pytest.mark.slow),
+        pytest.param("plain", False, marks=pytest.mark.slow),
+        pytest.param("plain", True, marks=pytest.mark.slow),
     ],
 )
 

@@ -79,7 +79,7 @@ def result(found):
     return liveness
 
 
-@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 @pytest.mark.every_commit
 def test_a_missing_retry_is_a_violation(name) -> None:
     assert result(verdict(RETRY, name)).status is Status.HOLDS
@@ -251,7 +251,7 @@ instance one
 """
 
 
-@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 @pytest.mark.every_commit
 def test_a_reply_can_be_late_each_time(name) -> None:
     trace = result(verdict(LATE, name)).trace
@@ -283,7 +283,7 @@ instance i
 """
 
 
-ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.slow)]
+ENGINES = ["interpreter", pytest.param("plain", marks=pytest.mark.slow)]
 
 
 @pytest.mark.parametrize("name", ENGINES)

@@ -42,7 +42,7 @@ def spec(text):
     return load_source(Source("chain.spec", text)).spec
 
 
-@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 def test_a_run_can_stop_at_the_last_node(name) -> None:
     def result(text):
         loaded = spec(text)
@@ -63,7 +63,7 @@ STUCK = CHAIN.partition("action keep")[0] + "instance three\n    Node = 3\n"
 COUNTING = "order Count from zero\nstate count: Count = zero\naction tick\n    count := count.next\n"
 
 
-@pytest.mark.parametrize("name", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 def test_a_deadlock_at_the_last_node_is_found(name) -> None:
     def violations(text):
         loaded = spec(text)

@@ -96,7 +96,7 @@ def test_a_lead_that_must_reach_the_goal_is_not_reported(text: str) -> None:
 @pytest.mark.slow
 def test_the_run_does_not_depend_on_the_threads() -> None:
     text = replaced(DISKS, ("Term = 4", "Term = 20"))
-    one, three = (result(verdict_of(text, engine("native"), threads=n, symmetry=False), "L") for n in (1, 3))
+    one, three = (result(verdict_of(text, engine("plain"), threads=n, symmetry=False), "L") for n in (1, 3))
     assert one == three and one.status is Status.VIOLATED
 
 

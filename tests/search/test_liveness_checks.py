@@ -253,7 +253,7 @@ quorum Majority of Process
 liveness SomeoneIsOutside
     forall m in Majority: always eventually exists p in m: phase[p] != inside
 """
-    verdict = verdict_of(text, engine=engine("native"), stop_at_first=False)
+    verdict = verdict_of(text, engine=engine("plain"), stop_at_first=False)
     assert verdict.outcome is Outcome.PASSED
     assert "liveness was checked by the interpreter" in verdict.notes[0]
 
@@ -261,7 +261,7 @@ liveness SomeoneIsOutside
 # --- the properties of example specs ----------------------------------------------------------------
 
 
-def extended(name: str, text: str, engine_name: Literal["interpreter", "native"]) -> PropertyResult:
+def extended(name: str, text: str, engine_name: Literal["interpreter", "plain"]) -> PropertyResult:
     """Return the answer for a spec that extends one of the repository."""
     spec = load_source(Source(f"{name}_liveness.spec", f"spec Liveness extends {name}\n{text}"), read=read).spec
     return liveness(check(spec, spec.instances[-1], Options(stop_at_first=False), engine=engine(engine_name)))
@@ -293,8 +293,8 @@ instance live
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("engine_name", ["interpreter", "native"])
-def test_locks_are_free_from_starvation(engine_name: Literal["interpreter", "native"]) -> None:
+@pytest.mark.parametrize("engine_name", ["interpreter", "plain"])
+def test_locks_are_free_from_starvation(engine_name: Literal["interpreter", "plain"]) -> None:
     assert extended("ticket_lock", TICKET_LOCK, engine_name).status is Status.HOLDS
     assert extended("peterson", PETERSON, engine_name).status is Status.HOLDS
 
@@ -306,11 +306,11 @@ def test_a_ticket_lock_needs_each_fair_step(line: str) -> None:
     assert f"`{line.split()[1]}(" in found.message
 
 
-@pytest.mark.parametrize("engine_name", ["interpreter", "native"])
+@pytest.mark.parametrize("engine_name", ["interpreter", "plain"])
 @pytest.mark.slow
 @pytest.mark.every_commit
 def test_a_process_starves_in_the_filter_lock_if_another_stops_climbing(
-    engine_name: Literal["interpreter", "native"],
+    engine_name: Literal["interpreter", "plain"],
 ) -> None:
     lazy = replaced(PETERSON, ("fair climb(p) where level[p] > 0\n", ""))
     assert loop(extended("peterson", lazy, engine_name)) == (5, 0)

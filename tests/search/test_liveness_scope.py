@@ -86,8 +86,7 @@ def cases(texts):
         ("text", "name"),
         [pytest.param(text, "interpreter", id=about) for about, text in texts.items()]
         + [
-            pytest.param(texts[about], "native", id=f"{about}, native", marks=pytest.mark.slow)
-            for about in [*texts][:6]
+            pytest.param(texts[about], "plain", id=f"{about}, native", marks=pytest.mark.slow) for about in [*texts][:6]
         ],
     )
 

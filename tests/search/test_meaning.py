@@ -44,7 +44,7 @@ ENGINES = {
     "interpreter": explored("interpreter"),
     "walks": lambda spec, decl: simulate(spec, decl, Walks(60, 12), ALL, sampler=walk_with_interpreter),
     "bounded": lambda spec, decl: check(spec, decl, Options(5, stop_at_first=False), engine=bounded_check.ENGINE),
-    "native": explored("native"),
+    "plain": explored("plain"),
     "reduced": explored("reduced"),
     "hunt": lambda spec, decl: hunt(spec, decl, Hunt(rounds=3, steps=2000), ALL),
     "compiled walks": lambda spec, decl: simulate(spec, decl, Walks(60, 12), ALL, sampler=sampling.sample),
@@ -176,7 +176,7 @@ def test_a_cut_step_and_its_state_are_checked_but_are_no_witness(name):
     assert lengths.keys() == {"Dry", "Gentle", "Counted"}
     assert lengths == {"Dry": 3, "Gentle": 3, "Counted": 5} or name.endswith("walks")
     assert all(p.status is not Status.REACHED for p in verdict.properties)
-    if name in ("interpreter", "native"):
+    if name in ("interpreter", "plain"):
         assert verdict.census.states == (9 if name == "interpreter" else 6)
 
 
@@ -388,7 +388,7 @@ def test_only_an_instance_that_names_deadlock_needs_an_engine_that_finds_it(line
     assert (verdict.assurance is Assurance.EXHAUSTIVE) is decided
 
 
-@engines("interpreter", "bounded", "native", "reduced")
+@engines("interpreter", "bounded", "plain", "reduced")
 def test_a_random_search_says_that_it_does_not_look_for_errors_in_removed_ghost_state(name):
     def notes(update):
         return " ".join(ENGINES[name](*loaded(DIARY.format(days=3, pages=2, update=update))).notes)

@@ -94,7 +94,7 @@ def test_a_lie_does_not_wait_for_another_one(network, after, both):
 @pytest.mark.slow
 def test_the_native_engine_has_the_same_lies_in_a_queue():
     text = LIES.format(network="fifo", after="", both="copies(flying Vote(true)) == 2")
-    found = [verdict_of(text, engine(name), deadlock=False, symmetry=False) for name in ("interpreter", "native")]
+    found = [verdict_of(text, engine(name), deadlock=False, symmetry=False) for name in ("interpreter", "plain")]
     assert [each.census.states for each in found] == [1 + 3 + 6 + 6] * 2, "each sequence of different messages"
 
 

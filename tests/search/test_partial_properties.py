@@ -54,7 +54,7 @@ instance i
     expect violated P
 """,
 }
-COMPILED = [pytest.param(name, marks=pytest.mark.slow) for name in ("native", "reduced")]
+COMPILED = [pytest.param(name, marks=pytest.mark.slow) for name in ("plain", "reduced")]
 
 
 def loaded(text):
@@ -84,7 +84,7 @@ def test_one_round_of_a_hunt_finds_it():
 
 @pytest.mark.slow
 def test_a_search_on_disk_finds_it(tmp_path):
-    found = check_instance(*loaded(CASES["reached"]), Options(), engine="native", storage=Storage(tmp_path))
+    found = check_instance(*loaded(CASES["reached"]), Options(), engine="plain", storage=Storage(tmp_path))
     assert failures(found) == ["undefined"]
 
 
@@ -171,4 +171,4 @@ def test_a_limit_in_the_search_for_hidden_deadlocks_is_reported_as_such(monkeypa
 def test_the_search_for_hidden_deadlocks_uses_symmetry(guard, outcome):
     role = f"role Node\n    durable c: Count = 0\n    action up\n        c := c + 1\n        require {guard}\n"
     text = f"spec T\ntype Count = 0..\nsort Node\n{role}instance i\n    Node = 14\n    Count <= 2\n"
-    assert check_instance(*loaded(text), Options(symmetry=True), engine="native").outcome is outcome
+    assert check_instance(*loaded(text), Options(symmetry=True), engine="plain").outcome is outcome

@@ -78,7 +78,7 @@ def bounds(verdict):
     return [bound for bound, _ in verdict.census.bounds]
 
 
-@pytest.mark.parametrize("using", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("using", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 @pytest.mark.parametrize(("name", "network"), CASES)
 def test_a_violation_that_needs_two_equal_lies_is_found(name, network, using):
     assert result(verdict_of(noticing(name, network, "messages <= 3"), engine(using)), "P").status is Status.VIOLATED

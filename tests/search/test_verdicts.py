@@ -278,7 +278,7 @@ def test_symmetry_reduction_is_reported_with_the_count() -> None:
     text = "sort A\nsort B\nstate a: Set[A] = {}\nstate b: B? = none\naction put(x in A)\n    require x not in a\n"
     text += "    a := a union {x}\naction set(y in B)\n    b := y\ninstance i\n    A = 2\n    B = 3\n"
     for symmetry, sorts, states in ((True, ("A", "B"), 6), (False, (), 16)):
-        census = verdict_of(text, engine=engine("native"), symmetry=symmetry).census
+        census = verdict_of(text, engine=engine("plain"), symmetry=symmetry).census
         assert (census.symmetry, census.states) == (sorts, states)
 
 
@@ -365,12 +365,12 @@ def test_valid_run_of_an_engine_is_accepted() -> None:
 # --- expected violations do not end the search ------------------------------------------------------
 
 TWO = COUNTER + "invariant A\n    x != 2\ninvariant B\n    x != 4\n"
-ENGINES = ["interpreter", pytest.param("native", marks=pytest.mark.compiler)]
+ENGINES = ["interpreter", pytest.param("plain", marks=pytest.mark.compiler)]
 
 
 @pytest.mark.parametrize("name", ENGINES)
 @pytest.mark.every_commit
-def test_expected_violation_does_not_hide_a_later_one(name: Literal["interpreter", "native"]) -> None:
+def test_expected_violation_does_not_hide_a_later_one(name: Literal["interpreter", "plain"]) -> None:
     """Regression: the search ended with the expected violation of A, and the result was "violated as expected"."""
     verdict = verdict_of(TWO + "instance i\n    expect violated A after 2 steps\n", engine=engine(name))
     assert [e.met for e in verdict.expectations] == [True]
@@ -379,7 +379,7 @@ def test_expected_violation_does_not_hide_a_later_one(name: Literal["interpreter
 
 
 @pytest.mark.parametrize("name", ENGINES)
-def test_search_ends_when_all_checked_properties_are_found(name: Literal["interpreter", "native"]) -> None:
+def test_search_ends_when_all_checked_properties_are_found(name: Literal["interpreter", "plain"]) -> None:
     """An instance that demonstrates one bug does not need to explore the rest of a large state space."""
     lines = "instance i\n    check B, Three\n    expect violated B after 4 steps\n"
     verdict = verdict_of(TWO + "reachable Three\n    x == 3\n" + lines, engine=engine(name))

@@ -24,7 +24,7 @@ from quorate.search.problem import Options, problem
 from quorate.source import Source, SpecError
 from quorate.verdict import Outcome, Status
 
-engines = pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.compiler)])
+engines = pytest.mark.parametrize("engine", ["interpreter", pytest.param("plain", marks=pytest.mark.compiler)])
 
 LAMPS = """spec Lamps
 constant spare: Bool
@@ -78,7 +78,7 @@ def test_a_view_that_hides_nothing_gives_a_plain_holds(engine, view):
 
 @pytest.mark.compiler
 def test_symmetry_renames_the_view_and_not_the_hidden_variables():
-    verdict = checked(lamps("{l in Lamp | l.lit}"), engine="native")
+    verdict = checked(lamps("{l in Lamp | l.lit}"), engine="plain")
     assert (verdict.census.states, verdict.census.symmetry) == (8, ("Lamp",))
     assert len(verdict.properties[0].trace.steps) == 3
 

@@ -392,7 +392,7 @@ instance i
 """
 
 
-@pytest.mark.parametrize("engine", ["interpreter", "evaluator", "native"])
+@pytest.mark.parametrize("engine", ["interpreter", "evaluator", "plain"])
 @pytest.mark.parametrize(
     "assumption", ["assuming no retry", "assuming not sealed", "assuming always eventually not sealed"]
 )

@@ -79,4 +79,4 @@ Init == post = <<>>
 Next == \/ \E n \in {{0, {most}}} : post' = post @@ (Letter(n) :> 1)
         \/ \E gone \in DOMAIN post : post' = [m \in DOMAIN post \ {{gone}} |-> post[m]]
 """
-    assert result_of(verdict_of(written(tmp_path, text), "native")) == "4"
+    assert result_of(verdict_of(written(tmp_path, text), "plain")) == "4"

@@ -43,7 +43,7 @@ def election(more: str, leader: str = "choose n in known") -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("engine", ["native", "reduced"])
+@pytest.mark.parametrize("engine", ["plain", "reduced"])
 @pytest.mark.every_commit
 def test_only_the_chosen_sorts_lose_their_symmetry(engine: str) -> None:
     first = "(choose v in {Vote(n, true) for n in Node}).node"
@@ -60,7 +60,7 @@ def test_only_the_chosen_sorts_lose_their_symmetry(engine: str) -> None:
 @pytest.mark.slow
 def test_liveness_is_checked_for_each_element() -> None:
     text = election("liveness Leads\n    forall a in Node: eventually a == choose n in Node", "o")
-    verdict = quorate.loads(text).check(engine="native", symmetry=True)
+    verdict = quorate.loads(text).check(engine="plain", symmetry=True)
     assert [p.name for p in verdict.violations] == ["Leads"]
     assert any("for `Node` in the check of liveness" in note for note in verdict.notes)
 

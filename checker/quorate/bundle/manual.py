@@ -13,23 +13,8 @@ from quorate.support.frozen import frozen
 
 _PATTERNS = ("README.md", "docs/**/*.md", "specs/*.md", "models/*.md", "*.md", "docs/**/*.json")
 _DIRECTORY_PAGES = {"specs/README.md": "gallery", "models/README.md": "models"}
-_MERGED = {
-    "docs/checking.md": ("reduction",),
-    "docs/conformance.md": ("real-systems",),
-    "docs/editors.md": ("playground",),
-    "docs/finding-bugs.md": ("hunting", "steering"),
-    "docs/language.md": ("language/errors", "language/layout"),
-    "docs/language/faults.md": ("language/disks", "language/failure-models"),
-    "docs/language/steps.md": ("language/initial-states", "language/roles"),
-    "docs/language/types.md": ("language/maps",),
-    "docs/proof-hints.md": ("proof-control",),
-    "docs/proofs.md": ("inference",),
-    "docs/results.md": ("exit-codes",),
-    "docs/runs.md": ("debugger", "html-reports"),
-    "docs/tutorial.md": ("tutorial-liveness",),
-    "specs/README.md": ("membership", "zab"),
-}
-"""The other names of pages. Releases had these topics in files of their own, in `docs`."""
+_TOPICS = {"docs/results.md": ("exit-codes",)}
+"""The other names of pages, for topics that users look for."""
 _FENCED = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)
 _MARKUP = re.compile(r"^(?:<!--.*?-->|<picture>.*?</picture>)\n|<!--@.*?-->", re.MULTILINE | re.DOTALL)
 _REFERENCE = re.compile(r"\[(?P<label>[^\[\]]+)\]\((?P<link>[^)#:]*)(?:#[^)]*)?\)|`(?P<path>[\w/.-]+\.(?:md|json))`")
@@ -50,7 +35,7 @@ class ManualPage:
 
     @property
     def other_names(self) -> tuple[str, ...]:
-        return _MERGED.get(self.path, ())
+        return _TOPICS.get(self.path, ())
 
     @property
     def text(self) -> str:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import partial
 from math import inf
-from typing import TYPE_CHECKING, TypeAlias, assert_never
+from typing import TYPE_CHECKING, TypeAlias, get_args
 
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.metered import MeteredInterpreter
@@ -95,7 +95,7 @@ class Stage:
 
 
 def engine(name: ir.EngineChoice) -> Engine:
-    """Return the engine of this name.
+    """Return the engine of this name. Raises SpecError (Q0714) if there is none.
 
     If compiled code is not available, a search with `plain` or `reduced` raises SpecError (Q0714), and one with `auto`
     uses the interpreter and adds a note to its answer.
@@ -105,7 +105,7 @@ def engine(name: ir.EngineChoice) -> Engine:
             return automatic_engine()
         case "interpreter":
             return INTERPRETER
-        case "plain" | "native" | "reduced":  # the second is the former name of the first
+        case "plain" | "reduced":
             compiled_engine = REDUCED if name == "reduced" else _NATIVE
             return replace(
                 compiled_engine,
@@ -117,7 +117,8 @@ def engine(name: ir.EngineChoice) -> Engine:
 
             return ENGINE
         case _:
-            assert_never(name)
+            hint = "use one of " + ", ".join(f"`{each}`" for each in get_args(ir.EngineChoice))
+            raise SpecError([Diagnostic("Q0714", f"`{name}` is not an engine", hint=hint)])
 
 
 def automatic_engine(on_boundary: OnBoundary | None = None, stages: Sequence[Stage] = ()) -> Engine:

@@ -266,7 +266,7 @@ def _retranslate_flag(context: click.Context) -> list[str]:
 
 
 def _advice_for_proof(verdict: Verdict, file: str, context: click.Context) -> NextCommand | None:
-    has_searched = context.info_name == "infer" or context.params.get("repair")
+    has_searched = context.info_name == "infer"
     infer = ["infer", file, *_retranslate_flag(context), *expression_options(context.params.get("invariants", ()), ())]
     options = {"configs": "--config", "libraries": "--library", "without": "--without", "lemmas": "--lemma"}
     infer += (
@@ -300,21 +300,18 @@ def _advice_for_proof(verdict: Verdict, file: str, context: click.Context) -> Ne
     liveness = {p.name for p in unproved if p.kind == "liveness"}
     is_safe = all(o.status is Status.HOLDS or o.property in liveness for o in verdict.obligations)
     if is_safe and {p.kind for p in unproved} == {"liveness"} and any(p.code != UNSUPPORTED for p in unproved):
-        has_looked = bool(has_searched or context.params.get("suggest"))
-        if not has_looked and any(o.status is not Status.HOLDS for o in verdict.obligations):  # those of a ranking
+        if not has_searched and any(o.status is not Status.HOLDS for o in verdict.obligations):  # those of a ranking
             write = [] if context.params.get("invariants") else ["--write"]
             return NextCommand("look for missing lemmas or another ranking", [*infer, *write])
-        return ranking_advice(infer, has_looked=has_looked)
+        return ranking_advice() if has_searched else NextCommand("look for a ranking", infer)
     if not has_searched and any((o.failure or o.diagnosis) and not is_about_start(o) for o in verdict.obligations):
         return NextCommand("find the missing lemmas", infer)
     return None
 
 
-def ranking_advice(infer: Sequence[str], *, has_looked: bool) -> NextCommand:
-    """The advice if only liveness is not proved: the command `infer`, unless this one `has_looked` for a ranking."""
-    if has_looked:
-        return NextCommand("write a ranking", ["explain", "language/liveness"])
-    return NextCommand("look for a ranking", infer)
+def ranking_advice() -> NextCommand:
+    """The advice if only liveness is not proved, and `infer` has looked for a ranking."""
+    return NextCommand("write a ranking", ["explain", "language/liveness"])
 
 
 def _html_rerun_command(verdict: Verdict, context: click.Context) -> NextCommand | None:

@@ -42,7 +42,7 @@ _CACHED_NOTE = "this result is from the cache: `--no-cache` proves the spec agai
 
 
 def proof_options(
-    timeout: float | None, jobs: int | None, smt2: str | None, suggest: bool, profile: bool, **others: Any
+    timeout: float | None, jobs: int | None, smt2: str | None, profile: bool, suggest: bool = False, **others: Any
 ) -> ProofOptions:
     """The options of the solver, with their defaults."""
     from quorate.check.engines import engine
@@ -216,11 +216,7 @@ def _run_proof(
                 with options.profile.phase("exploration"):
                     verdict = with_hunt(spec, verdict, options.total, options.jobs, hunting, engine=options.engine)
             verdict = verdict if options.only else add_intersection_advice(spec, verdict)
-            if request.solver["suggest"]:
-                from quorate.infer.suggest import with_suggestions
-
-                verdict = with_suggestions(spec, verdict, options, progress)
-            elif request.solver["hunt"] and not options.only and is_open and request.printed and not console.quiet:
+            if request.solver["hunt"] and not options.only and is_open and request.printed and not console.quiet:
                 from quorate.infer.suggest import with_first_suggestion
 
                 verdict = with_first_suggestion(spec, verdict, options, progress)

@@ -161,7 +161,7 @@ class _FileSearch:
         return found
 
     def _options(self) -> ProofOptions:
-        return proof_options(**{"smt2": None, "suggest": True, "profile": False, **self.request.solver})
+        return proof_options(**self.request.solver, smt2=None, profile=False, suggest=True)
 
     def _search(self, options: ProofOptions) -> ProofRepair:
         return self._search_in(self.loaded.spec, options)
@@ -232,7 +232,7 @@ class _FileSearch:
                 "go on from these candidates", command_line.arguments_with(*[] if self.request.resume else ["--resume"])
             )
         if needs_only_rankings(found) and not found.verdict.cut:
-            return ranking_advice(["infer", self.path], has_looked=self.request.solver.get("suggest", True))
+            return ranking_advice()
         return None
 
 

@@ -1,7 +1,7 @@
 # The element that represents a map keeps the bounds of its keys. Variant: a constant.
 # For a greater bound, its axiom would contradict extensionality.
 #
-# command: prove --timeout 1
+# command: prove --solver-limit 1
 # assurance: not proved
 # status I: not holds
 

@@ -5,7 +5,7 @@
 # assurance: violated
 # status NotSeen: violated
 # steps NotSeen: 1
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status NotSeen: not holds
 # fails: NotSeen by a

@@ -5,7 +5,7 @@
 # assurance: violated
 # status OnlyFirst: violated
 # steps OnlyFirst: 1
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status OnlyFirst: not holds
 # fails: OnlyFirst by a

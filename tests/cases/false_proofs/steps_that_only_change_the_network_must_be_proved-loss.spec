@@ -5,7 +5,7 @@
 # assurance: violated
 # status Switches: violated
 # steps Switches: 2
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status Switches: not holds
 # failed: Switches by lose Ping

@@ -5,7 +5,7 @@
 # assurance: violated
 # status SwitchesOrSends: violated
 # steps SwitchesOrSends: 3
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status SwitchesOrSends: not holds
 # failed: SwitchesOrSends by Node.lie Ping

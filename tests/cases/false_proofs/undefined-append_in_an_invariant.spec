@@ -5,7 +5,7 @@
 # status HasRoom: unknown
 # status Undefined: violated
 # steps Undefined: 0
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status HasRoom: not holds
 # fails: HasRoom initially

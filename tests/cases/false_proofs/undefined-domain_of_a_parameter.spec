@@ -5,7 +5,7 @@
 # status Fine: unknown
 # status Undefined: violated
 # steps Undefined: 0
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status Fine: holds
 # fails: a: `action a(n in the o minus the o)` is defined

@@ -5,7 +5,7 @@
 # status NoneInCommon: unknown
 # status Undefined: violated
 # steps Undefined: 0
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status NoneInCommon: not holds
 # fails: NoneInCommon is defined initially

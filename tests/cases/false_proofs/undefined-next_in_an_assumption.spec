@@ -2,7 +2,7 @@
 #
 # command: check
 # error: Q0607
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status Fine: not holds
 # fails: HasNext is defined

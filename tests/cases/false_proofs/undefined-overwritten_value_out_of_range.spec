@@ -5,7 +5,7 @@
 # status Fine: unknown
 # status Range: violated
 # steps Range: 0
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status Fine: holds
 # fails: a: `x := 2` is in range

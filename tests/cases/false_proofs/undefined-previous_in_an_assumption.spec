@@ -2,7 +2,7 @@
 #
 # command: check
 # error: Q0605
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # assurance: not proved
 # status NotZero: not holds
 # fails: HasPrevious is defined

@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: a crash undoes the progress.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status Finishes: unknown
 # fails: set 1 does not grow by Node.crash

@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: a weakly fair lock can starve a process.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status MutualExclusion: holds
 # status EveryoneEnters: unknown

@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the condition is false at the start.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status Finishes: unknown
 # fails: the condition of `while` is true from the start

@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the enabled choice keeps changing.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status Caught: unknown
 # fails: catch stays helpful after move

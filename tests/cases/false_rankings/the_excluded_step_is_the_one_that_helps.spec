@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the excluded step is the one that helps.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status Finishes: unknown
 # fails: a fair step is enabled and makes the ranking smaller

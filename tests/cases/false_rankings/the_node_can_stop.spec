@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the node can stop.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status Finishes: unknown
 # fails: Node.finish stays helpful after Node.stop

@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the order of `least` is not transitive.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status Finishes: unknown
 # fails: the order of `least` is transitive

@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the other property is about another process.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status MutualExclusion: holds
 # status LockIsFree: holds

@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the premise is true before the assumption.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status Answered: unknown
 # fails: the premise stays true after give_up

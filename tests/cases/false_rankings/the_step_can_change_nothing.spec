@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the step can change nothing.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status AllOn: unknown
 # fails: set 1 does not grow by clear

@@ -1,6 +1,6 @@
 # A false liveness property is not proved, although its proof is plausible: the step is fair only in other states.
 #
-# command: prove --timeout 2
+# command: prove --solver-limit 2
 # assurance: inconclusive
 # status Finishes: unknown
 # fails: a fair step is enabled and makes the ranking smaller

@@ -1,6 +1,6 @@
 # A clause is not defined because of what follows from it.
 #
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # status HasMax: not holds
 # status Some: not holds
 # failed: HasMax by clear; HasMax is defined after clear

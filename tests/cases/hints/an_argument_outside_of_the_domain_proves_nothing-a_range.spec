@@ -1,6 +1,6 @@
 # An argument outside of the domain proves nothing. Variant: a range.
 #
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # status Step: holds
 # status True_: holds
 # status False_: not holds

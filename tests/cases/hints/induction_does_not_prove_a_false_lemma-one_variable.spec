@@ -1,6 +1,6 @@
 # Induction does not prove a false lemma. Variant: one variable.
 #
-# command: prove --timeout 0.5
+# command: prove --solver-limit 0.5
 # status Step: holds
 # status Wrong: not holds
 # failed: Wrong from Step

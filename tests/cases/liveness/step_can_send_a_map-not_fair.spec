@@ -1,6 +1,6 @@
 # Step can send a map. Variant: not fair.
 #
-# command: prove --timeout 1
+# command: prove --solver-limit 1
 # assurance: not proved
 # status KnowledgeIsSaid: not holds
 # fails: KnowledgeIsSaid: a fair step is enabled and makes the ranking smaller

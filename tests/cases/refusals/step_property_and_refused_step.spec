@@ -1,6 +1,6 @@
 # A step property must hold for a refused step that changes nothing that it reads.
 #
-# command: prove --timeout 0.2
+# command: prove --solver-limit 0.2
 # status Flips: not holds
 # status Any: holds
 

@@ -1,6 +1,6 @@
 # The range of a variable that a refused step writes is not assumed.
 #
-# command: prove --timeout 0.2
+# command: prove --solver-limit 0.2
 # assurance: not proved
 # status OnlyAsked: holds
 # status Open: not holds

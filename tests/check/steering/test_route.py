@@ -53,7 +53,7 @@ instance small
     expect states 324
 """
 SAFE = replaced(GRID, ("y < 3", "y < 9"))
-ENGINES = pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.slow)])
+ENGINES = pytest.mark.parametrize("engine", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 
 
 def check(text=GRID, **options):
@@ -78,7 +78,8 @@ def error(text=GRID, **options):
 def test_the_run_begins_in_an_initial_state_and_passes_all_waypoints(engine):
     verdict = check(start=witness(), via=["y == 1", "x == 4"], engine=engine)
     assert actions(verdict) == ["right", "right", "up", "right", "right", "up", "up"]
-    assert verdict.steered and verdict.outcome is Outcome.VIOLATED and verdict.engine == engine
+    assert verdict.steered and verdict.outcome is Outcome.VIOLATED
+    assert verdict.engine == {"plain": "native"}.get(engine, engine)
     assert "a shorter run may exist" in quorate.as_text(verdict)
     assert "waypoints reached: 1 after 3 steps, 2 after 5 steps" in verdict.notes
 
@@ -99,7 +100,7 @@ def test_a_waypoint_can_name_an_element(engine, node):
 @pytest.mark.slow
 def test_runs_are_joined_under_symmetry_and_with_hashes():
     via = ["exists n in Node: n.seen == n", "forall n in Node: n.seen != none"]
-    verdict = check(via=via, engine="native", hash_compact=True)
+    verdict = check(via=via, engine="plain", hash_compact=True)
     assert verdict.census.symmetry == ("Node",) and len(actions(verdict)) == 5
 
 

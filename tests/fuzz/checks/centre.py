@@ -31,7 +31,7 @@ def smaller_centres_agree(case: Case) -> Finding | None:
         return case.skip(str(reason))
     for what in _changes(wider):
         return Finding("centre", what, f"the transformation {what}")
-    plain = check(case.spec, case.decl, replace(OPTIONS, states=200_000), engine=engine("native"))
+    plain = check(case.spec, case.decl, replace(OPTIONS, states=200_000), engine=engine("plain"))
     reduced = check(case.spec, case.decl, OPTIONS, engine=engine("reduced"))
     if plain.cut:
         case.skip(f"only violations are compared: {INCOMPLETE}")

@@ -28,7 +28,7 @@ def disks_agree(case: Case) -> Finding | None:
     with TemporaryDirectory() as directory, pytest.MonkeyPatch.context() as patch:
         without_ray(patch, ["one", "other"])
         patch.setattr(os, "fsync", lambda _: None)
-        on_disk = with_storage(engine("native"), Storage(Path(directory), cluster="here"))
+        on_disk = with_storage(engine("plain"), Storage(Path(directory), cluster="here"))
         verdict = check(
             case.spec, case.decl, replace(options, symmetry=Random(case.text).random() < 0.6), engine=on_disk
         )

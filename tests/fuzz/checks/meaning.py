@@ -55,7 +55,7 @@ def findings_match_definitions(case: Case, name: str = "interpreter") -> Finding
 
 
 def compiled_findings_match_definitions(case: Case) -> Finding | None:
-    return findings_match_definitions(case, "native") if has_compiler() else case.skip("no C compiler")
+    return findings_match_definitions(case, "plain") if has_compiler() else case.skip("no C compiler")
 
 
 def taken_matches_steps(case: Case) -> Finding | None:

@@ -165,8 +165,9 @@ def induction_agrees(case: Case) -> Finding | None:
             if p.is_error and {"Undefined", "Range"}.intersection(explored.false):  # a search names only one error
                 continue
             if p.status is Status.VIOLATED and p.name not in explored.false:
-                return Finding("prove -i", "violated", f"prove -i: `{p.name}` is violated\ninterpreter: it holds")
-        finding = _contradiction("prove -i", found, [explored], left.spec)
+                detail = f"prove --finite: `{p.name}` is violated\ninterpreter: it holds"
+                return Finding("prove --finite", "violated", detail)
+        finding = _contradiction("prove --finite", found, [explored], left.spec)
         if finding is not None:
             return finding
         left.proved_by(found)

@@ -38,7 +38,7 @@ def steering_agrees(case: Case) -> Finding | None:
     if wrong := _wrong(case, saved, reference):
         return Finding("steering", wrong, f"interpreter: {wrong}")
     symmetry = len(case.text) % 2 == 0
-    native, _ = _steered(case, route, "native", symmetry=symmetry)
+    native, _ = _steered(case, route, "plain", symmetry=symmetry)
     if wrong := _wrong(case, saved, native):
         return Finding("steering", wrong, f"native: {wrong}")
     if len(case.text) % 3 == 0:

@@ -1,4 +1,4 @@
-# 50 is outside all declared ranges. Bounded model checking and `prove -i` ignored it.
+# 50 is outside all declared ranges. Bounded model checking and `prove --finite` ignored it.
 spec Random
 sort Node
 state s: Set[-1..1] = {}

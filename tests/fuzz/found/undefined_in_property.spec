@@ -1,4 +1,4 @@
-# `the x` is undefined if `x` is none. Bounded model checking and `prove -i` used an arbitrary value.
+# `the x` is undefined if `x` is none. Bounded model checking and `prove --finite` used an arbitrary value.
 spec Random
 sort Node
 state x: Node? = none

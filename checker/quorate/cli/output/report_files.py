@@ -247,7 +247,7 @@ def format_options(body: Callable[..., Exit]) -> Callable[..., Exit]:
     def command(**given: Any) -> Exit:
         where = {
             "json": given.pop("json_target"),
-            **{name: given.pop(name) for name in (*_TEXT_FORMATS, *_DIRECTORY_OPTIONS)},
+            **{name: given.pop(name, None) for name in (*_TEXT_FORMATS, *_DIRECTORY_OPTIONS)},
         }
         requested = tuple((name, target) for name, target in where.items() if target is not None)
         if sum(target == STDOUT for _, target in requested) > 1:

@@ -150,6 +150,8 @@ class _InstanceElaborator:
                 assert_never(line)
 
     def _engine_name(self, word: s.Word) -> ir.EngineName:
+        if word.text == "native":  # stored specs have this name for it
+            return "plain"
         names: tuple[ir.EngineName, ...] = get_args(ir.EngineName)
         for name in names:
             if name == word.text:

@@ -568,7 +568,7 @@ class ExpectUnreachable:
 
 
 Expected: TypeAlias = ExpectStates | ExpectViolated | ExpectUnreachable
-EngineName: TypeAlias = Literal["auto", "plain", "reduced", "interpreter", "native"]
+EngineName: TypeAlias = Literal["auto", "plain", "reduced", "interpreter"]
 EngineChoice: TypeAlias = Literal[EngineName, "bmc"]
 """The engines that a caller can choose. An instance cannot name `bmc`, which needs a depth."""
 
