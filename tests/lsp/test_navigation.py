@@ -28,7 +28,7 @@ ALL = [
 PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS, *OVERRIDABLE_FUNCTIONS} | word_set(
     """next prev moved reaches majority Deadlock on lose heal crashes timeouts partitions messages lossy duplicating
     reordering fifo breaking synchronous crash stop byzantine partition link fair restart synced queued any copies
-    ahead positions initially auto interpreter native reduced every step"""
+    ahead positions initially auto interpreter plain reduced every step"""
 )
 GENERATED = word_set("self from to stopped crash stop")
 
@@ -183,7 +183,7 @@ def test_elements_follow_the_names_of_sorts(directory: Path, old: str, new: str,
         ("base", "pair", "two words", "is not a name"),
         ("base", "pair", "forall", "would cause an error in `base.quorate`"),
         ("base", "pair", "seen", "error in `middle.quorate`: `seen` is declared twice"),
-        ("base", "other", "next", "already has another meaning"),
+        ("base", "other", "next", "is the neighbour in the order"),
         ("base", "n0", "x", "predefined"),
         ("middle", "m.left", "x", "predefined"),
         ("middle", "base", "x", "name of a file"),
