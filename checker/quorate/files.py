@@ -1,11 +1,11 @@
 """The one way to read a file that a user names.
 
-A file can be compressed, `-` is standard input, and text can be UTF-8, UTF-16 or UTF-32, with or without a byte order
-mark. All readers get UTF-8 without the mark. Bytes that are not valid UTF-8 are passed on, because only the reader of
-a format knows whether they matter.
+A file can be compressed, and `-` is standard input. Text is UTF-8, with an optional byte order mark, and
+`decode_text` refuses anything else. A log can have damaged lines, so its reader gets bytes and decides whether they
+matter. A reader that skips lines must ask `is_text` about each.
 
-A file can be joined from parts. All of them are read if they are compressed, or if they are text in one encoding.
-The usual other mixtures are errors. A reader that skips lines must ask `is_text`, to notice all others.
+A file can be joined from parts, which must be all compressed or all plain. xopen is not used, because it silently
+drops text after a bzip2 or xz stream.
 """
 
 from __future__ import annotations
@@ -14,16 +14,20 @@ import codecs
 import io
 import os
 import re
+import shlex
 from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing, suppress
 from typing import Any, Final, TypeVar
 
-from quorate.source import Diagnostic, SpecError
+from quorate.source import Diagnostic, Source, Span, SpecError
 from quorate.support.checkout import ALLOW_VARIABLE, why_forbidden
 from quorate.support.nesting import stack_limit
 
 STANDARD_INPUT: Final = "-"
 BLOCK_SIZE: Final = 1 << 16
+
+STRAY_BYTE: Final = re.compile("[\udc80-\udcff]")
+"""A byte that is not UTF-8, in a text that was decoded with `surrogateescape`."""
 
 observers: Final[list[Callable[[str], None]]] = []
 """They get the name of each file before it is opened."""
@@ -41,29 +45,25 @@ _PACKED = {
     "lz4 data": re.compile(rb"\x04\x22\x4d\x18"),
     "zip data": re.compile(rb"PK\x03\x04"),
 }
-_NOT_IN_UTF8 = {**_PACKED, "text in UTF-16 or UTF-32": re.compile(rb"\0(?:[\t-~]\0{1,3}){7}\n")}
-_NOT_IN_WIDE = {**_PACKED, "text in UTF-8": re.compile(rb"[ -~]{6}[a-z]{3} [a-z]{2}[ -~]{12}")}
-_WIDE_LINE_END = re.compile(rb"(?:[\r -~](\0|\0\0\0))(?:[\r -~]\1){3}\n")
 _OVERLAP = 32  # more bytes than any of these patterns needs
-_JOIN_HINT = "unpack each part and save it as UTF-8, and then join them; or compress each part before you join them"
-# Without a byte order mark, the zero bytes of the first character show the encoding, as in RFC 4627.
-_WIDE = {
-    "utf-32-le": re.compile(rb"\xff\xfe\0\0|[\t-~]\0\0\0"),
-    "utf-32-be": re.compile(rb"\0\0\xfe\xff|\0\0\0[\t-~]"),
-    "utf-16-le": re.compile(rb"\xff\xfe|[\t-~]\0"),
-    "utf-16-be": re.compile(rb"\xfe\xff|\0[\t-~]"),
-}
+_JOIN_HINT = "unpack each part, and then join them; or compress each part before you join them"
+# UTF-16 and UTF-32 can be valid UTF-8 with zero bytes, which in a log would pass for the hole after a crash.
+_WIDE_START = re.compile(rb"\xff\xfe|\xfe\xff|\0{1,3}[^\0]|[^\0]\0")
+_WIDE_LINE = re.compile(rb"\0(?:[\t-~]\0{1,3}){7}\n")
 
 _CONTROL = re.compile(r"[\0-\x08\x0e-\x1f]")
-_NARROW_LINE = re.compile(rb"[ -~]{9}\r?\n")
 _ESCAPE = re.compile(r"\x1b(?:\[[0-?]{0,40}[@-~]|[()][0-~])")
 
 _Pause = TypeVar("_Pause", bytes, None)
 """None stands for "nothing new yet" in a file that is still being written."""
 
 
+class NotUtf8(SpecError):
+    """The error Q0703, for a file that has another encoding or is not text."""
+
+
 def read_bytes(name: str, most: int | None = None) -> bytes:
-    """The content of a file as UTF-8, or its start if it has more than `most` bytes. Raises SpecError."""
+    """The content of a file, or its start if it has more than `most` bytes. Raises SpecError."""
     content = bytearray()
     with closing(read_blocks(name)) as parts:
         for block in parts:
@@ -74,44 +74,30 @@ def read_bytes(name: str, most: int | None = None) -> bytes:
 
 
 def read_text(name: str) -> str:
-    """The text of a file in which each byte matters. Raises SpecError, with Q0703 for a byte that is not UTF-8."""
-    content = read_bytes(name)
-    try:
-        return text_of(content, "strict")
-    except UnicodeDecodeError as error:
-        line = content.count(b"\n", 0, error.start) + 1
-        raise read_error("Q0703", name, f"line {line} is not UTF-8", "save it with the encoding UTF-8") from None
+    """The text of a file. Raises SpecError."""
+    return decode_text(name, read_bytes(name))
 
 
 def read_toml(name: str) -> dict[str, Any]:
     """The content of a TOML file. Raises SpecError if it cannot be read, and ValueError if it is not TOML."""
     import tomllib
 
-    content = read_bytes(name)
     try:
-        found = tomllib.loads(text_of(content))
-        if repr(found) != repr(tomllib.loads(text_of(content, "ignore"))):
-            raise ValueError("a text in it is not UTF-8")
+        return tomllib.loads(read_text(name))
     except RecursionError:
         raise ValueError(f"it is nested too deeply: {stack_limit()}") from None
-    return found
-
-
-def text_of(content: bytes, errors: str = "replace") -> str:
-    """UTF-8 as text, with line ends as `\\n` and without a byte order mark."""
-    return content.decode("utf-8-sig", errors).replace("\r\n", "\n").replace("\r", "\n")
 
 
 def read_file_lines(name: str) -> Iterator[bytes]:
-    """The lines of a file as UTF-8, with their line ends. Raises SpecError."""
+    """The lines of a file, with their line ends. Raises SpecError."""
     return split_lines(name, read_blocks(name))
 
 
 def read_blocks(name: str) -> Generator[bytes, None, None]:
-    """The content of a file as UTF-8, in parts. Raises SpecError (Q0701, Q0702, Q0705, Q1020)."""
+    """The content of a file in parts, without a byte order mark. Raises SpecError (Q0701 to Q0705, Q1020)."""
     with open_stored(name) as stream:
         try:
-            yield from as_utf8(reject_mixed_content(name, _decompress(name, stream)))
+            yield from checked_blocks(name, _decompress(name, stream))
         except OSError as error:
             raise unreadable_error(name, error) from None
 
@@ -205,39 +191,81 @@ def _decompressor(method: str) -> tuple[Any, type[Exception]]:
     return lzma.LZMADecompressor(), lzma.LZMAError
 
 
-def reject_mixed_content(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
-    """The parts of a text. Raises SpecError (Q1020) if it contains compressed data, or lines in another encoding."""
-    start, recent, line, size = b"", b"", 1, 0
-    for part in parts:
+# --- text and lines ---------------------------------------------------------------------------------
+
+
+def decode_text(name: str, content: bytes) -> str:
+    """The text of a file with this content, as `text_of` gives it. Raises NotUtf8."""
+    try:
+        text = text_of(content, "strict")
+    except UnicodeDecodeError:
+        raise stray_byte_error(Source(name, text_of(content, "surrogateescape"))) from None
+    if "\0" in text:
+        line = text.count("\n", 0, text.index("\0")) + 1
+        raise encoding_error(name, f"line {line} is not UTF-8 text: it has a zero byte", "UTF-16")
+    return text
+
+
+def text_of(content: bytes, errors: str = "replace") -> str:
+    """UTF-8 as text, with line ends as `\\n` and without a byte order mark."""
+    return content.decode("utf-8-sig", errors).replace("\r\n", "\n").replace("\r", "\n")
+
+
+def line_end_of(content: bytes) -> str:
+    """The end of the first line, which new lines of a file get too."""
+    found = re.search(rb"\r\n?|\n", content)
+    return found[0].decode() if found else "\n"
+
+
+def encoding_error(name: str, reason: str, likely: str, span: Span | None = None) -> NotUtf8:
+    """The error for a file that is not UTF-8, with a command that converts it from the `likely` encoding."""
+    command = shlex.join(["iconv", "-f", likely, "-t", "UTF-8", name])
+    hint = f"save it as UTF-8; if it is {likely}, `{command}` prints the converted text"
+    return NotUtf8([Diagnostic("Q0703", f"`{name}` cannot be read: {reason}", span, hint)])
+
+
+def stray_byte_error(source: Source, first_line: int = 1) -> NotUtf8:
+    """The error for the first byte from this line on that is not UTF-8. `surrogateescape` must have kept it."""
+    lines = enumerate(source.lines[first_line - 1 :], first_line)
+    line, found = next((number, found) for number, text in lines if (found := STRAY_BYTE.search(text)))
+    span = Span(Source(source.name, STRAY_BYTE.sub("\ufffd", source.text)), line, found.end(), line, found.end() + 1)
+    return encoding_error(source.name, f"line {line} is not UTF-8", "LATIN1", span)
+
+
+def checked_blocks(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
+    """The parts of a text, without its byte order mark.
+
+    Raises SpecError if the text is UTF-16 or UTF-32, or continues with such text (Q0703) or compressed data (Q1020).
+    """
+    recent, line = b"", 1
+    for part in _without_mark(name, parts):
         if part is not None:
-            start, recent = start + part[: 4 - len(start)], recent[-_OVERLAP:] + part
-            line, size = line + part.count(b"\n"), size + len(part)
-            if _has_other_wide_line(encoding_of(start), recent, size - len(recent)):
-                raise read_error(
-                    "Q1020", name, "it continues with text in another form of UTF-16 or UTF-32", _JOIN_HINT
-                )
-            for what, pattern in (_NOT_IN_UTF8 if encoding_of(start) == "utf-8" else _NOT_IN_WIDE).items():
+            recent = recent[-_OVERLAP:] + part
+            line += part.count(b"\n")
+            for what, pattern in _PACKED.items():
                 if found := pattern.search(recent):
                     line -= recent.count(b"\n", found.start())
                     raise read_error("Q1020", name, f"it continues with {what} in line {line}", _JOIN_HINT)
+            if found := _WIDE_LINE.search(recent):
+                raise _wide_text_error(name, line - recent.count(b"\n", found.start()))
         yield part
 
 
-def _has_other_wide_line(encoding: str, data: bytes, offset: int) -> bool:
-    """Whether a line in this part of UTF-16 or UTF-32 text has another width, byte order or alignment."""
-    end = "\n".encode(encoding)
-    return len(end) > 1 and any(
-        (len(each[1]) + 1, (offset + each.end() - 1) % len(end)) != (len(end), end.index(b"\n"))
-        for each in _WIDE_LINE_END.finditer(data)
-    )
+def _without_mark(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
+    start, rest = b"", iter(parts)
+    for part in rest:
+        if part is None:
+            yield part
+        elif len(start := start + part) >= 4:
+            break
+    if _WIDE_START.match(start):
+        raise _wide_text_error(name, 1)
+    yield start.removeprefix(codecs.BOM_UTF8)
+    yield from rest
 
 
-# --- encodings and lines ----------------------------------------------------------------------------
-
-
-def encoding_of(start: bytes) -> str:
-    """The encoding of a text with these first four bytes."""
-    return next((name for name, pattern in _WIDE.items() if pattern.match(start)), "utf-8")
+def _wide_text_error(name: str, line: int) -> NotUtf8:
+    return encoding_error(name, f"line {line} is not UTF-8, but UTF-16, UTF-32 or binary data", "UTF-16")
 
 
 def strip_escapes(line: bytes) -> str:
@@ -246,38 +274,11 @@ def strip_escapes(line: bytes) -> str:
 
 
 def is_text(line: str) -> bool:
-    """Whether a `strip_escapes` was read in its own encoding, and is not binary data.
+    """Whether a line of a log, as `strip_escapes` returns it, is text and not binary data.
 
-    Its only control characters are white space, and fewer than half of its bytes are not UTF-8. If it has letters, it
-    has some ASCII. Narrow text that is read as wide has none, or gives a line of ASCII if it is encoded again.
+    Its only control characters are white space, and fewer than half of its bytes are not UTF-8.
     """
-    if _CONTROL.search(line):
-        return False
-    if (line := line.strip()).isascii():
-        return True
-    if any(_NARROW_LINE.search(line.encode(wide)) for wide in ("utf-16-le", "utf-16-be")):
-        return False
-    return 2 * line.count("\ufffd") < len(line) and (min(line).isascii() or not any(map(str.isalpha, line)))
-
-
-def as_utf8(parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
-    """The parts of a text in UTF-8, without a byte order mark."""
-    start, rest = b"", iter(parts)
-    for part in rest:
-        if part is None:
-            yield part
-        elif len(start := start + part) >= 4:
-            break
-    encoding = encoding_of(start)
-    if encoding == "utf-8":
-        yield start.removeprefix(codecs.BOM_UTF8)
-        yield from rest
-        return
-    decode = codecs.getincrementaldecoder(encoding)("replace").decode
-    yield decode(start).removeprefix("\ufeff").encode()
-    for part in rest:
-        yield part if part is None else decode(part).encode()
-    yield decode(b"", True).encode()
+    return not _CONTROL.search(line) and 2 * line.count("\ufffd") < max(len(line.strip()), 1)
 
 
 def split_lines(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:

@@ -78,7 +78,7 @@ def is_found(directory: Path, content: bytes) -> bool:
 
 @pytest.mark.parametrize("text", [*OF_TLC, *OF_OTHER_TOOLS])
 def test_a_configuration_is_recognised_by_its_words(text: str, tmp_path: Path) -> None:
-    for encoding in ("utf-8", "utf-8-sig", "utf-16"):
+    for encoding in ("utf-8", "utf-8-sig"):
         for line_end in ("\n", "\r\n", "\r"):
             assert is_found(tmp_path, text.replace("\n", line_end).encode(encoding)) == (text in OF_TLC)
 

@@ -55,7 +55,7 @@ FORMS = {
     "crlf": TWICE.replace(b"\n", b"\r\n"),
     "cr": TWICE.replace(b"\n", b"\r"),
     "no last line end": TWICE.rstrip(),
-    "utf-16": TWICE.decode().encode("utf-16"),
+    "mark": TWICE.decode().encode("utf-8-sig"),
     "gzip": gzip.compress(TWICE),
     "colours": TWICE.replace(b"12", b"\x1b[1;31m12\x1b[0m "),
     "tput": TWICE.replace(b"12", b"12\x1b(B\x1b[m"),
@@ -76,12 +76,8 @@ HIDDEN = {
     "utf-16 without a line end": VOTE.encode() + AGAIN.encode("utf-16"),
     "utf-16 with cr": VOTE.encode() + f"{AGAIN}\r".encode("utf-16-be"),
     "utf-32": VOTE.encode() + AGAIN.encode("utf-32"),
-    "utf-8 after utf-16": VOTE.encode("utf-16") + AGAIN.encode(),
-    "odd utf-8 after utf-16": VOTE.encode("utf-16") + VOTE.encode(),
     "a hole": VOTE.encode() + b"vo" + bytes(99) + b"n 1\n",
     "an unknown escape": VOTE.encode() + b"voted in 1\x1b=\n",
-    "utf-8 between utf-16": VOTE.encode("utf-16") + b"voted in 11\n" + "voted in 20\n".encode("utf-16-le"),
-    "utf-8 without spaces": VOTE.encode("utf-16") + b"vote=1,t=11\n" + "voted in 20\n".encode("utf-16-le"),
     "zlib": VOTE.encode() + zlib.compress(VOTE.encode()),
     "ebcdic": VOTE.encode() + VOTE.encode("cp037"),
 }
@@ -102,6 +98,20 @@ def test_an_ordinary_line_is_text(line: bytes) -> None:
 def test_a_broken_byte_in_a_value_is_an_error() -> None:
     with pytest.raises(SpecError, match="not UTF-8"):
         check({"a.log": b"voted in 1\xff2\n"}, replaced(MAP, ("$", "")))
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("old", "new", "line"), [("voted", "voté", "voté in 1\n"), (r"\d+)$", r"\w+)", "voted in 1é\n")]
+)
+def test_an_event_in_latin_1_is_neither_missed_nor_misread(old: str, new: str, line: str) -> None:
+    with pytest.raises(SpecError, match="not UTF-8"):
+        check({"a.log": line.encode("latin-1")}, replaced(MAP, (old, new)))
+
+
+def test_a_last_line_can_be_cut_within_a_character() -> None:
+    found = check({"a.log": "voté in 1\nvoté".encode()[:-1]}, replaced(MAP, ("voted", "voté")))
+    assert found.answer is Conforms.YES
 
 
 def test_matches_are_counted_and_a_pattern_without_any_is_a_warning() -> None:

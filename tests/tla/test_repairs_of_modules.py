@@ -232,7 +232,7 @@ def test_an_unedited_proof_is_replaced(quorate):
 def test_an_edited_proof_keeps_each_byte(quorate):
     assert quorate("infer Main.tla --write", SEATS)[0] == 0
     saved = Path("MainProved.tla")
-    text = saved.read_bytes().replace(b"EXTENDS Main", b"EXTENDS\tMain \\* caf\xe9 ====") + b"notes\n====\n"
+    text = saved.read_bytes().replace(b"EXTENDS Main", b"EXTENDS\tMain \\* caf\xc3\xa9 ====") + b"notes\n====\n"
     saved.write_bytes(edited := b"\xef\xbb\xbf" + text.replace(b"\n", b"\r\n"))
     code, said = quorate("infer Main.tla --write", f"{SEATS} Paid\nPaid == paid >= 0")
     assert code == 2 and "`quorate infer MainProved.tla --write`" in said and saved.read_bytes() == edited

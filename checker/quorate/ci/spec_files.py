@@ -5,10 +5,10 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 from pathlib import Path
 
 from quorate.ci.digests import read_text_prefix
+from quorate.files import NotUtf8
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
 
@@ -48,15 +48,17 @@ def configurations_in(directories: Iterable[Path]) -> list[str]:
 
 def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
     """Return the modules whose file also has a configuration, which TLC reads with `-config M.tla`."""
+    files = {shown_path(file) for directory in directories for file in files_in(directory) if is_module(file)}
+    return [file for file in sorted(files) if os.path.isfile(file) and _may_have_configuration(file)]
+
+
+def _may_have_configuration(module: str) -> bool:
     from quorate.tla.embedded import has_configuration
 
-    files = {shown_path(file) for directory in directories for file in files_in(directory) if is_module(file)}
-    modules = []
-    for file in sorted(files):
-        with suppress(SpecError):
-            if os.path.isfile(file) and has_configuration(Source(file, read_text_prefix(file))):
-                modules.append(file)
-    return modules
+    try:
+        return has_configuration(Source(module, read_text_prefix(module)))
+    except SpecError as error:
+        return isinstance(error, NotUtf8) and not Path(module).with_suffix(".cfg").exists()  # so that it is reported
 
 
 def looks_like_configuration(path: Path) -> bool:

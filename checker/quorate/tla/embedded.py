@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from quorate.files import NotUtf8
 from quorate.source import Source, Span, SpecError
 from quorate.tla.errors import BadConfiguration
 from quorate.tla.lexical import Places, Text, read_source, separate_comments
@@ -26,8 +27,8 @@ def is_own_configuration(module: Path) -> bool:
         return False
     try:
         return any(map(_is_plain, _HEADER.finditer(read_source(str(module)).text)))
-    except SpecError:  # loading the module reports it
-        return False
+    except SpecError as error:  # loading the module reports it
+        return isinstance(error, NotUtf8)
 
 
 def _is_plain(header: re.Match[str]) -> bool:

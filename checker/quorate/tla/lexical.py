@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from itertools import accumulate
 
-from quorate.files import read_bytes, text_of
+from quorate.files import decode_text, read_bytes
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule, TooLarge
@@ -51,7 +51,7 @@ def read_source(name: str) -> Source:
     content = read_bytes(name, MAX_BYTES)
     if len(content) > MAX_BYTES:
         raise TooLarge(f"`{name}` has more than {MAX_BYTES:,} bytes", None, "import a smaller model")
-    return Source(name, text_of(content))
+    return Source(name, decode_text(name, content))
 
 
 class Places:

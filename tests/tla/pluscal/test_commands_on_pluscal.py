@@ -118,9 +118,7 @@ def test_an_error_has_its_line_in_the_algorithm(statement, is_written, quorate):
     assert code == 1 and "Seats.tla:17" in output
 
 
-@pytest.mark.parametrize(
-    ("encoding", "line_end"), [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("latin-1", "\n"), ("utf-16", "\r\n")]
-)
+@pytest.mark.parametrize(("encoding", "line_end"), [("utf-8", "\n"), ("utf-8-sig", "\r\n")])
 def test_writing_changes_only_the_translation(encoding, line_end, quorate):
     file = Path("Seats.tla")
     text = replaced(file.read_text(), ("A shop", "\tA café"))
@@ -395,7 +393,7 @@ def test_a_string_that_is_not_utf8_is_not_written(quorate):
     write_model(ALGORITHM)
     Path("M.tla").write_bytes(before := Path("M.tla").read_bytes().replace(b"7", b'"\xe9"'))
     code, output = quorate("pluscal M.tla")
-    assert code == 2 and "not valid UTF-8" in output and Path("M.tla").read_bytes() == before
+    assert code == 2 and "not UTF-8" in output and Path("M.tla").read_bytes() == before
 
 
 def test_a_bad_algorithm_is_not_written(quorate):

@@ -1,4 +1,4 @@
-"""Edits of a spec file in place. All other bytes stay: the encoding, a byte order mark, and the end of each line."""
+"""Edits of a spec file in place. All other bytes stay: a byte order mark, and the end of each line."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 
 from quorate.cli.errors import usage_error
 from quorate.cli.output.output_files import save_bytes
-from quorate.files import STANDARD_INPUT, compression_of, encoding_of
+from quorate.files import STANDARD_INPUT, compression_of, line_end_of
 from quorate.language.syntax.parser import read_source
 from quorate.source import Source, SpecError
 from quorate.verdict.repair import TextChange
@@ -59,20 +59,11 @@ def is_current(source: Source) -> bool:
 
 def apply_changes(content: bytes, changes: Sequence[TextChange]) -> bytes:
     """The content of a file after changes, which are in order. New lines end like the first line."""
-    encoding = encoding_of(content)
-    errors = "surrogateescape" if encoding == "utf-8" else "surrogatepass"
-    text = content.decode(encoding, errors)
-    ends = list(re.finditer(r"\r\n|\r|\n", text))
-    starts = [len(text) - len(text.lstrip(_BYTE_ORDER_MARK)), *(end.end() for end in ends)]
-    stops = [*(end.start() for end in ends), len(text)]
-
-    def offset(line: int, column: int) -> int:
-        start, stop = starts[line - 1], stops[line - 1]
-        # In a comment, several bytes that are not UTF-8 can count as one column.
-        read = text[start:stop].encode(encoding, errors).decode(encoding, "replace")
-        return stop if column > len(read) else start + column - 1
-
-    places = [(offset(c.line, c.column), offset(c.end_line, c.end_column), c.text) for c in changes]
-    for start, stop, new in reversed(places):
-        text = text[:start] + new.replace("\n", ends[0][0] if ends else "\n") + text[stop:]
-    return text.encode(encoding, errors)
+    text = content.decode(errors="surrogateescape")  # the file can have changed since it was read
+    starts = [len(text) - len(text.lstrip(_BYTE_ORDER_MARK)), *(end.end() for end in re.finditer(r"\r\n?|\n", text))]
+    line_end = line_end_of(content)
+    for change in reversed(changes):
+        start = starts[change.line - 1] + change.column - 1
+        stop = starts[change.end_line - 1] + change.end_column - 1
+        text = text[:start] + change.text.replace("\n", line_end) + text[stop:]
+    return text.encode(errors="surrogateescape")

@@ -63,7 +63,7 @@ class LogFile:
         while again:
             with files.open_stored(self.name) as stream:
                 try:
-                    yield from files.as_utf8(files.reject_mixed_content(self.name, self._poll_blocks(stream.fileno())))
+                    yield from files.checked_blocks(self.name, self._poll_blocks(stream.fileno()))
                 except OSError as error:
                     raise unreadable_error(self.name, error) from None
             again = self._regular

@@ -13,7 +13,7 @@ from quorate.conform.read.line_nodes import LineNodes, NodePatterns
 from quorate.conform.read.line_patterns import LinePattern
 from quorate.conform.read.log_files import LogFile
 from quorate.conform.read.unchecked_lines import UncheckedLines
-from quorate.files import read_error, strip_escapes
+from quorate.files import encoding_error, is_text, read_error, strip_escapes
 from quorate.source import SpecError
 from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
@@ -22,6 +22,8 @@ from quorate.verdict import CheckNotDone, TextLogCounts, UnreadLines
 _BREAK = re.compile(r"[\r\x00\ufeff]+|(?<=[0-9a-f])(?=\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d)")
 """Also the hole after a crash, the start of a joined file, and a timestamp whose year would extend a number."""
 _BROKEN = "\ufffd"
+_LETTER = "\u01c2"
+"""Stands for a broken byte that is a letter of another encoding, which `\\w` would match."""
 
 _MAX_LINE_LENGTH = 1 << 20
 """The characters of a line. A match handles signals only after some thousand operations, which can each scan a line."""
@@ -80,12 +82,24 @@ class _TextLog:
                 continue
             self._lines += 1
             self._unchecked.check_text(shown := strip_escapes(line), self._log.name, self._lines)
+            if _BROKEN in shown and self._may_hide_words(line, shown):
+                raise encoding_error(self._log.name, f"line {self._lines} is not UTF-8", "LATIN1")
             for text in _BREAK.split(shown):
                 if len(text) > _MAX_LINE_LENGTH:
                     reason = f"line {self._lines} is longer than 1 MiB"
                     raise read_error("Q1020", self._log.name, reason, "shorten it, as with `cut -c -10000`")
                 if text := text.rstrip():
                     yield from self._line_events(text)
+
+    def _may_hide_words(self, line: bytes, shown: str) -> bool:
+        """Whether the broken bytes of a whole line of text can be the letters of a pattern, in another encoding."""
+        is_ascii = all(each.regex.pattern.isascii() for each in self._patterns)
+        return (
+            not is_ascii
+            and line.endswith(b"\n")
+            and is_text(shown)
+            and shown.count(_BROKEN) > line.count(_BROKEN.encode())
+        )
 
     def _line_events(self, text: str) -> Iterator[Event]:
         _, rest = self._split(text)
@@ -127,12 +141,12 @@ class _TextLog:
 
     def _match_damaged_line(self, text: str) -> list[tuple[int, re.Match[str]]]:
         """The matches in a line with broken bytes. Raises SpecError (Q1001) if their values depend on these bytes."""
-        readings = [self._find_matches(text.replace(_BROKEN, each).rstrip()) for each in (_BROKEN, "", " ")]
+        readings = [self._find_matches(text.replace(_BROKEN, each).rstrip()) for each in (_BROKEN, "", " ", _LETTER)]
         fullest = max(readings, key=len)
         for reading in readings:
             rest = ((i, match.groupdict()) for i, match in fullest)
             for i, match in reading:
-                if (i, match.groupdict()) not in rest or _BROKEN in str(match.groupdict()):
+                if (i, match.groupdict()) not in rest or {_BROKEN, _LETTER} & {*str(match.groupdict())}:
                     raise self._pattern_error(text, i, "a value in it is not UTF-8")
         return fullest
 

@@ -178,7 +178,7 @@ class Log:
 
 
 def _read_source(path: str) -> Source:
-    """The text of a file. It keeps bytes that are not UTF-8, so that values which differ only in them stay apart."""
+    """The text of a file. It keeps bytes that are not UTF-8, because a text log can have damaged lines."""
     return Source(path, text_of(read_bytes(path), "surrogateescape"))
 
 

@@ -11,7 +11,7 @@ from enum import Enum, auto
 from functools import lru_cache
 from typing import Any
 
-from quorate.files import is_text, strip_escapes
+from quorate.files import STRAY_BYTE, is_text, stray_byte_error, strip_escapes
 from quorate.history.read import edn
 from quorate.history.values import to_hashable
 from quorate.source import Diagnostic, Source, Span, SpecError
@@ -37,6 +37,8 @@ def notation_of(source: Source) -> Notation:
 
 def read_records(source: Source, notation: Notation) -> Iterator[tuple[Any, int]]:
     """Each value of a file with its line. A line of a text log without an operation is `{}`. Raises SpecError."""
+    if notation is not Notation.TEXT and not source.text.isascii() and STRAY_BYTE.search(source.text):
+        raise stray_byte_error(source)
     match notation:
         case Notation.JSON:
             return _json_array(source) if re.match(r"\s*\[", source.text) else _json_lines(source)
@@ -150,6 +152,8 @@ def _text_records(source: Source) -> Iterator[tuple[Any, int]]:
     for line, number in _nonblank_lines(source.text):
         try:
             members = _parse_log_line(line)
+            if members and not line.isascii() and members != _parse_log_line(STRAY_BYTE.sub("?", line)):
+                raise stray_byte_error(source, number)
         except ValueError as error:
             raise error_in(source, number, f"this operation cannot be read: {error}") from None
         yield members, number

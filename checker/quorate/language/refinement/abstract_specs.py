@@ -45,6 +45,8 @@ def _load_abstract_spec(
         source = read(name)
     except SpecError as error:
         hint = f"the abstract spec must be the file `{name}`: its path starts at the directory of this spec"
+        if (first := error.diagnostics[0]).code == "Q0703":
+            hint = first.hint or hint
         messages = (f"`{word.text}` cannot be refined: {each.message}" for each in error.diagnostics)
         raise SpecError([Diagnostic("Q0460", message, word.span, hint) for message in messages]) from None
     try:

@@ -103,7 +103,7 @@ def _read_base(word: s.Word, before: list[Source], read: Reader) -> Source:
         return read(name)
     except SpecError as error:
         hint = f"the base must be the file `{name}`: its path starts at the directory of this spec"
-        if (first := error.diagnostics[0]).code == "Q0726":
+        if (first := error.diagnostics[0]).code in ("Q0703", "Q0726"):
             hint = first.hint or hint
         elif first.code == "Q0701":
             command = ["quorate", "examples", word.text, "--out", str(Path(before[-1].name).parent)]

@@ -185,8 +185,6 @@ def _lexeme_error(kind: str | None, text: str, span: Span) -> Diagnostic | None:
 
 
 def _foreign_symbol_error(text: str, span: Span) -> Diagnostic:
-    if any(character == "\ufffd" or "\udc80" <= character <= "\udcff" for character in text):
-        return Diagnostic("Q0103", "there is a byte here that is not UTF-8", span, _ASCII)
     if text[0] in "\"'":
         message = "primed variables are not supported" if text == "'" else "strings are not supported"
         return add_habit_advice(Diagnostic("Q0103", message, span), SYMBOLS, span)

@@ -20,7 +20,7 @@ from typing import Any, TypeAlias, cast
 import lark
 from lark import Lark, Token, UnexpectedToken
 
-from quorate.files import STANDARD_INPUT, read_bytes, text_of
+from quorate.files import STANDARD_INPUT, decode_text, read_bytes
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.errors import explain_parse_failure
 from quorate.language.syntax.failure import ParseFailure
@@ -40,8 +40,8 @@ MAX_ERRORS = 100  # reported for one file
 _REFINEMENT = re.compile(r"^(replace\s+)?refinement\b", re.MULTILINE)
 
 
-def read_source(path: str | os.PathLike[str], errors: str = "replace") -> Source:
-    """The text of a file, with line ends as `\\n`. `errors` is the codec's handler for bytes that are not UTF-8.
+def read_source(path: str | os.PathLike[str]) -> Source:
+    """The text of a file, with line ends as `\\n`.
 
     Raises SpecError (Q0701 to Q0705, Q1020) if the file cannot be read as text.
     """
@@ -57,18 +57,16 @@ def read_source(path: str | os.PathLike[str], errors: str = "replace") -> Source
             f"write a spec with `quorate import {shlex.quote(name)}`; `quorate explain Q1107` lists what takes a module"
         )
         raise _unreadable_file_error("Q1107", f"`{name}` is a module of TLA+, and this needs a spec", hint)
-    return source_of("<stdin>" if name == STANDARD_INPUT else name, content, errors)
+    return source_of("<stdin>" if name == STANDARD_INPUT else name, content)
 
 
-def source_of(name: str, content: bytes, errors: str = "replace") -> Source:
+def source_of(name: str, content: bytes) -> Source:
     """The source with this content. Raises SpecError (Q0703, Q0704) if it is not text, or larger than `MAX_BYTES`."""
-    if b"\0" in content:
-        raise _unreadable_file_error("Q0703", f"`{name}` is not a text file", "save it as plain text, encoded as UTF-8")
     if len(content) > MAX_BYTES:
         raise _unreadable_file_error(
             "Q0704", f"`{name}` is larger than {MAX_BYTES >> 20} MiB", "check that it is a spec"
         )
-    return Source(name, text_of(content, errors))
+    return Source(name, decode_text(name, content))
 
 
 def _unreadable_file_error(code: str, message: str, hint: str) -> SpecError:

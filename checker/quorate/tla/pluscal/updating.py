@@ -47,7 +47,6 @@ def describe_renamings(source: Source) -> list[str]:
 
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:
     parse_reading(algorithm.insert_translation())
-    _check_encoding(algorithm)
     rows = algorithm.replaced_rows()
     translation = algorithm.translate().text + "\n"
     if not algorithm.markers:
@@ -57,14 +56,6 @@ def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[T
         if checksums := _CHECKSUMS.search(source.line(line)):
             changes.append(TextChange(line, checksums.start() + 1, line, checksums.end() + 1, ""))
     return sorted(changes, key=lambda change: (change.line, change.column))
-
-
-def _check_encoding(algorithm: EmbeddedAlgorithm) -> None:
-    """Raise BadAlgorithm if the translation would have U+FFFD in place of bytes of the algorithm."""
-    for token in algorithm.tokens:
-        if "\ufffd" in token.text:
-            message = "this has a character that is not valid UTF-8, which the translation would lose"
-            raise BadAlgorithm(message, token.span, "save the file as UTF-8, or replace the character")
 
 
 def _check_markers(text: Text) -> None:

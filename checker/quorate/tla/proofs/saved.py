@@ -15,6 +15,7 @@ from dataclasses import replace
 from itertools import count
 from pathlib import Path
 
+from quorate.files import NotUtf8
 from quorate.source import Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule
@@ -42,15 +43,16 @@ class Additions:
 # --- reading ----------------------------------------------------------------------------------------
 
 
-def is_saved_proof(path: str | Path) -> bool:
+def is_saved_proof(path: str | Path, if_not_utf8: bool = False) -> bool:
+    """Whether a file is a saved proof. `if_not_utf8` is the answer for a file in another encoding."""
     try:
         return os.path.isfile(path) and _OPTIONS_LINE.search(read_source(str(path)).text) is not None
-    except SpecError:
-        return False
+    except SpecError as error:
+        return if_not_utf8 and isinstance(error, NotUtf8)
 
 
-def saved_proofs_in(directory: Path) -> list[str]:
-    return [str(path) for path in sorted(directory.glob("*.tla")) if is_saved_proof(path)]
+def saved_proofs_in(directory: Path, if_not_utf8: bool = False) -> list[str]:
+    return [str(path) for path in sorted(directory.glob("*.tla")) if is_saved_proof(path, if_not_utf8)]
 
 
 def extended_modules(proof: str) -> list[str]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import os
 from collections.abc import Iterator
 from difflib import unified_diff
@@ -16,7 +17,7 @@ from quorate.cli.next_command import NextCommand, recommend_page
 from quorate.cli.options import console_options, only_specs_option, specs_by_default
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
-from quorate.files import STANDARD_INPUT, compression_of, encoding_of, pipe_hint
+from quorate.files import STANDARD_INPUT, compression_of, line_end_of, pipe_hint
 from quorate.report.text.style import Tone
 from quorate.source import Diagnostic, Source, SpecError
 
@@ -64,7 +65,7 @@ def _format_file(file: str, check: bool, diff: bool, console: Console) -> tuple[
     from quorate.language.syntax.parser import read_source
 
     try:
-        source = read_source(file, "surrogateescape")  # keeps the bytes of comments in other encodings
+        source = read_source(file)
         text = format_source(source)
     except SpecError as error:
         console.diagnose(error.diagnostics)
@@ -83,14 +84,12 @@ def _format_file(file: str, check: bool, diff: bool, console: Console) -> tuple[
 
 
 def _save_formatted(text: str, file: str) -> None:
-    """Writes a file with the encoding and the line ends that it had. A symbolic link remains one."""
+    """Writes a file with the byte order mark and the line ends that it had. A symbolic link remains one."""
     before = Path(file).read_bytes()
     if method := compression_of(before):
         raise usage_error("Q0715", f"`{file}` cannot be written: it is compressed", pipe_hint(method, file))
-    encoding = encoding_of(before)
-    mark = "\ufeff" if encoding != "utf-8" and before.startswith("\ufeff".encode(encoding)) else ""
-    ends = "\r\n" if "\r\n".encode(encoding) in before else "\n"
-    save_bytes((mark + text.replace("\n", ends)).encode(encoding, "surrogateescape"), os.path.realpath(file))
+    mark = codecs.BOM_UTF8 if before.startswith(codecs.BOM_UTF8) else b""
+    save_bytes(mark + text.replace("\n", line_end_of(before)).encode(), os.path.realpath(file))
 
 
 def _print_changes(source: Source, text: str, console: Console) -> None:
