@@ -17,7 +17,7 @@ from quorate.tla.importer import Import
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import Request
-from quorate.tla.translate.initial import _Extremes
+from quorate.tla.translate.behaviour.initial import _Extremes
 from quorate.tla.values import Function, Order, is_same
 from quorate.verdict import Verdict
 

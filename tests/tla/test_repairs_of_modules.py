@@ -17,7 +17,7 @@ from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.proofs.saved import with_saved_options
 from quorate.tla.request import Request
 from quorate.tla.samples import Samples
-from quorate.tla.translate.terms import Constant
+from quorate.tla.translate.typed.terms import Constant
 from quorate.tla.values import Function, ModelValue
 
 from tests.edits import replaced

@@ -10,9 +10,9 @@ from typing import Any
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains
 from quorate.language import types
-from quorate.tla.translate import sets
+from quorate.tla.translate.operations import sets
 from quorate.tla.translate.translation import Translation
-from quorate.tla.translate.types import (
+from quorate.tla.translate.typed.types import (
     EMPTY,
     Boolean,
     Indexed,

@@ -17,7 +17,7 @@ from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
 from quorate.tla.samples import Row, Samples
 from quorate.tla.shown import to_shown
-from quorate.tla.translate.properties import Kind
+from quorate.tla.translate.behaviour.properties import Kind
 from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import WrittenSpec
 from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict, show

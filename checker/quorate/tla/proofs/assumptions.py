@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from itertools import chain, islice, permutations, product
 from typing import TypeAlias
 
-from quorate.tla.translate.terms import Constant
+from quorate.tla.translate.typed.terms import Constant
 from quorate.tla.values import Function, ModelValue, Value
 from quorate.tla.verdict_mapping import VerdictMapper
 

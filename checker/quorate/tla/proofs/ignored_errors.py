@@ -7,7 +7,7 @@ evaluates many of these. Any operator can have an operand of the wrong kind ther
 from __future__ import annotations
 
 from quorate.tla.resolve.expressions import Expr, Op, walk_reachable
-from quorate.tla.translate.incomparable import has_mixed_collections
+from quorate.tla.translate.operations.incomparable import has_mixed_collections
 from quorate.tla.translate.translation import Translation
 
 

@@ -14,8 +14,8 @@ from quorate.tla.loading import LAST_NUMBER, LoadedModule
 from quorate.tla.proofs.assumptions import unconfigured_constants
 from quorate.tla.request import Request
 from quorate.tla.samples import Samples
-from quorate.tla.translate.parameters import sort_elements
-from quorate.tla.translate.terms import Constant
+from quorate.tla.translate.expressions.parameters import sort_elements
+from quorate.tla.translate.typed.terms import Constant
 from quorate.tla.values import ModelValue, Value
 from quorate.tla.verdict_mapping import VerdictMapper
 from quorate.verdict.trace import Origin

@@ -15,21 +15,23 @@ from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.resolve.omissions import Omission, find_omissions
-from quorate.tla.translate import identifiers, logic, properties
-from quorate.tla.translate.cases import Case, split_cases
-from quorate.tla.translate.context import errors_at
-from quorate.tla.translate.domains import find_domain_lemmas
-from quorate.tla.translate.fairness import Conjunct, Fairness, FairnessMatcher
-from quorate.tla.translate.formulas import Formulas
-from quorate.tla.translate.initial import InitialStates, translate_init
-from quorate.tla.translate.numbers import InfiniteSetChecker
-from quorate.tla.translate.parameters import Parameters, named_assumption
-from quorate.tla.translate.properties import Goal, Kind, Property
-from quorate.tla.translate.schedule import schedule_statements
-from quorate.tla.translate.statements import Statement, Verb, variables_written, walk_statements
-from quorate.tla.translate.temporal import Literal, Mode
-from quorate.tla.translate.terms import TRUE, Term
-from quorate.tla.translate.types import Types
+from quorate.tla.translate.behaviour import properties
+from quorate.tla.translate.behaviour.cases import Case, split_cases
+from quorate.tla.translate.behaviour.domains import find_domain_lemmas
+from quorate.tla.translate.behaviour.fairness import Conjunct, Fairness, FairnessMatcher
+from quorate.tla.translate.behaviour.initial import InitialStates, translate_init
+from quorate.tla.translate.behaviour.properties import Goal, Kind, Property
+from quorate.tla.translate.behaviour.schedule import schedule_statements
+from quorate.tla.translate.behaviour.temporal import Literal, Mode
+from quorate.tla.translate.expressions import identifiers
+from quorate.tla.translate.expressions.context import errors_at
+from quorate.tla.translate.expressions.formulas import Formulas
+from quorate.tla.translate.expressions.parameters import Parameters, named_assumption
+from quorate.tla.translate.operations.numbers import InfiniteSetChecker
+from quorate.tla.translate.typed import logic
+from quorate.tla.translate.typed.statements import Statement, Verb, variables_written, walk_statements
+from quorate.tla.translate.typed.terms import TRUE, Term
+from quorate.tla.translate.typed.types import Types
 from quorate.tla.values import Value
 
 _MAX_PASSES = 60

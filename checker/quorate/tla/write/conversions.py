@@ -2,10 +2,23 @@
 
 from __future__ import annotations
 
-from quorate.tla.translate import functions, logic, sets
-from quorate.tla.translate.logic import as_type
-from quorate.tla.translate.terms import TRUE, UNDEFINED, Form, Local, Term, number
-from quorate.tla.translate.types import Enum, Map, Member, Record, Seq, SetOf, Tuple, Type, Types, find_member, kind_key
+from quorate.tla.translate.operations import functions, sets
+from quorate.tla.translate.typed import logic
+from quorate.tla.translate.typed.logic import as_type
+from quorate.tla.translate.typed.terms import TRUE, UNDEFINED, Form, Local, Term, number
+from quorate.tla.translate.typed.types import (
+    Enum,
+    Map,
+    Member,
+    Record,
+    Seq,
+    SetOf,
+    Tuple,
+    Type,
+    Types,
+    find_member,
+    kind_key,
+)
 
 
 def corresponding_member(ty: Types, member: Member, type_: Type) -> Member | None:

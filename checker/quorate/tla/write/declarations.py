@@ -7,7 +7,7 @@ from typing import Any
 
 from quorate.source import Span
 from quorate.tla.loading import LAST_NUMBER
-from quorate.tla.translate.types import (
+from quorate.tla.translate.typed.types import (
     BOOL,
     Boolean,
     Enum,

@@ -7,12 +7,13 @@ from typing import Protocol
 
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
-from quorate.tla.translate import logic, sets
-from quorate.tla.translate.definedness import after_evaluating
-from quorate.tla.translate.sharing import share_costly_terms
-from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.terms import TRUE, Form, Local, Routine, Term, subterms
-from quorate.tla.translate.types import BOOL, INT, Interval, SetOf, Type, Types
+from quorate.tla.translate.operations import sets
+from quorate.tla.translate.typed import logic
+from quorate.tla.translate.typed.definedness import after_evaluating
+from quorate.tla.translate.typed.sharing import share_costly_terms
+from quorate.tla.translate.typed.substitution import Substitution
+from quorate.tla.translate.typed.terms import TRUE, Form, Local, Routine, Term, subterms
+from quorate.tla.translate.typed.types import BOOL, INT, Interval, SetOf, Type, Types
 from quorate.tla.write.declarations import Declarations
 from quorate.tla.write.layout import Doc, Group, Mark, comma_list, flat_text
 from quorate.tla.write.names import Names

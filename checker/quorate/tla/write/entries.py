@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.tla.translate.terms import Form, Term, is_same_term
+from quorate.tla.translate.typed.terms import Form, Term, is_same_term
 
 
 def common_changed_entry(cases: Term) -> tuple[Term, Term] | None:

@@ -7,11 +7,12 @@ from contextlib import suppress
 from typing import Any
 
 from quorate.support.frozen import frozen
-from quorate.tla.translate import functions, logic, sets
-from quorate.tla.translate.definedness import after_evaluating
-from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.terms import TRUE, Choice, Constant, Form, Local, Term, number
-from quorate.tla.translate.types import (
+from quorate.tla.translate.operations import functions, sets
+from quorate.tla.translate.typed import logic
+from quorate.tla.translate.typed.definedness import after_evaluating
+from quorate.tla.translate.typed.substitution import Substitution
+from quorate.tla.translate.typed.terms import TRUE, Choice, Constant, Form, Local, Term, number
+from quorate.tla.translate.typed.types import (
     BOOL,
     INT,
     Elements,

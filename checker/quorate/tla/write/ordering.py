@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from functools import partial
 
-from quorate.tla.translate import functions, logic, sets
-from quorate.tla.translate.terms import FALSE, TRUE, Form, Term, boolean, number
-from quorate.tla.translate.types import INT, Enum, Map, Record, Seq, SetOf, Sort, Tuple, Types, find_member
+from quorate.tla.translate.operations import functions, sets
+from quorate.tla.translate.typed import logic
+from quorate.tla.translate.typed.terms import FALSE, TRUE, Form, Term, boolean, number
+from quorate.tla.translate.typed.types import INT, Enum, Map, Record, Seq, SetOf, Sort, Tuple, Types, find_member
 
 _LEAST_HELPER = "least"
 

@@ -8,7 +8,7 @@ from enum import Enum, auto
 from itertools import chain
 from typing import Any
 
-from quorate.tla.translate.types import (
+from quorate.tla.translate.typed.types import (
     Indexed,
     Integer,
     Interval,

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from enum import IntEnum
 from typing import NamedTuple
 
-from quorate.tla.translate.terms import Local, Term
+from quorate.tla.translate.typed.terms import Local, Term
 from quorate.tla.write.layout import Doc, Group
 from quorate.tla.write.names import Names
 

@@ -10,18 +10,18 @@ from itertools import combinations
 from quorate.language.element_names import element_prefixes
 from quorate.source import Span
 from quorate.tla.resolve.expressions import Level
-from quorate.tla.translate import logic
-from quorate.tla.translate.cases import Case
-from quorate.tla.translate.fairness import Bounds, Fairness, Pattern
-from quorate.tla.translate.parameters import CONFIGURED_ORDER, sort_elements
-from quorate.tla.translate.properties import Goal, Kind, Property
-from quorate.tla.translate.sharing import share_costly_terms
-from quorate.tla.translate.statements import Statement, Verb, variables_written
-from quorate.tla.translate.substitution import Substitution
-from quorate.tla.translate.temporal import Literal, Mode
-from quorate.tla.translate.terms import TRUE, Constant, Form, Local, Term, is_same_term, subterms
+from quorate.tla.translate.behaviour.cases import Case
+from quorate.tla.translate.behaviour.fairness import Bounds, Fairness, Pattern
+from quorate.tla.translate.behaviour.properties import Goal, Kind, Property
+from quorate.tla.translate.behaviour.temporal import Literal, Mode
+from quorate.tla.translate.expressions.parameters import CONFIGURED_ORDER, sort_elements
 from quorate.tla.translate.translation import Translation
-from quorate.tla.translate.types import BOOL, INT
+from quorate.tla.translate.typed import logic
+from quorate.tla.translate.typed.sharing import share_costly_terms
+from quorate.tla.translate.typed.statements import Statement, Verb, variables_written
+from quorate.tla.translate.typed.substitution import Substitution
+from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Term, is_same_term, subterms
+from quorate.tla.translate.typed.types import BOOL, INT
 from quorate.tla.values import ModelValue, Value
 from quorate.tla.write.comments import Comments
 from quorate.tla.write.declarations import Declarations
