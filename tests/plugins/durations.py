@@ -1,4 +1,4 @@
-"""Measures the CPU time of tests, prints it for each directory, and records it for the tiers and the rotations."""
+"""Measures the CPU time of tests, prints it for each directory, and records it for budgets and rotations."""
 
 from __future__ import annotations
 

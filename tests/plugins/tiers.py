@@ -1,4 +1,4 @@
-"""Decides which tests run: the quick tier, or the long tier, which is all the rest.
+"""Decides which tests run: the quick tier, which `tests/quick.txt` lists, or the long tier, which is all the rest.
 
 The long tier can be split into shards for several machines, and `rotations.py` spreads parts of it over commits.
 """
@@ -7,28 +7,17 @@ from __future__ import annotations
 
 import re
 import zlib
-from collections import Counter
 from pathlib import Path
 
 import pytest
 
-from tests.plugins.durations import Table, module_of, recorded
+from tests.plugins.durations import module_of, recorded
 from tests.plugins.rotations import ROTATIONS, rotation, schedule
 
 BUDGET = 55
 """The recorded CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
 
-ALWAYS_QUICK = "tests/cli/test_every_command.py"
-
-NEVER_QUICK = (
-    "tests/gallery/test_pysyncobj.py",
-    "tests/playground/test_links.py",
-    *(f"tests/repository/test_{name}.py" for name in ("ci_docs", "editors", "github", "package", "repository")),
-)
-"""These need more than a C compiler and the extra `test`."""
-
-COLLECTION = 0.1
-"""The CPU seconds that two workers need to collect a module."""
+QUICK_LIST = "tests/quick.txt"
 
 WITH_GALLERY = "tests/gallery/test_specs.py"
 """This module reads the cached verdicts of `quorate ci`. Together they are the first shard."""
@@ -36,22 +25,8 @@ WITH_GALLERY = "tests/gallery/test_specs.py"
 _QUICK = pytest.StashKey[set[str]]()
 
 
-def quick_modules(table: Table) -> set[str]:
-    """Return the modules with the most tests for their time: first one of each directory, then as many as fit."""
-    tests, cost = Counter(), {}
-    for row, duration in table.items():
-        if not (row.is_slow or row.module.startswith(NEVER_QUICK)):
-            tests[row.module] += duration.cases
-            cost[row.module] = cost.get(row.module, COLLECTION) + duration.seconds
-    chosen, left = {ALWAYS_QUICK}, BUDGET - cost.pop(ALWAYS_QUICK, 0)
-    ranked = sorted(cost, key=lambda name: cost[name] / tests[name])
-    long_last = sorted(ranked, key=lambda name: max(cost[name], BUDGET / 50))  # leaves time for all directories
-    best = {Path(name).parent: name for name in reversed(long_last)}
-    for name in sorted(ranked, key=lambda name: name not in best.values()):
-        if cost[name] <= left:
-            chosen.add(name)
-            left -= cost[name]
-    return chosen
+def quick_modules(root: Path) -> set[str]:
+    return {line for line in (root / QUICK_LIST).read_text(encoding="utf-8").splitlines() if line.endswith(".py")}
 
 
 def shard(text: str) -> tuple[int, int]:
@@ -72,7 +47,7 @@ def pytest_configure(config: pytest.Config) -> None:
     has_paths = config.args_source is not pytest.Config.ArgsSource.TESTPATHS
     if not (option.tier or has_paths or option.keyword or option.markexpr or config.getoption("lf", False)):
         option.tier = "quick"
-    config.stash[_QUICK] = quick_modules(recorded(config.rootpath))
+    config.stash[_QUICK] = quick_modules(config.rootpath)
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:

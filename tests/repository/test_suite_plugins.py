@@ -14,7 +14,7 @@ import pytest
 from tests.edits import replaced
 from tests.plugins.durations import FILE, Duration, Row, merged, recorded, write
 from tests.plugins.rotations import ROTATIONS, SHARE
-from tests.plugins.tiers import ALWAYS_QUICK, BUDGET, quick_modules
+from tests.plugins.tiers import BUDGET, QUICK_LIST, quick_modules
 
 ROOT = Path(__file__).parents[2]
 
@@ -38,6 +38,7 @@ def project(tmp_path: Path) -> Path:
     (tmp_path / "pytest.ini").write_text("[pytest]\ntestpaths = tests\nmarkers =\n slow\n tlc\n every_commit\n")
     for name in ("cheap", "dear", "new"):
         (tmp_path / f"tests/test_{name}.py").write_text(MODULE)
+    (tmp_path / QUICK_LIST).write_text("tests/test_cheap.py\n")
     write(tmp_path, {fast("cheap"): Duration(1, 0.1), fast("dear"): Duration(1, 1000)})
     return tmp_path
 
@@ -60,13 +61,13 @@ def passed(project: Path, *arguments: str) -> list[str]:
 
 def test_the_quick_tier_is_within_its_budget() -> None:
     durations = recorded(ROOT)
-    chosen = quick_modules(durations)
-    assert ALWAYS_QUICK in chosen and len(chosen) > 30
+    chosen = quick_modules(ROOT)
+    assert {"tests/cli/test_every_command.py", "tests/prove/test_kernel.py"} <= chosen <= MODULES and len(chosen) > 30
     assert sum(each.seconds for row, each in durations.items() if row.module in chosen and not row.is_slow) <= BUDGET
 
 
 def test_the_quick_tier_has_a_module_of_each_directory() -> None:
-    assert {Path(name).parent for name in quick_modules(recorded(ROOT))} == {Path(name).parent for name in MODULES}
+    assert {Path(name).parent for name in quick_modules(ROOT)} == {Path(name).parent for name in MODULES}
 
 
 @pytest.mark.every_commit
