@@ -1,6 +1,6 @@
 """The settings of a project: the table `[tool.quorate]` of `pyproject.toml`, or the file `quorate.toml`.
 
-Unknown settings are errors.
+Unknown settings are errors. msgspec does not check them, because its messages have no suggestion or fix.
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 """Runs of one command, each in a fork of a process that already has its imports.
 
 That process never reads a spec, so no run sees the state of another one.
+
+Files are polled without watchfiles, because the same loop waits for the run, and compares each file with the version
+that the run has read.
 """
 
 from __future__ import annotations

@@ -241,7 +241,7 @@ class _Session:
         return {(o.property, o.action) for o in failing if o.property in claims or o.kind == "range"}
 
     def run_attempts(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[AttemptLimits]) -> None:
-        """Make the obligations of the search true in its scopes. Raises _Stuck."""
+        """Make the obligations of the search true in its scopes. Raises _AttemptsExhausted."""
         search = fallbacks.search
         if search.is_closed:
             return

@@ -19,7 +19,7 @@ class RequestRefused(Exception):
 
 
 def renamable_span(index: Index, line: int, column: int) -> Span:
-    """The name at a position. Raises Refused if the spec does not declare it."""
+    """The name at a position. Raises RequestRefused if the spec does not declare it."""
     found = index.name_at(line, column)
     if found is None:
         raise RequestRefused("there is no declared name at this position")
@@ -33,7 +33,7 @@ def renamable_span(index: Index, line: int, column: int) -> Span:
 
 
 def rename(workspace: Workspace, name: Span, new: str) -> tuple[Edit, ...]:
-    """The edits that rename a name in all specs. Raises Refused if they could change the meaning of one."""
+    """The edits that rename a name in all specs. Raises RequestRefused if they could change the meaning of one."""
     if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", new):
         raise RequestRefused(f"`{new}` is not a name: start with a letter, and use only letters, digits and `_`")
     found = references(workspace, name)

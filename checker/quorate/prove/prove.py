@@ -430,7 +430,7 @@ class _ViolationFound(Exception):
 
 
 def _explore_instances(spec: ir.Spec, options: ProofOptions) -> None:
-    """Explore the instances. Raises _False if a property is false there."""
+    """Explore the instances. Raises _ViolationFound if a property is false there."""
     with options.profile.phase("exploration"):
         violations = find_violations(spec, options.explore, options.engine)
     if violations:

@@ -3,6 +3,8 @@
 Caches contain verdicts, proofs and compiled code, so anyone who can write to them controls what this program reports
 and runs. A directory is not used if others can write to it, or if it is in a checkout, where a pull request can add
 files.
+
+platformdirs is not used, because it would replace only four lines, and the manual fixes the place on each system.
 """
 
 from __future__ import annotations
@@ -42,7 +44,7 @@ def directory(name: str = "") -> Path | None:
 
 
 def require_trusted(name: str = "") -> Path:
-    """Like `directory`, but raises Untrusted, OSError or RuntimeError if it cannot be used."""
+    """Like `directory`, but raises UntrustedCache, OSError or RuntimeError if it cannot be used."""
     found = _avoid_home_checkout(location().absolute())
     for place in dict.fromkeys((found, found / name)):
         place.mkdir(mode=0o700, parents=True, exist_ok=True)

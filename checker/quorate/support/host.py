@@ -1,4 +1,8 @@
-"""What the system that runs Python provides. In a browser, there are no threads, processes or CPU clocks."""
+"""What the system that runs Python provides. In a browser, there are no threads, processes or CPU clocks.
+
+Z3's version comes from `importlib.metadata` only as a last resort, because that import would slow down cached checks.
+The command that installs a package depends on the environment, because no fixed one works with pip, uv and pipx.
+"""
 
 from __future__ import annotations
 

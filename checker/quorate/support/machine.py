@@ -1,4 +1,7 @@
-"""The cores and the memory that this process may use. Containers and batch systems limit them by control groups."""
+"""The cores and the memory that this process may use. Containers and batch systems limit them by control groups.
+
+On Linux, `/proc` is read without psutil, whose import would slow down each small check.
+"""
 
 from __future__ import annotations
 

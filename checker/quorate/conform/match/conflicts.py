@@ -51,7 +51,7 @@ def cell_of(cells: Cells, value: KnownValue) -> Cell:
 
 
 def contradicted_cells(cells: Cells, resolved: ResolvedEvent, state: State) -> set[Cell]:
-    """The cells for which the event gives other values than the state has. Raises Undecided."""
+    """The cells for which the event gives other values than the state has. Raises UndecidedStep."""
     values = (*resolved.set, *resolved.present)
     return {cell_of(cells, each) for each in values if value_at(state[each.variable], each.path) != each.value}
 

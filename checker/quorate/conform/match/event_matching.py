@@ -113,7 +113,7 @@ class EventMatcher:
         """All ways to assign the messages that a step sent to those of the event, with none left over.
 
         Each result has, for each message of the event, the message of the step, or all copies if it went to all nodes.
-        Unless it must be `exact`, the event can repeat a message of an `uncounted_kinds` kind.
+        Without `exact`, the event can repeat a message whose kind is only kept in a set.
         """
         patterns = [pattern for _, pattern in resolved.sent or ()]
         if len(patterns) == len(sent) == 1 and not patterns[0].to_all:

@@ -120,7 +120,7 @@ class BehaviourSearch:
         return self._advance_point(rejection.point, rejection.place, rejection.ordered, [run])
 
     def find_behaviours(self, points: Sequence[SearchPoint], unfoldable: Set[str]) -> Iterator[Hypothesis]:
-        """The ends of the behaviours from these points that have all remaining events. Raises GivenUp.
+        """The ends of the behaviours from these points that have all remaining events. Raises SearchAbandoned.
 
         The search ends early if an event fails, and it can help to unfold more of an order in `unfoldable`.
         """

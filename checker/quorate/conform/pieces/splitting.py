@@ -32,7 +32,7 @@ class Pieces:
         self.side_by_side = len(self._groups) == len(trace.files)
 
     def __iter__(self) -> Iterator[tuple[list[Event], bool]]:
-        """Each piece, and whether it is known to be the last one. Raises SpecError, GivenUp and Stopped."""
+        """Each piece, and whether it is known to be the last one. Raises SpecError, SearchAbandoned and Stopped."""
         logs = [self._group_events(i) for i in range(len(self._groups))]
         sent = [name for start in self._trace.header.start for name in start.sent_ids]
         piece: list[Event] = []

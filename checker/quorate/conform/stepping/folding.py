@@ -73,7 +73,7 @@ class UnknownValue(Opaque):
 
 
 def require_known(value: Value) -> Value:
-    """The value itself. Raises Undecided if a part of it is unknown."""
+    """The value itself. Raises UndecidedStep if a part of it is unknown."""
     if isinstance(value, UnknownValue):
         value.raise_undecided()
     if isinstance(value, tuple | frozenset):
@@ -129,7 +129,7 @@ class FoldedOrder:
         return bisect_left(self.bounds, bound)
 
     def require_single(self, element: int) -> int:
-        """The element itself. Raises Undecided if it represents several numbers."""
+        """The element itself. Raises UndecidedStep if it represents several numbers."""
         if self.bounds[element + 1] != self.bounds[element] + 1:
             raise UndecidedStep(self.order)
         return element

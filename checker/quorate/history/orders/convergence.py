@@ -17,7 +17,7 @@ _UNSETTLED = "an add without a known outcome may still take effect"
 
 
 def find_set_fault(operations: Sequence[Operation], of: GrowingSet) -> Inconsistency | None:
-    """A read of an element that was not added, or a last read that lacks one. Raises NotDecidable."""
+    """A read of an element that was not added, or a last read that lacks one. Raises UndecidableHistory."""
     begun = {o.value: o for o in reversed(operations) if o.f == "add"}
     done = {o.value: o for o in operations if o.f == "add" and o.is_completed}
     seen = set(of.initial)
@@ -39,7 +39,10 @@ def find_set_fault(operations: Sequence[Operation], of: GrowingSet) -> Inconsist
 
 
 def find_counter_fault(operations: Sequence[Operation], initial: int, budget: Budget) -> Inconsistency | None:
-    """A last read that is not the sum of all completed adds and some unknown ones. Raises NotDecidable and Stopped."""
+    """A last read that is not the sum of all completed adds and some unknown ones.
+
+    Raises UndecidableHistory and Stopped.
+    """
     last = _last_reads(operations)
     certain = initial + sum(number_of(o) for o in operations if o.f == "add" and o.is_completed)
     unknown = sorted((o for o in operations if o.f == "add" and not o.is_completed), key=lambda o: -o.begin)
@@ -63,7 +66,10 @@ def find_counter_fault(operations: Sequence[Operation], initial: int, budget: Bu
 
 
 def _last_reads(operations: Sequence[Operation]) -> list[Operation]:
-    """The last answered read of each client after the last completed add. Raises NotDecidable if there are none."""
+    """The last answered read of each client after the last completed add.
+
+    Raises UndecidableHistory if there are none.
+    """
     over = max((o.end for o in operations if o.f == "add" and o.end is not None), default=None)
     if over is None:
         raise UndecidableHistory("no add succeeded")

@@ -28,7 +28,7 @@ _VIOLATION_TEXTS = {
 
 
 def find_fault(operations: Sequence[Operation], of: ObjectModel, level: str, budget: Budget) -> Inconsistency | None:
-    """The fault, or None if the level holds. Raises NotDecidable and Stopped."""
+    """The fault, or None if the level holds. Raises UndecidableHistory and Stopped."""
     if isinstance(of, Bank) and (wrong := of.find_wrong_balances(operations)):
         return wrong
     match level:

@@ -35,7 +35,7 @@ def _is_read(operation: Operation) -> bool:
 
 
 class _KeyHistory:
-    """The operations on one key, and the write of each value. Raises NotDecidable."""
+    """The operations on one key, and the write of each value. Raises UndecidableHistory."""
 
     def __init__(self, operations: Sequence[Operation], initial: Hashable) -> None:
         self.operations = operations
@@ -235,7 +235,7 @@ SESSIONS: Mapping[str, Callable[[Sequence[Operation], Hashable], bool]] = {
     "monotonic-writes": has_monotonic_writes,
     "writes-follow-reads": has_writes_follow_reads,
 }
-"""The check for each guarantee. They raise NotDecidable."""
+"""The check for each guarantee. They raise UndecidableHistory."""
 
 
 # --- eventual convergence -------------------------------------------------------------------------
@@ -244,7 +244,7 @@ SESSIONS: Mapping[str, Callable[[Sequence[Operation], Hashable], bool]] = {
 def find_convergence_fault(operations: Sequence[Operation], initial: Hashable = None) -> Inconsistency | None:
     """After all writes have completed, the last reads of all clients return the same value, that of a last write.
 
-    Raises NotDecidable if no two clients read a key after its last write.
+    Raises UndecidableHistory if no two clients read a key after its last write.
     """
     compared, unknown = False, False
     for found in group_by_key(operations).values():

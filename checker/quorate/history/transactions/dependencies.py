@@ -80,7 +80,7 @@ def overwrite_edges(old: Version, new: Version) -> Iterator[Dependency]:
 class Dependencies:
     """The certain `edges` and `findings`, and for each key the chains whose order is not known (`unordered`).
 
-    `initial` is the start value of registers. Raises NotDecidable and Stopped.
+    `initial` is the start value of registers. Raises UndecidableHistory and Stopped.
     """
 
     def __init__(

@@ -32,7 +32,7 @@ def find_anomalies(
     budget: Budget = UNLIMITED,
     initial: Hashable = None,
 ) -> list[FoundAnomaly]:
-    """Anomalies that the level forbids. Empty only if an execution exists. Raises NotDecidable and Stopped."""
+    """Anomalies that the level forbids. Empty only if an execution exists. Raises UndecidableHistory and Stopped."""
     if level.reads is not Visibility.UNCOMMITTED:
         return _anomalies(transactions, lists, level, budget, initial)
     cleaned = without_rollbacks(transactions, lists)

@@ -101,7 +101,7 @@ class Tables:
         return [self.roots[each] for each in bags or [name] if each in self.roots]
 
     def domain(self, type_: ty.Type | Subsets) -> int:
-        """The domain of the values of a type. Raises Untabulated if it has none."""
+        """The domain of the values of a type. Raises NoTableFormError if it has none."""
         if type_ not in self.domains or isinstance(type_, ty.Record | ty.Option):
             raise NoTableFormError
         return self.domains[type_]

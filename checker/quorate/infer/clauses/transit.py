@@ -22,7 +22,7 @@ _Loop = Callable[[Test], int]
 
 
 class TransitWiring:
-    """Its methods raise Untabulated."""
+    """Its methods raise NoTableFormError."""
 
     def __init__(self, gates: GateList, operand: Callable[[ir.Expr], Wires], written: Container[str]) -> None:
         self._gates, self._operand, self._written = gates, operand, written

@@ -25,7 +25,7 @@ MAX_FAILURES = 40
 def random_valuations(circuit: LoadedCircuit, empty: Instance, chance: random.Random) -> Iterator[dict[str, Value]]:
     """The values of all constants, until too many tries fail. `empty` has the sizes and quorums, but no constants.
 
-    Raises Untabulated if the constants or the assumptions are beyond this search.
+    Raises NoTableFormError if the constants or the assumptions are beyond this search.
     """
     gates, tables, domains = circuit.gates, circuit.tables, empty.valuations[0].domains
     if any(constant.name in tables.left_out for constant in tables.spec.constants):

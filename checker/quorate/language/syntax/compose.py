@@ -149,7 +149,7 @@ def parse_base(name: str, text: str) -> tuple[s.File, tuple[Diagnostic, ...]]:
 def combine_parsed_files(
     parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]],
 ) -> tuple[s.File, tuple[Diagnostic, ...]]:
-    """Like `compose`, for the parsed sources of a `source_with_bases` in reverse order."""
+    """Merge parsed files into one, and return it with its errors. Each base comes before the spec that extends it."""
     texts = tuple(file.source for file, _ in reversed(parsed))
     problems = [problem for _, found in parsed for problem in found]
     if any(file.head is None and "extends" in file.broken for file, _ in parsed):

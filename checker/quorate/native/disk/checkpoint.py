@@ -2,6 +2,8 @@
 
 States are in *files*, which never change. The hashes of states are divided into *parts*, one for each shard with which
 the search began. Packed states are written in hexadecimal digits here, which keeps their order.
+
+msgspec is not used, because a compiled dependency would replace only the short `_from_json`.
 """
 
 from __future__ import annotations

@@ -87,7 +87,10 @@ def disk_errors() -> Iterator[None]:
 def run_on_shards(
     storage: Storage, options: Options, attempt: Callable[[Shards, Manifest | None], _T]
 ) -> tuple[_T, Sequence[str]]:
-    """The result of a search from a checkpoint or from the beginning, and notes. Raises DiskError and Suspended."""
+    """The result of a search from a checkpoint or from the beginning, and notes.
+
+    Raises DiskError and SearchSuspended.
+    """
     with nullcontext() if storage.cluster is None else cluster.cluster_connection(storage.cluster):
         return _Attempts(options, storage).run_with_retries(attempt)
 

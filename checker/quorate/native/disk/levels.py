@@ -50,7 +50,7 @@ class LevelSearch:
         return end
 
     def search_until(self, goal: Callable[[Manifest], bool]) -> bool:
-        """Search until a state satisfies `goal`. False if the search ends before. Raises Suspended."""
+        """Search until a state satisfies `goal`. False if the search ends before. Raises SearchSuspended."""
         while not goal(self.state):
             if self.shards.stopped is not None:
                 raise SearchSuspended(self.shards.stopped)

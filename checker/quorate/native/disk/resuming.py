@@ -173,7 +173,7 @@ class Recomputation:
         return self.search.state.depth == self._stored.depth
 
     def agrees_with_checkpoint(self, states: int) -> bool:
-        """Compare the first levels, up to a number of states, and samples of the others. Raises Suspended."""
+        """Compare the first levels, up to a number of states, and samples of the others. Raises SearchSuspended."""
         try:
             if not self.search.search_until(lambda state: self.is_complete or total_rows(state.files) >= states):
                 return False
@@ -233,7 +233,7 @@ class Recomputation:
         """After `agrees_with_checkpoint`: whether the expanded states, all of them, have the stored steps and no other
         findings.
 
-        A stored finding counts as another one if it could now have a shorter run. Raises Suspended.
+        A stored finding counts as another one if it could now have a shorter run. Raises SearchSuspended.
         """
         if self.is_complete:
             return self._same_findings()

@@ -1,6 +1,8 @@
 """Conversion of verdicts and traces to JSON documents and back.
 
 Every dataclass of `verdict` becomes an object with the same field names. The schema is docs/verdict.schema.json.
+
+msgspec cannot decode them, because enums are stored by name, and traces and values have forms of their own.
 """
 
 from __future__ import annotations

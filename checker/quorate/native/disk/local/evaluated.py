@@ -30,4 +30,4 @@ class EvaluatedModel(Protocol):
     """It can be pickled."""
 
     def open_evaluator(self, memory: int) -> AbstractContextManager[OpenEvaluator]:
-        """Raises BuildError, DiskError and Suspended."""
+        """Raises BuildError, DiskError and SearchSuspended."""

@@ -151,7 +151,7 @@ class DiskOperations:
         return tuple(self._describe_file(file, files[0].part, depths) for file in made if file.rows), tuple(discovered)
 
     def claim_space(self, size: int) -> None:
-        """Count bytes that Python writes. Raises Suspended if they exceed the limit."""
+        """Count bytes that Python writes. Raises SearchSuspended if they exceed the limit."""
         self._call("claim", size)
 
     def verify(self, file: StateFile) -> None:

@@ -88,7 +88,7 @@ class SolverProcess:
     def ask(self, request: Request, seconds: float) -> SolverAnswer:
         """The answer to a request, or `unknown` if it takes longer than `seconds` of elapsed time.
 
-        The `seconds` in the answer are the CPU time of the process. Raises CannotStart.
+        The `seconds` in the answer are the CPU time of the process. Raises SolverStartError.
         """
         if host.IN_BROWSER and not self.closed:
             return self._ask_in_process(request)
@@ -124,7 +124,7 @@ class SolverProcess:
         return self.in_process_handler(request)
 
     def _await_start(self, process: processes.Process, end: float) -> None:
-        """Wait for a new process. Raises CannotStart or MemoryError if it ends before it accepts a request."""
+        """Wait for a new process. Raises SolverStartError or MemoryError if it ends before it accepts a request."""
         assert process.stdout is not None and process.stderr is not None
         self.ready = process.stdout.readline() == processes.READY
         if self.ready or self.closed or time.monotonic() >= end:

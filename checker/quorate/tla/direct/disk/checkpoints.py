@@ -93,7 +93,10 @@ class Checkpoints:
             self._files.shards.commit(replace(self.saved, finished=True))
 
     def save(self) -> None:
-        """Writes the complete levels, in a thread with a large stack. Raises DiskError, ShardLost and Suspended."""
+        """Writes the complete levels, in a thread with a large stack.
+
+        Raises DiskError, ShardLost and SearchSuspended.
+        """
         levels, state = self._snapshot, self.saved
         if levels is None or (state is not None and state.depth == levels.depth):
             return

@@ -95,7 +95,7 @@ class Orbits:
                 self._search.stop()
 
     def require_symmetry(self, end: End, memory: int) -> None:
-        """Raise Asymmetric if the finished search must be repeated, or instead the stop that it got from outside.
+        """Raise SymmetryBroken if the finished search must be repeated, or instead the stop that it got from outside.
 
         It has had so many bytes of `memory`.
         """
