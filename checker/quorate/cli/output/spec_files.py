@@ -60,10 +60,15 @@ def is_current(source: Source) -> bool:
 def apply_changes(content: bytes, changes: Sequence[TextChange]) -> bytes:
     """The content of a file after changes, which are in order. New lines end like the first line."""
     text = content.decode(errors="surrogateescape")  # the file can have changed since it was read
-    starts = [len(text) - len(text.lstrip(_BYTE_ORDER_MARK)), *(end.end() for end in re.finditer(r"\r\n?|\n", text))]
+    ends = list(re.finditer(r"\r\n?|\n", text))
+    starts = [len(text) - len(text.lstrip(_BYTE_ORDER_MARK)), *(end.end() for end in ends)]
+    stops = [*(end.start() for end in ends), len(text)]
+
+    def offset(line: int, column: int) -> int:
+        return min(starts[line - 1] + column - 1, stops[line - 1])
+
     line_end = line_end_of(content)
     for change in reversed(changes):
-        start = starts[change.line - 1] + change.column - 1
-        stop = starts[change.end_line - 1] + change.end_column - 1
+        start, stop = offset(change.line, change.column), offset(change.end_line, change.end_column)
         text = text[:start] + change.text.replace("\n", line_end) + text[stop:]
     return text.encode(errors="surrogateescape")
