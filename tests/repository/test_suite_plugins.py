@@ -66,8 +66,9 @@ def test_the_quick_tier_is_within_its_budget() -> None:
     assert sum(each.seconds for row, each in durations.items() if row.module in chosen and not row.is_slow) <= BUDGET
 
 
-def test_the_quick_tier_has_a_module_of_each_directory() -> None:
-    assert {Path(name).parent for name in quick_modules(ROOT)} == {Path(name).parent for name in MODULES}
+def test_the_quick_tier_has_a_module_of_each_directory_with_fast_tests() -> None:
+    fast_modules = {row.module for row in recorded(ROOT) if not row.is_slow}
+    assert {Path(name).parent for name in quick_modules(ROOT)} >= {Path(name).parent for name in fast_modules}
 
 
 @pytest.mark.every_commit
