@@ -103,7 +103,7 @@ def _read_base(word: s.Word, before: list[Source], read: Reader) -> Source:
         return read(name)
     except SpecError as error:
         hint = f"the base must be the file `{name}`: its path starts at the directory of this spec"
-        if (first := error.diagnostics[0]).code == "Q0726":
+        if (first := error.diagnostics[0]).code in ("Q0703", "Q0726"):
             hint = first.hint or hint
         elif first.code == "Q0701":
             command = ["quorate", "examples", word.text, "--out", str(Path(before[-1].name).parent)]
@@ -149,7 +149,7 @@ def parse_base(name: str, text: str) -> tuple[s.File, tuple[Diagnostic, ...]]:
 def combine_parsed_files(
     parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]],
 ) -> tuple[s.File, tuple[Diagnostic, ...]]:
-    """Like `compose`, for the parsed sources of a `source_with_bases` in reverse order."""
+    """Merge parsed files into one, and return it with its errors. Each base comes before the spec that extends it."""
     texts = tuple(file.source for file, _ in reversed(parsed))
     problems = [problem for _, found in parsed for problem in found]
     if any(file.head is None and "extends" in file.broken for file, _ in parsed):
