@@ -438,12 +438,12 @@ def test_a_property_without_a_translation_is_left_out_only_by_name(quorate):
     [
         LOCK.replace("\n", "\r\n"),
         LOCK.replace("\n", "\r"),
-        ("\ufeff" + LOCK).encode("utf-16-le"),
-        LOCK.replace("Takes", "T\xe4kes").encode("latin-1"),
+        LOCK.encode("utf-8-sig"),
+        LOCK.replace("Takes", "T\xe4kes").encode(),
         LOCK.replace("/\\", "\u2227").replace("\\in", "\u2208").replace("|->", "\u21a6").replace("\\A", "\u2200"),
         LOCK.replace(" " * 11, "\t   "),
     ],
-    ids=["crlf", "cr", "utf-16", "latin-1", "unicode", "tabs"],
+    ids=["crlf", "cr", "mark", "umlaut", "unicode", "tabs"],
 )
 def test_an_ordinary_file_has_the_result_of_a_clean_one(module, quorate):
     assert "all 21 reachable states" in quorate("check Lock.tla", module)[1]

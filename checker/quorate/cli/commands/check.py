@@ -52,11 +52,11 @@ class _ExploredInstance(NamedTuple):
 @run_options("check")
 @click.option(
     "--engine",
-    type=click.Choice(["auto", "plain", "reduced", "bmc", "interpreter", "native"]),
+    type=click.Choice(["auto", "plain", "reduced", "bmc", "interpreter"]),
     default="auto",
     help="auto: as the instance says, or else the engines take turns; plain: every state; reduced: far "
     "fewer states, but no deadlocks or liveness; bmc: bounded model checking of --depth steps with a solver; "
-    "interpreter: plain, but never compiled; native: the former name of plain.",
+    "interpreter: plain, but never compiled.",
 )
 @click.option("--depth", type=click.IntRange(0), metavar="N", help="Explore only runs of at most N steps.")
 @memory_option

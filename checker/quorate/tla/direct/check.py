@@ -127,7 +127,7 @@ class DirectCheck:
 
         Raises a Refusal, Unavailable, and each of `STOPS` if it comes before the search.
         """
-        if engine not in ("auto", "plain", "native") or options.hash_compact:
+        if engine not in ("auto", "plain") or options.hash_compact:
             raise Unavailable(f"`{'--hash-compact' if options.hash_compact else f'--engine {engine}'}` is set")
         if options.symmetry and not self._model.config.symmetry:
             raise Unavailable("it has no `SYMMETRY`")
