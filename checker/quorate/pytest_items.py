@@ -20,7 +20,7 @@ from quorate.ci.model_jobs import plan_models
 from quorate.ci.models import models_of
 from quorate.ci.plan import JobPlan, plan_specs
 from quorate.ci.projects import Projects
-from quorate.ci.run_job import job_agenda, perform_job
+from quorate.ci.run_job import job_agenda, open_checker, perform_job
 from quorate.ci.settings import ProjectSettings
 from quorate.ci.spec_files import shown_path
 from quorate.language import ir
@@ -183,16 +183,10 @@ class ModuleFile(ConfigurationFile):
                 yield from self._instances(project.settings, plan_models(project.settings, models, session.cache))
 
     def _instances(self, settings: ProjectSettings, planned: JobPlan) -> Iterator[InstanceTests]:
-        from quorate.check.modules import ModuleInstance
-
         for refused in planned.refused:
             raise SpecError(refused.diagnostics)
         for job in planned.jobs:
-            items = (
-                ModuleInstance(job.request).agenda()
-                if job.request and job.kind == "instance" and not job.skipped
-                else ()
-            )
+            items = open_checker(job).agenda() if job.kind == "instance" and not job.skipped else ()
             lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
             yield InstanceTests.from_parent(self, name=job.name, settings=settings, job=job, cases=lines)
 

@@ -6,6 +6,7 @@ import re
 from pathlib import Path
 from typing import NamedTuple
 
+import pytest
 from quorate.check.instance import check_instance
 from quorate.search.problem import Options
 from quorate.tla.direct.check import DirectCheck
@@ -41,6 +42,11 @@ def verdict_of(path: str, engine: str = "auto", **request: object) -> Verdict:
     module = Import(Request(path, **request))
     options = Options(symmetry=module.uses_symmetry, threads=1)
     return module.run_search(lambda spec, decl: check_instance(spec, decl, options, None, engine=engine))
+
+
+def force_translation(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let all searches of modules use the translation, as they do without a C compiler."""
+    monkeypatch.setattr("quorate.check.modules.find_compiler_fault", lambda _: "there is no C compiler")
 
 
 def direct_verdict_of(path: str, options: Options | None = None, **request: object) -> Verdict:

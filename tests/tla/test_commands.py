@@ -21,7 +21,7 @@ from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
 
 from tests.edits import replaced
-from tests.tla.importing import verdict_of, written
+from tests.tla.importing import force_translation, verdict_of, written
 
 LOCK = r"""Notes before the module: "(*
 ---- MODULE Lock ----
@@ -295,11 +295,12 @@ def test_settings_with_one_name_in_two_modules_stay_apart(tmp_path):
         ("<>[](x = 1)", "[](x # 2)", 1),
     ],
 )
-def test_a_finite_run_decides_a_derived_property_only_if_it_can_go_on(conjunct, formula, code, tmp_path):
+def test_a_finite_run_decides_a_derived_property_only_if_it_can_go_on(conjunct, formula, code, tmp_path, monkeypatch):
     text = f"VARIABLE x\nNext == x = 0 /\\ x' \\in 1..2\nSpec == x = 0 /\\ [][Next]_x /\\ {conjunct}\nP == {formula}"
     path = written(tmp_path, text + "\n-- SPECIFICATION Spec PROPERTY P CHECK_DEADLOCK FALSE")
-    assert run(["check", path, "--engine", "interpreter"]) == code
     assert run(["check", path]) == (0 if code == 4 else code)
+    force_translation(monkeypatch)
+    assert run(["check", path]) == code
 
 
 def test_strings_keep_their_blanks(tmp_path):
@@ -426,8 +427,9 @@ def test_a_constant_can_be_set(quorate):
     assert "all 3 reachable states" in quorate("check Lock.tla --set Most=1 --set Client={a}")[1]
 
 
-def test_a_property_without_a_translation_is_left_out_only_by_name(quorate):
-    code, output = quorate("check Lock.tla --engine interpreter", config="INVARIANT Bounded PROPERTY Nested")
+def test_a_property_without_a_translation_is_left_out_only_by_name(quorate, monkeypatch):
+    force_translation(monkeypatch)
+    code, output = quorate("check Lock.tla", config="INVARIANT Bounded PROPERTY Nested")
     assert code == 2 and "Q1104" in output and "Lock.tla:24" in output and "--without Nested" in output
     code, output = quorate("check Lock.tla --without Nested", config="INVARIANT Bounded PROPERTY Nested")
     assert code == 0 and "`Nested` of the module is left out" in output

@@ -13,7 +13,7 @@ from quorate.report.arrivals import arrival_marks
 from quorate.report.html.page import page
 from quorate.report.processes import infer_processes
 
-from tests.tla.importing import direct_verdict_of, written
+from tests.tla.importing import direct_verdict_of, force_translation, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
 
@@ -67,15 +67,14 @@ def test_a_watch_has_the_definitions_and_the_model_values(quorate):
         ("~holds[ann]", "violated: Invariant1 after 2 steps"),
         ("~holds[bob]", "violated: Invariant1 after 2 steps"),
         ("LET most == 2 IN\n turn <= most", "holds"),
-        ("not (turn == 2)", "violated: Invariant1 after 2 steps"),
     ],
 )
-def test_an_invariant_is_in_tla_or_in_the_notation_of_a_spec(invariant, result, quorate):
+def test_an_invariant_is_in_tla(invariant, result, quorate):
     assert result in quorate(f"check --invariant '{invariant}'", "SYMMETRY Symmetry")[1]
 
 
 @pytest.mark.parametrize(
-    "text", ["holds[eve]", "turn +", "TRUE Other == 1", "TRUE ====", "LET f == g IN f", "true # turn", ""]
+    "text", ["holds[eve]", "turn +", "TRUE Other == 1", "TRUE ====", "LET f == g IN f", "true # turn", "turn == 2", ""]
 )
 @pytest.mark.parametrize("option", ["--watch", "--invariant"])
 def test_a_wrong_expression_is_an_error_in_its_option(option, text, quorate):
@@ -197,14 +196,18 @@ Back == []<>(x = 1)
 """
 
 
-@pytest.mark.parametrize("options", ["--invariant Ok_ --watch 'x == 1'", "--invariant 'x != 2'"])
-def test_an_expression_of_a_spec_gives_no_name_another_meaning(quorate, options):
-    assert quorate(f"check {options}", "SPECIFICATION Spec", module=NAMESAKES)[0] == 1
+@pytest.mark.parametrize("is_translated", [False, True])
+def test_an_expression_has_the_names_of_the_module(quorate, is_translated, monkeypatch):
+    if is_translated:
+        force_translation(monkeypatch)
+    assert quorate("check --invariant Ok_ --watch 'x = 1'", "SPECIFICATION Spec", module=NAMESAKES)[0] == 1
 
 
-@pytest.mark.parametrize("options", ["", "--engine interpreter"])
-def test_a_property_that_is_left_out_stays_a_part_of_the_specification(quorate, options):
-    assert quorate(f"check --without Fair {options}", "SPECIFICATION Spec PROPERTY Fair Back", module=NAMESAKES)[0] == 0
+@pytest.mark.parametrize("is_translated", [False, True])
+def test_a_property_that_is_left_out_stays_a_part_of_the_specification(quorate, is_translated, monkeypatch):
+    if is_translated:
+        force_translation(monkeypatch)
+    assert quorate("check --without Fair", "SPECIFICATION Spec PROPERTY Fair Back", module=NAMESAKES)[0] == 0
 
 
 LEAPS = r"""VARIABLE x

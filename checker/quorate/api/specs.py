@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import field, replace
-from functools import partial
+from dataclasses import field
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.language import ir
@@ -19,13 +18,11 @@ from quorate.verdict import Outcome, Trace, Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
+    from quorate.check.checker import Checker
     from quorate.check.steering.route import Route
-    from quorate.hunt.rounds import Hunt
     from quorate.infer.results import RepairProgress
     from quorate.prove.solver.discharge import ProofOptions
-    from quorate.search.interpreted.simulate import Walks
-    from quorate.search.problem import Options
-    from quorate.search.progress import OnProgress, Progress
+    from quorate.search.progress import Progress
 
 EngineName: TypeAlias = ir.EngineChoice
 
@@ -46,13 +43,6 @@ class Subject:
     @property
     def is_steered(self) -> bool:
         return self.start is not None or bool(self.via)
-
-    @property
-    def arguments(self) -> tuple[str, ...]:
-        """The options that give a command these sizes."""
-        return tuple(
-            word for name, size in (self.sizes or {}).items() for word in ("--set", f"{name}={_value_text(size)}")
-        )
 
 
 @frozen
@@ -124,6 +114,7 @@ class Spec:
         With `look`, an instance that holds gets the short look of `quorate check`, whose run is a violation.
         `grow` is like `--grow`, in seconds: if it finds a run, the verdict is that of the larger instance.
         """
+        from quorate.check.checker import Method
         from quorate.search.problem import Options
 
         options = Options(
@@ -135,28 +126,27 @@ class Spec:
             symmetry=symmetry,
             hash_compact=hash_compact,
             coverage=coverage,
+            arguments=tuple(word for pair in self._overrides(sizes).items() for word in ("--set", "=".join(pair))),
         )
-        subject = Subject(instance, sizes, start, via)
-        if look or grow is not None:
-            return self._check_beyond(subject, options, progress, engine, grow)
-        return self._check(subject, options, progress, engine)
+        method = Method(engine, looks=look, grow_seconds=grow)
+        return self._run_search(
+            Subject(instance, sizes, start, via),
+            lambda checker: checker.look_beyond(checker.check(options, progress, method), progress),
+        )
 
-    def _check_beyond(
-        self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName, seconds: float | None
-    ) -> Verdict:
-        from quorate.check.instance import check_and_look_beyond
-
-        decl, options = self._instance(subject.instance, subject.sizes), replace(options, arguments=subject.arguments)
-        check = partial(self._check, subject, progress=progress, engine=engine)
-        return check_and_look_beyond(self.typed, decl, options, progress, check, seconds)
-
-    def _check(self, subject: Subject, options: Options, progress: OnProgress, engine: EngineName) -> Verdict:
-        from quorate.check.instance import Invocation, check_instance
+    def _run_search(self, subject: Subject, search: Callable[[Checker], Verdict]) -> Verdict:
+        """Return the verdict of a search with the checker of a subject."""
+        from quorate.check.specs import SpecChecker
 
         decl = self._instance(subject.instance, subject.sizes)
-        invocation = Invocation(decl.name, subject.arguments)
         route = _build_route(decl, subject.start, subject.via) if subject.is_steered else None
-        return check_instance(self.typed, decl, options, progress, engine=engine, route=route, invocation=invocation)
+        return search(SpecChecker(self.typed, decl, route=route))
+
+    def _overrides(self, sizes: Mapping[str, object] | None) -> dict[str, str]:
+        """Return the sizes as `--set` has them."""
+        return {
+            name: str(size).lower() if isinstance(size, bool) else str(size) for name, size in (sizes or {}).items()
+        }
 
     def hunt(
         self,
@@ -186,17 +176,8 @@ class Spec:
             budget=Budget(timeout, memory), stop_at_first=stop_at_first, deadlock=deadlock, threads=threads
         )
         plan = Hunt(fresh_seed() if seed is None else seed)
-        return self._hunt(Subject(instance, sizes, start, via), plan, options, progress)
-
-    def _hunt(self, subject: Subject, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
-        from quorate.hunt.hunt import hunt
-
-        decl = self._instance(subject.instance, subject.sizes)
-        if not subject.is_steered:
-            return hunt(self.typed, decl, plan, options, progress)
-        from quorate.check.steering.hunting import hunt_along
-
-        return hunt_along(self.typed, decl, _build_route(decl, subject.start, subject.via), plan, options, progress)
+        subject = Subject(instance, sizes, start, via)
+        return self._run_search(subject, lambda checker: checker.hunt(plan, options, progress))
 
     def simulate(
         self,
@@ -215,13 +196,8 @@ class Spec:
         from quorate.search.problem import Options
 
         chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
-        return self._simulate(Subject(instance, sizes), chosen, Options(budget=Budget(timeout)))
-
-    def _simulate(self, subject: Subject, walks: Walks, options: Options) -> Verdict:
-        from quorate.native.walks.sampling import sample
-        from quorate.search.interpreted.simulate import simulate
-
-        return simulate(self.typed, self._instance(subject.instance, subject.sizes), walks, options, sampler=sample)
+        options = Options(budget=Budget(timeout))
+        return self._run_search(Subject(instance, sizes), lambda checker: checker.simulate(chosen, options))
 
     def prove(
         self,
@@ -315,7 +291,7 @@ class Spec:
             raise SpecError([Diagnostic("Q0501", f"`{self.name}` has several instances: name one", hint=hint)])
         else:
             decl = decls[0] if decls else default_instance(self.typed)
-        return with_overrides(self.typed, decl, {key: _value_text(value) for key, value in (sizes or {}).items()})
+        return with_overrides(self.typed, decl, self._overrides(sizes))
 
 
 def _build_route(
@@ -331,7 +307,3 @@ def _build_route(
     elif start is not None:
         run = read_run(os.fspath(start), None, [decl.name])
     return Route(run, waypoints_from_texts([via] if isinstance(via, str) else via))
-
-
-def _value_text(value: object) -> str:
-    return ("true" if value else "false") if isinstance(value, bool) else str(value)

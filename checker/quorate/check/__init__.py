@@ -1,1 +1,1 @@
-"""The command `check`: which engines search an instance, and when. The entry point is `instance.check_instance`."""
+"""Checks instances of specs and of modules. Every caller gets a `checker.Checker`, from `specs` or from `modules`."""

@@ -2,30 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager
+from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from quorate.check.checker import PLAIN_ENGINES, Method
 from quorate.check.instance import Invocation, check_instance
 from quorate.hunt.hunt import hunt
 from quorate.hunt.sampled import run_sample_hunt
-from quorate.interpret.watching import Watcher
 from quorate.language.passes.claims import without_liveness
 from quorate.search.agenda import instance_agenda, open_results
 from quorate.search.interpreted.simulate import simulate
+from quorate.tla.errors import Refusal
 from quorate.tla.importer import import_as_fallback
 
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
-    from quorate.language.ir import EngineChoice, InstanceDecl, Spec
-    from quorate.native.disk.storage import Storage
+    from quorate.language.ir import InstanceDecl, Spec
+    from quorate.search.engine import Unavailable
     from quorate.search.interpreted.simulate import Walks
     from quorate.search.problem import Options
     from quorate.search.progress import OnProgress
     from quorate.source import Diagnostic
-    from quorate.tla.direct.search.stored_states import StoredStates
-    from quorate.tla.direct.walks.stepping import Stepper
     from quorate.tla.loading import LoadedModule
     from quorate.tla.request import Request
     from quorate.verdict import PropertyResult, Verdict
@@ -33,18 +31,13 @@ if TYPE_CHECKING:
 
 
 class TranslatedCheck:
-    """The `ModuleChecker` for a module that is not checked directly, for this `reason`. Raises SpecError.
+    """Searches a module that is not checked directly, for this `reason`, which each verdict names. Raises SpecError."""
 
-    `spec_watches` are expressions in the notation of the translation.
-    """
-
-    def __init__(self, request: Request, reason: Exception, spec_watches: Sequence[str] = ()) -> None:
+    def __init__(self, request: Request, reason: Refusal | Unavailable) -> None:
         self._instance_name = request.instance
-        self._why_not_direct = reason
         self._import = import_as_fallback(request, reason)
-        self._watcher = Watcher(self._import.loaded.spec, spec_watches) if spec_watches else None
-        for expression in (*request.spec_invariants, *spec_watches):
-            self._import.require_root_names(expression)
+        why = reason.message if isinstance(reason, Refusal) else reason
+        self._note = f"the module's translation was searched, because {why}; see `quorate explain translation`"
 
     @property
     def module(self) -> LoadedModule:
@@ -71,25 +64,17 @@ class TranslatedCheck:
         items = map(self._import.runs.with_module_name, instance_agenda(spec, spec.instances[0]))
         return tuple(replace(item, place=None) for item in items)
 
-    def check(
-        self,
-        options: Options,
-        progress: OnProgress = None,
-        *,
-        engine: EngineChoice = "auto",
-        liveness: bool = True,
-        storage: Storage | None = None,
-        keep: Callable[[StoredStates], None] | None = None,
-    ) -> Verdict:
-        if storage or keep:
-            raise self._why_not_direct
-        if options.symmetry is None:
+    def check(self, options: Options, progress: OnProgress, method: Method) -> Verdict:
+        """Search all states in memory. The engines take turns, unless the method names the plain search."""
+        if options.symmetry is not False:
             options = replace(options, symmetry=self.module.model.config.symmetry is not None)
 
         def search(spec: Spec, decl: InstanceDecl, options: Options) -> Verdict:
-            spec = spec if liveness else without_liveness(spec)
+            spec = spec if method.liveness else without_liveness(spec)
             invocation = Invocation(None, options.arguments)
-            return check_instance(spec, decl, options, progress, engine=engine, invocation=invocation)
+            return check_instance(
+                spec, decl, options, progress, invocation=invocation, may_hunt=method.engine not in PLAIN_ENGINES
+            )
 
         return self._search_spec(options, search)
 
@@ -104,16 +89,13 @@ class TranslatedCheck:
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
         return self._search_spec(options, lambda spec, decl, options: simulate(spec, decl, walks, options, progress))
 
-    def open_stepper(self, options: Options) -> AbstractContextManager[Stepper]:
-        raise self._why_not_direct
-
     def _search_spec(self, options: Options, search: Callable[[Spec, InstanceDecl, Options], Verdict]) -> Verdict:
         """Return the verdict of a search of the spec, in the terms of the module."""
 
         def search_with_spec_names(spec: Spec, decl: InstanceDecl) -> Verdict:
             names = self._import.runs.property_names
             known = options.known | {in_spec for in_spec, in_module in names.items() if in_module in options.known}
-            verdict = search(spec, decl, replace(options, known=known))
-            return self._watcher.annotate_verdict(verdict) if self._watcher else verdict
+            return search(spec, decl, replace(options, known=known))
 
-        return replace(self._import.run_search(search_with_spec_names), instance=self._instance_name)
+        verdict = self._import.run_search(search_with_spec_names)
+        return replace(verdict, instance=self._instance_name, notes=(*verdict.notes, self._note))

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from fnmatch import fnmatchcase
-from functools import partial
 
+from quorate.check.checker import Checker, Method
 from quorate.ci.checked import JobVerdict
 from quorate.ci.jobs import Job
 from quorate.interpret.instance import find_instance
@@ -17,13 +17,12 @@ from quorate.source import Diagnostic, Source, SpecError, digests
 from quorate.support.budget import Budget
 from quorate.support.machine import cores
 from quorate.tla.request import Request
-from quorate.verdict import Verdict
 from quorate.verdict.agenda import Item
 from quorate.verdict.check import ERROR_NAMES
 
 MODULES = {
     "proof": ("quorate.language.load", "quorate.prove.prove"),
-    "instance": ("quorate.language.load", "quorate.check.instance", "quorate.native.engine"),
+    "instance": ("quorate.language.load", "quorate.check.specs", "quorate.check.instance", "quorate.native.engine"),
     "model": ("quorate.check.modules",),
 }
 """The large modules that each kind of job imports. For a small job, this takes longer than the job itself."""
@@ -35,18 +34,31 @@ def perform_job(job: Job, threads: int | None = None, progress: Callable[[Progre
     Also raises SpecError (Q0734) if the spec has changed since the job was planned, because the verdict is cached under
     the old digest.
     """
+    if job.kind == "instance":
+        return _check_instance(job, threads, progress)
+    return _prove_spec(job, threads) if job.request is None else _prove_model(job, job.request, threads)
+
+
+def open_checker(job: Job) -> Checker:
+    """Load the instance of a job. Raises SpecError as `perform_job`."""
     if job.request is not None:
-        is_proof = job.kind == "proof"
-        return (
-            _prove_model(job, job.request, threads) if is_proof else _check_model(job, job.request, threads, progress)
-        )
+        from quorate.check.modules import ModuleInstance
+
+        instance = ModuleInstance(job.request)
+        _require_unchanged(job, instance.sources)
+        return instance
+    from quorate.check.specs import SpecChecker
+
+    spec = _load_spec(job)
+    return SpecChecker(spec, find_instance(spec, job.name), job.file)
+
+
+def _load_spec(job: Job) -> Spec:
     from quorate.language.load import load
 
     loaded = load(job.file)
     _require_unchanged(job, loaded.sources)
-    return JobVerdict(
-        replace(_check_or_prove_spec(loaded.spec, job, threads, progress), agenda=job_agenda(loaded.spec, job))
-    )
+    return loaded.spec
 
 
 def _require_unchanged(job: Job, sources: Iterable[Source]) -> None:
@@ -55,22 +67,20 @@ def _require_unchanged(job: Job, sources: Iterable[Source]) -> None:
         raise SpecError([Diagnostic("Q0734", f"`{job.file}` changed while the command was running", hint=hint)])
 
 
-def _check_model(
-    job: Job, request: Request, threads: int | None, progress: Callable[[Progress], None] | None
-) -> JobVerdict:
-    from quorate.check.modules import ModuleInstance
+def _check_instance(job: Job, threads: int | None, progress: Callable[[Progress], None] | None) -> JobVerdict:
     from quorate.search.problem import Options
 
-    limits, instance = job.limits, ModuleInstance(request)
-    known_names = _known_violations((item.name for item in instance.agenda()), job)
-    options = Options(limits.depth, Budget(limits.timeout, limits.memory), known=known_names, threads=threads)
+    limits, checker = job.limits, open_checker(job)
+    is_hunted = limits.hunt or job.name in job.outline.hunted
+    depth = None if is_hunted else limits.depth  # the settings give one depth for many instances
+    known_names = _known_violations(checker.property_names, job)
+    options = Options(depth, Budget(limits.timeout, limits.memory), known=known_names, threads=threads)
     if limits.hunt:
-        verdict = instance.sample(limits.hunt, replace(options, depth=None), progress)
+        verdict = checker.sample(limits.hunt, options, progress)
     else:
-        verdict = instance.check(options, progress)
-    verdict = replace(verdict, agenda=verdict.agenda or instance.agenda())  # a sample has none
-    _require_unchanged(job, instance.module.sources)
-    return JobVerdict(verdict, instance.warnings)
+        options = replace(options, denies_warnings=job.denies_warnings)
+        verdict = checker.look_beyond(checker.check(options, progress, Method(looks=limits.look)), progress)
+    return JobVerdict(replace(verdict, agenda=verdict.agenda or checker.agenda()), checker.warnings)
 
 
 def _prove_model(job: Job, request: Request, threads: int | None) -> JobVerdict:
@@ -95,30 +105,15 @@ def job_agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
     return instance_agenda(spec, find_instance(spec, job.name))
 
 
-def _check_or_prove_spec(
-    spec: Spec, job: Job, threads: int | None, progress: Callable[[Progress], None] | None
-) -> Verdict:
-    limits = job.limits
-    if job.kind == "proof":
-        from quorate.prove.prove import prove
-        from quorate.prove.solver.discharge import ProofOptions
+def _prove_spec(job: Job, threads: int | None) -> JobVerdict:
+    from quorate.prove.prove import prove
+    from quorate.prove.solver.discharge import ProofOptions
 
-        jobs = threads or cores()
-        return prove(spec, ProofOptions(explore=0.0, total=Budget(limits.timeout), jobs=jobs, left_out=job.left_out))
-    from quorate.check.instance import check_and_look_beyond, check_instance
-    from quorate.search.problem import Options
-
-    decl = find_instance(spec, job.name)
-    depth = None if decl.is_hunted else limits.depth  # the settings give one depth for many instances
-    known_names = _known_violations((p.name for p in spec.claims), job)
-    options = Options(depth, Budget(limits.timeout, limits.memory), known=known_names, threads=threads)
-    if limits.hunt:
-        from quorate.hunt.sampled import run_sample_hunt
-
-        return run_sample_hunt(spec, decl, limits.hunt, replace(options, depth=None), progress)
-    options = replace(options, denies_warnings=job.denies_warnings)
-    check = partial(check_instance, spec, decl, progress=progress)
-    return check_and_look_beyond(spec, decl, options, progress, check) if limits.look else check(options)
+    spec = _load_spec(job)
+    options = ProofOptions(
+        explore=0.0, total=Budget(job.limits.timeout), jobs=threads or cores(), left_out=job.left_out
+    )
+    return JobVerdict(replace(prove(spec, options), agenda=job_agenda(spec, job)))
 
 
 def _known_violations(properties: Iterable[str], job: Job) -> frozenset[str]:

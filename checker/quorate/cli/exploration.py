@@ -1,10 +1,10 @@
-"""The common part of `check` and `simulate`: runs an engine on each instance of each file, and prints the verdicts."""
+"""The common part of `check`, `hunt` and `simulate`: searches each instance of each file, and prints the verdicts."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING
 
 from quorate.cli.errors import limit_diagnostic, usage_error
 from quorate.cli.exit_codes import Exit
@@ -22,32 +22,12 @@ from quorate.tla.request import ModuleOptions
 from quorate.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
-    from quorate.check.instance import Invocation
-    from quorate.check.modules import ModuleInstance
+    from quorate.check.checker import Checker
     from quorate.check.steering.route import Route
-    from quorate.interpret.watching import Watcher
-    from quorate.language.ir import InstanceDecl, Spec
     from quorate.report.text.style import Cell
-    from quorate.search.progress import Progress
-
-Explore: TypeAlias = "Callable[[Spec, InstanceDecl, Budget, Callable[[Progress], None]], Verdict]"
-ExploreModule: TypeAlias = "Callable[[ModuleInstance, Budget, Callable[[Progress], None]], Verdict]"
+    from quorate.support.work import Meter
 
 _RULE = "-" * 72
-
-
-class _Job(NamedTuple):
-    path: str
-    spec: str
-    instance: str
-    search: Callable[[Budget, Any], Verdict]
-
-
-def _explore_with_watches(
-    explore: Explore, watcher: Watcher | None, spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any
-) -> Verdict:
-    verdict = explore(spec, decl, budget, progress)
-    return watcher.annotate_verdict(verdict) if watcher else verdict
 
 
 @frozen
@@ -78,17 +58,9 @@ class Exploration:
         arguments = [*sizes, *([] if self.deadlock else ["--no-deadlock"]), *self.route_options]
         return *arguments, *expression_options(self.invariants, self.watches)
 
-    def invocation(self, decl: InstanceDecl) -> Invocation:
-        """These arguments, and the same instance."""
-        from quorate.check.instance import Invocation
-
-        of_run = self.route is not None and self.route.start is not None and not self.instances
-        return Invocation(None if of_run else decl.name, self.arguments)
-
     def explore_all(
         self,
-        explore: Explore,
-        explore_module: ExploreModule,
+        explore: Callable[[Checker, Budget, SearchProgress], Verdict],
         *,
         single: str = "",
         timeout: float | None = None,
@@ -117,15 +89,17 @@ class Exploration:
         with ResourceGuard(timeout, memory):
             found = read_with_modules(self.files, choice, self.console, self.watches, takes_modules=not self.route)
         self.console.diagnose_specs(found.errors, first := found.warnings)
-        results, jobs = found.results, list[_Job]()
+        results = found.results
+        checkers: list[Checker] = []
         try:
-            jobs = [] if results else self._jobs(found, explore, explore_module, single)
+            checkers = [] if results else self._open_checkers(found, single)
         except SpecError as error:
             results = [self._report_spec_error(error)]
-        for path, name, instance, search in jobs:
+        for checker in checkers:
+            path, name, instance = checker.path, checker.name, checker.instance_name
             try:
                 with SearchProgress(self.console, f"{name} {instance}") as progress, ResourceGuard(timeout, memory):
-                    verdict = search(Budget(timeout, memory), progress)
+                    verdict = explore(checker, Budget(timeout, memory), progress)
             except (SpecError, Stopped, KeyboardInterrupt) as reason:
                 results.append(self._failure_result(reason, path, instance))
             else:
@@ -141,19 +115,39 @@ class Exploration:
             self._print_recap(verdicts)
         return report_and_recommend(self.console, self.formats, results, (*first, *late))
 
-    def _jobs(self, found: LoadedSpecs, explore: Explore, explore_module: ExploreModule, single: str) -> list[_Job]:
-        """In the order of the files. Raises SpecError."""
+    def _open_checkers(self, found: LoadedSpecs, single: str) -> list[Checker]:
+        """Return a checker for each selected instance, in the order of the files. Raises SpecError."""
         self._check_witnesses(found)
-        watchers = found.watchers(self.watches)
-        jobs = [
-            _Job(path, spec.name, decl.name, partial(_explore_with_watches, explore, watchers.get(path), spec, decl))
-            for path, spec, decl in self._selected_instances(found)
-        ]
-        jobs += (_Job(x.request.path, x.name, x.request.instance, partial(explore_module, x)) for x in found.modules)
-        if single and len(jobs) != 1:
-            names = ", ".join(f"`{job.instance}`" for job in jobs)
+        checkers = [*self._open_spec_checkers(found), *found.modules]
+        if single and len(checkers) != 1:
+            names = ", ".join(f"`{checker.instance_name}`" for checker in checkers)
             raise usage_error("Q0713", f"`{single}` needs a single instance, got {names}", "select one with `-i NAME`")
-        return sorted(jobs, key=lambda job: self.files.index(job.path))
+        return sorted(checkers, key=lambda checker: self.files.index(checker.path))
+
+    def _open_spec_checkers(self, found: LoadedSpecs) -> Iterator[Checker]:
+        """Yield the selected instances of all specs; by default that of a saved run, or else all. Raises SpecError."""
+        from quorate.check.specs import SpecChecker
+        from quorate.interpret.instance import selected_instances
+
+        watchers = found.watchers(self.watches)
+        look_meters: dict[str, Meter] = {}
+        start = self.route.start if self.route is not None and not self.instances else None
+        for path, loaded in found.loaded:
+            if start is None:
+                decls = selected_instances(loaded.spec, self.instances, self.overrides)
+            else:
+                decls = [start.instance_in(loaded.spec, None, self.overrides)]
+            for decl in decls:
+                yield SpecChecker(
+                    loaded.spec,
+                    decl,
+                    path,
+                    watcher=watchers.get(path),
+                    route=self.route,
+                    witnesses=self.witness,
+                    is_implied=start is not None,
+                    look_meters=look_meters,
+                )
 
     def _failure_result(self, reason: SpecError | Stopped | KeyboardInterrupt, path: str, name: str) -> Result:
         """The result of an instance whose search has raised an exception, which is printed."""
@@ -169,20 +163,6 @@ class Exploration:
     def _report_spec_error(self, error: SpecError, path: str = "", name: str = "") -> Result:
         self.console.diagnose(error.diagnostics)
         return invalid_result(error.diagnostics, path, name)
-
-    def _selected_instances(self, found: LoadedSpecs) -> list[tuple[str, Spec, InstanceDecl]]:
-        """The selected instances of all files; by default that of a saved run, or else all. Raises SpecError."""
-        from quorate.interpret.instance import selected_instances
-
-        start = self.route.start if self.route is not None and not self.instances else None
-        chosen = []
-        for path, loaded in found.loaded:
-            if start is not None:
-                chosen.append((path, loaded.spec, start.instance_in(loaded.spec, None, self.overrides)))
-            else:
-                decls = selected_instances(loaded.spec, self.instances, self.overrides)
-                chosen += [(path, loaded.spec, decl) for decl in decls]
-        return chosen
 
     def _check_witnesses(self, found: LoadedSpecs) -> None:
         """Raises SpecError (Q0716) if `--witness` names something that is not a `reachable` property of any file."""

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from quorate.cli.errors import usage_error
 
 if TYPE_CHECKING:
-    from quorate.language.ir import InstanceDecl, Spec
     from quorate.verdict import PropertyResult, Verdict
 
 _OPTIONS = {"deadlock": "--no-deadlock", "liveness": "--no-liveness"}
@@ -22,17 +21,6 @@ def advice_to_skip(open_: Collection[PropertyResult]) -> str:
         return ""
     verb, it = ("is", "it") if len(kinds) == 1 else ("are", "them")
     return f"only {' and '.join(kinds)} {verb} still open; `{' '.join(_OPTIONS[kind] for kind in kinds)}` skips {it}"
-
-
-def check_without_liveness(check: Callable[[Spec, InstanceDecl], Verdict], spec: Spec, decl: InstanceDecl) -> Verdict:
-    """Return the verdict about the other properties of an instance, with a note on those that are skipped."""
-    from quorate.language.analyses.liveness import checked_liveness
-    from quorate.language.ir import ExpectViolated
-    from quorate.language.passes.claims import without_liveness
-
-    skipped = [each.name for each in checked_liveness(spec, decl)]
-    expected = tuple(each for each in decl.expected if not (isinstance(each, ExpectViolated) and each.name in skipped))
-    return note_skipped_liveness(check(without_liveness(spec), replace(decl, expected=expected)), skipped)
 
 
 def note_skipped_liveness(verdict: Verdict, skipped: Sequence[str]) -> Verdict:

@@ -144,6 +144,15 @@ def build(work: CompileJob, budget: Budget = UNLIMITED) -> ctypes.CDLL:
         return compilation.result(budget)
 
 
+def find_compiler_fault(budget: Budget = UNLIMITED) -> str:
+    """Return why no C program can be compiled and loaded here, or an empty text. Raises Stopped."""
+    try:
+        build(CompileJob("#include <stdlib.h>\nint probe(void) { return EXIT_SUCCESS; }\n", (), "-O0", None), budget)
+    except BuildError as error:
+        return str(error)
+    return ""
+
+
 class Compilation:
     """A compilation in the background. Raises BuildError if the compiler cannot be started.
 

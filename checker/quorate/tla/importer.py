@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -11,7 +10,6 @@ from itertools import combinations
 from quorate.formatting.formatter import format_unchecked
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import LoadedSpec, load_source
-from quorate.language.syntax.added_invariants import with_invariants
 from quorate.search.engine import Unavailable
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
 from quorate.support.work import PER_SECOND, Meter, TooCostly
@@ -19,7 +17,6 @@ from quorate.tla.comparison import Comparison, TranslationMismatch
 from quorate.tla.direct.assumptions import refuse_false_assumptions
 from quorate.tla.errors import (
     BadConfiguration,
-    BadModule,
     Difference,
     Refusal,
     TooLarge,
@@ -29,7 +26,6 @@ from quorate.tla.errors import (
 )
 from quorate.tla.loading import LAST_NUMBER, CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
-from quorate.tla.resolve.expressions import Definition
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import TranslationOptions, translate, translate_until_stable
 from quorate.tla.values import Function, Value
@@ -151,15 +147,6 @@ class Import:
         with self._explaining_failures():
             self._write_until_agreement()
 
-    def require_root_names(self, text: str) -> None:
-        """Raise BadModule if a formula of the spec has a name that the module gives to something else."""
-        words = {*re.findall(r"\w+", text)}
-        for defined in (defined for defined in self.loaded.spec.definitions if defined.name in words):
-            original = self._model.root.find(defined.name)
-            if isinstance(original, Definition) and original.span != self._span_in_module(defined.span):
-                message = f"`{defined.name}` is not the same in the module and in its translation"
-                raise BadModule(message, original.span, "write the expression in TLA+")
-
     def run_search(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
         """Run a search on the spec, and return its verdict about the module. Repeat it if a guess was wrong."""
         while True:
@@ -234,7 +221,7 @@ class Import:
             try:
                 with self._errors_in_module():
                     source = replace(source, text=format_unchecked(source)) if self._is_for_user else source
-                    self.loaded = load_source(with_invariants(source, self._request.spec_invariants))
+                    self.loaded = load_source(source)
                     meter = Meter(_WORK_BEFORE_PROOF) if self._may_postpone else None
                     self.is_compared = False
                     with suppress(TooCostly):
@@ -348,14 +335,12 @@ class Import:
             raise
 
 
-def import_as_fallback(request: Request, reason: Exception | None) -> Import:
+def import_as_fallback(request: Request, reason: Refusal | Unavailable) -> Import:
     """Import a module that is not checked directly for this reason.
 
     If both refuse it, the translation may name something that only it lacks. So the first reason is raised, or else
     the refusal says why the module is translated.
     """
-    if isinstance(reason, SpecError) and not isinstance(reason, Unsupported | TooLarge):
-        raise reason
     try:
         return Import(request)
     except (Unsupported, UnsupportedProperty, TooLarge) as error:

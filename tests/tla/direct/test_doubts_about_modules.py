@@ -11,7 +11,7 @@ from quorate.tla.direct.search import views
 from quorate.verdict import Outcome, Status
 
 from tests.entry_points import WAYS, exit_code, run_through, write_project
-from tests.tla.importing import direct_verdict_of
+from tests.tla.importing import direct_verdict_of, force_translation
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
 
@@ -121,9 +121,11 @@ def test_a_doubt_fails_in_the_api(fault):
     assert quorate.load("M.tla").check().outcome is (Outcome.VIOLATED if code == 1 else Outcome.UNKNOWN)
 
 
-@pytest.mark.parametrize("option", ["--disk states", "--engine interpreter", "--hash-compact", "--continue"])
+@pytest.mark.parametrize("option", ["--disk states", "", "--hash-compact", "--continue"])
 @pytest.mark.parametrize("fault", [fault for fault in FAULTS if fault != "number"])
-def test_a_doubt_fails_with_each_search(fault, option, check):
+def test_a_doubt_fails_with_each_search(fault, option, check, monkeypatch):
+    if not option:
+        force_translation(monkeypatch)
     module, config, code, _ = FAULTS[fault]
     assert check(module, config, f"check {option}")[0] == code
 

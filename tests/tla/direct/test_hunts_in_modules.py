@@ -6,7 +6,6 @@ import pytest
 from quorate.check import translated_modules
 from quorate.check.modules import ModuleInstance
 from quorate.hunt.rounds import Hunt
-from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
 from quorate.support.budget import Stopped
 from quorate.tla.direct.check import DirectCheck
@@ -102,8 +101,9 @@ def test_a_value_with_too_many_parts_is_refused(tmp_path):
 
 
 def test_a_sample_of_fair_runs_is_left_to_the_translation(tmp_path):
-    with pytest.raises(Unavailable):
-        DirectCheck(Request(written(tmp_path, _COUNTER + "P == <>(x = 1)\n-- PROPERTY P"))).sample(1, Options())
+    module = ModuleInstance(Request(written(tmp_path, _COUNTER + "P == <>(x = 1)\n-- PROPERTY P")))
+    notes = module.sample(1, Options(threads=1)).notes
+    assert any("translation was searched, because it has a liveness property" in note for note in notes)
 
 
 def test_it_agrees_with_the_check_of_random_modules(tmp_path):

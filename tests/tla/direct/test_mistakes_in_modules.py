@@ -18,7 +18,7 @@ from quorate.verdict import Status
 
 from tests.catalogue import THOROUGH
 from tests.export.tlc import is_violated, needs_tlc, tlc
-from tests.tla.importing import direct_verdict_of, result_of, written
+from tests.tla.importing import direct_verdict_of, force_translation, result_of, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
 
@@ -148,10 +148,12 @@ def test_an_assumption_with_a_missing_operator_of_the_library_is_a_warning(tmp_p
     assert result_of(module.check(Options(threads=1))) == "4" and [each.code for each in module.warnings] == ["Q1109"]
 
 
-@pytest.mark.parametrize("engine", ["auto", "interpreter"])
-def test_a_false_assertion_is_called_that(engine, tmp_path):
+@pytest.mark.parametrize("is_translated", [False, True])
+def test_a_false_assertion_is_called_that(is_translated, tmp_path, monkeypatch):
+    if is_translated:
+        force_translation(monkeypatch)
     path = written(tmp_path, _COUNTER.replace("x < 3", 'Assert(x < 2, "too high")'))
-    verdict = ModuleInstance(Request(path)).check(Options(threads=1), engine=engine)
+    verdict = ModuleInstance(Request(path)).check(Options(threads=1))
     assert answer(verdict)[0] == "violated: failed assertion after 2 steps"
 
 

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import AbstractContextManager
 from dataclasses import replace
-from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -14,7 +11,7 @@ from quorate.cli.disk import disk_options, print_resume_advice
 from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.load_specs import refuse_for_modules
-from quorate.cli.looking import SearchesBeyond
+from quorate.cli.looking import look_beyond_instances
 from quorate.cli.options import (
     memory_option,
     module_options,
@@ -25,28 +22,19 @@ from quorate.cli.options import (
 )
 from quorate.cli.output.graphs import GraphRequest
 from quorate.cli.output.prints import MAX_LINES, show_prints
+from quorate.cli.output.progress import SearchProgress
 from quorate.cli.output.report_files import check_output_file, check_output_target
-from quorate.cli.skipping import check_without_liveness, note_skipped_liveness
+from quorate.cli.skipping import note_skipped_liveness
 from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
 if TYPE_CHECKING:
-    from quorate.check.modules import ModuleInstance
+    from quorate.check.checker import Checker
     from quorate.cli.exploration import Exploration
-    from quorate.cli.output.state_dump import Dump
-    from quorate.language.ir import EngineChoice, InstanceDecl, Spec
+    from quorate.language.ir import EngineChoice
     from quorate.native.disk.storage import Storage
-    from quorate.search.visited import VisitedStates
-    from quorate.tla.direct.search.stored_states import StoredStates
-    from quorate.verdict import StateGraph, Verdict
-
-
-class _ExploredInstance(NamedTuple):
-    """A verdict, and the ways to get the graph and the states of its instance."""
-
-    verdict: Verdict
-    graph: Callable[[int, Any], StateGraph]
-    states: Callable[[], AbstractContextManager[Dump | None]]
+    from quorate.report.results import Result
+    from quorate.verdict import Verdict
 
 
 @run_options("check")
@@ -122,9 +110,8 @@ def command(
     the verdict says otherwise. If the plain search takes long, the reduced search and a hunt take turns with it. A
     search that is steered by --from, --via or --waypoints covers only some states. FILE can also be a TLA+ module.
     """
-    from quorate.check.instance import check_instance, require_compatible, require_plain_search, steering_conflict_error
-    from quorate.cli.output import state_dump
-    from quorate.search.agenda import open_results
+    from quorate.check.checker import Method
+    from quorate.check.instance import require_compatible, require_plain_search, steering_conflict_error
     from quorate.search.problem import Options
 
     if by is not None and not (dot or graph):
@@ -142,73 +129,45 @@ def command(
             raise steering_conflict_error("--grow")
         if options["depth"] is not None:
             raise usage_error("Q0713", "`--grow` does not work with `--depth`", "remove `--depth`")
-    looks = SearchesBeyond(run, grow) if look or grow is not None else None
+    method = Method(
+        engine,
+        liveness,
+        storage,
+        may_hunt=not wanted.option,
+        keeps_states=dump is not None,
+        looks=look,
+        grow_seconds=grow,
+    )
+    checked: list[tuple[Checker, Verdict]] = []
 
-    def explore(spec: Spec, decl: InstanceDecl, budget: Budget, progress: Any) -> Verdict:
-        check = partial(with_options, budget, progress)
-        return check(spec, decl) if liveness else check_without_liveness(check, spec, decl)
-
-    def explore_module(module: ModuleInstance, budget: Budget, progress: Any) -> Verdict:
+    def check_instance(checker: Checker, budget: Budget, progress: SearchProgress) -> Verdict:
         chosen = Options(
             budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, arguments=run.arguments, **options
         )
-        chosen = replace(chosen, symmetry=bool(chosen.symmetry)) if dump is not None else chosen
-        progress.wanted = module.undecided_results(chosen, liveness=liveness)
-        keep = None if dump is None else kept_of_module.append
-        verdict = module.check(chosen, progress, engine=engine, liveness=liveness, storage=storage, keep=keep)
+        progress.wanted = checker.undecided_results(chosen, liveness=liveness)
+        verdict = checker.check(chosen, progress, method)
         if not liveness:
-            skipped = [result.name for result in module.undecided_results(chosen) if result.kind == "liveness"]
+            skipped = [result.name for result in checker.undecided_results(chosen) if result.kind == "liveness"]
             verdict = note_skipped_liveness(verdict, skipped)
-        explored.append(
-            _ExploredInstance(verdict, partial(module_graph, module), partial(state_dump.module_dump, kept_of_module))
-        )
+        checked.append((checker, verdict))
         return verdict
 
-    def module_graph(module: ModuleInstance, most: int, progress: Any) -> StateGraph:
-        return module.state_graph(wanted.option, most, Options(options["depth"], deadlock=run.deadlock), progress)
+    def look_beyond(results: list[Result]) -> list[Result]:
+        return look_beyond_instances(run, (checker for checker, _ in checked), results, grows=grow is not None)
 
-    def spec_graph(spec: Spec, decl: InstanceDecl, most: int, progress: Any) -> StateGraph:
-        from quorate.search.interpreted.state_graph import state_graph
-
-        return state_graph(spec, decl, most, Options(depth=options["depth"]), progress)
-
-    def with_options(budget: Budget, progress: Any, spec: Spec, decl: InstanceDecl) -> Verdict:
-        chosen = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, **options)
-        if dump is not None:
-            symmetry = state_dump.symmetry_for_dump(decl, chosen.symmetry)
-            chosen = replace(chosen, symmetry=symmetry, keep_states=kept.append)
-        progress.wanted = open_results(spec, decl, deadlock=run.deadlock)
-        verdict = check_instance(
-            spec,
-            decl,
-            chosen if looks is None else looks.prepare(spec, decl, chosen),
-            progress,
-            engine=engine,
-            route=run.route,
-            storage=storage,
-            invocation=run.invocation(decl),
-            may_hunt=not wanted.option,
-        )
-        explored.append(
-            _ExploredInstance(verdict, partial(spec_graph, spec, decl), partial(state_dump.spec_dump, spec, kept))
-        )
-        return verdict
-
-    explored: list[_ExploredInstance] = []
-    kept: list[VisitedStates] = []
-    kept_of_module: list[StoredStates] = []
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
-    afterwards = None if looks is None else looks.run_searches
     with show_prints(run.console.note, MAX_LINES):
         code = run.explore_all(
-            explore, explore_module, single=single, timeout=timeout, memory=memory, afterwards=afterwards, seed=seed
+            check_instance, single=single, timeout=timeout, memory=memory, afterwards=look_beyond, seed=seed
         )
-    for verdict, graph_of, states in explored:
-        if storage is not None:
+    for checker, verdict in checked:
+        if storage is not None and checker.can_use_disk():
             print_resume_advice(run.console, verdict, storage)
         if dump is not None:
-            with states() as found:
-                state_dump.write_dump(verdict, found, dump, run.console)
+            from quorate.cli.output.state_dump import write_dump
+
+            with checker.open_dump() as states:
+                write_dump(verdict, states, dump, run.console)
         if wanted.option and code is not Exit.INTERRUPTED:
-            wanted.write(graph_of, verdict, run.console)
+            wanted.write(checker, Options(options["depth"], deadlock=run.deadlock), verdict, run.console)
     return code

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import click
 
@@ -12,8 +12,9 @@ from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
 if TYPE_CHECKING:
-    from quorate.check.modules import ModuleInstance
+    from quorate.check.checker import Checker
     from quorate.cli.exploration import Exploration
+    from quorate.search.progress import OnProgress
     from quorate.verdict import Verdict
 
 
@@ -33,26 +34,17 @@ def command(
     Finds bugs that need many more steps than `check` reaches. A counterexample is real, but may not be a shortest one.
     A hunt without a violation proves nothing, and ends with exit code 4. FILE can also be a TLA+ module.
     """
-    from quorate.hunt.hunt import TIMEOUT, hunt
+    from quorate.hunt.hunt import TIMEOUT
     from quorate.hunt.rounds import Hunt
     from quorate.search.interpreted.simulate import fresh_seed
     from quorate.search.problem import Options
 
     plan = Hunt(fresh_seed() if seed is None else seed)
 
-    def options_for(budget: Budget) -> Options:
-        return Options(
+    def hunt_instance(checker: Checker, budget: Budget, progress: OnProgress) -> Verdict:
+        options = Options(
             budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, threads=threads, arguments=run.arguments
         )
+        return checker.hunt(plan, options, progress)
 
-    def explore(spec: Any, decl: Any, budget: Budget, progress: Any) -> Verdict:
-        if run.route is not None:
-            from quorate.check.steering.hunting import hunt_along
-
-            return hunt_along(spec, decl, run.route, plan, options_for(budget), progress, run.witness)
-        return hunt(spec, decl, plan, options_for(budget), progress, run.witness)
-
-    def explore_module(module: ModuleInstance, budget: Budget, progress: Any) -> Verdict:
-        return module.hunt(plan, options_for(budget), progress)
-
-    return run.explore_all(explore, explore_module, timeout=timeout or TIMEOUT, memory=memory, seed=plan.seed)
+    return run.explore_all(hunt_instance, timeout=timeout or TIMEOUT, memory=memory, seed=plan.seed)

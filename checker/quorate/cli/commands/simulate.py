@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import click
 
@@ -13,8 +13,9 @@ from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
-    from quorate.check.modules import ModuleInstance
+    from quorate.check.checker import Checker
     from quorate.cli.exploration import Exploration
+    from quorate.search.progress import OnProgress
 
 
 @run_options("simulate")
@@ -37,18 +38,14 @@ def command(run: Exploration, walks: int, length: int, seed: int | None, timeout
     Violations found are real, but the counterexample may not be a shortest one. Walks without a violation do not prove
     that a property holds. To find deep bugs, use `quorate hunt`.
     """
-    from quorate.native.walks.sampling import sample
-    from quorate.search.interpreted.simulate import Walks, fresh_seed, simulate
+    from quorate.search.interpreted.simulate import Walks, fresh_seed
     from quorate.search.problem import Options
 
     chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
 
-    def explore(spec: Any, decl: Any, budget: Budget, progress: Any) -> Verdict:
+    def simulate_instance(checker: Checker, budget: Budget, progress: OnProgress) -> Verdict:
         options = Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock)
-        return simulate(spec, decl, chosen, options, progress, sampler=sample)
-
-    def explore_module(module: ModuleInstance, budget: Budget, progress: Any) -> Verdict:
-        return module.simulate(chosen, Options(budget=budget, stop_at_first=not go_on, deadlock=run.deadlock), progress)
+        return checker.simulate(chosen, options, progress)
 
     with show_prints(run.console.note, MAX_LINES):
-        return run.explore_all(explore, explore_module, timeout=timeout, seed=chosen.seed, simulates=True)
+        return run.explore_all(simulate_instance, timeout=timeout, seed=chosen.seed, simulates=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import ExitStack
 from datetime import datetime
 from typing import TYPE_CHECKING
@@ -29,7 +29,6 @@ from quorate.verdict import Assurance, Outcome, Verdict
 if TYPE_CHECKING:
     from quorate.check.modules import ModuleInstance
     from quorate.search.progress import OnProgress
-    from quorate.tla.direct.search.stored_states import StoredStates
     from quorate.tla.resolve.expressions import Definition, Expr
 
 
@@ -96,16 +95,11 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
         warnings
     )  # these are printed after the search, which can add or resolve some
     console.diagnose(each for each in warnings if each not in compatibility)
-    kept: list[StoredStates] = []
     budget = Budget(arguments.limit_seconds)
     with ExitStack() as searches:
-
-        def keep(states: StoredStates) -> None:
-            searches.enter_context(states.resources)
-            kept.append(states)
-
+        searches.callback(model.release_states)
         with SearchProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
-            verdict = _search(model, arguments, budget, progress, keep if arguments.states_file else None)
+            verdict = _search(model, arguments, budget, progress)
         Console().diagnose(compatibility := select_compatibility_warnings(model.warnings))
         result = tlc.tlc_result(verdict, compatibility, model.initial_predicates)
         if result.code is not TlcExit.SUCCESS:  # a success is announced only after the dumps
@@ -113,7 +107,7 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
         if verdict.cut != "interrupted":
             try:
                 with SearchProgress(console, f"dump of {model.name}") as progress:
-                    write_dumps(arguments, model, verdict, kept, budget, progress)
+                    write_dumps(arguments, model, verdict, model.kept_states, budget, progress)
             except (SpecError, Stopped) as error:
                 failure = tlc_error(result.code or TlcExit.OTHER, "A dump is not written.")
                 return _print_error(failure, _diagnostics_of(error), console)
@@ -147,13 +141,8 @@ def _find_write_in_steps(model: ModuleInstance) -> Expr | Definition | None:
     return next(filter(is_write, walk_reachable([resolved.formula_named(word).expr for word in words])), None)
 
 
-def _search(
-    model: ModuleInstance,
-    arguments: TlcArguments,
-    budget: Budget,
-    progress: OnProgress,
-    keep: Callable[[StoredStates], None] | None,
-) -> Verdict:
+def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, progress: OnProgress) -> Verdict:
+    from quorate.check.checker import Method
     from quorate.search.interpreted.simulate import Walks
     from quorate.search.problem import Options
 
@@ -164,7 +153,7 @@ def _search(
         coverage=arguments.shows_coverage,
     )
     if not arguments.simulates:
-        return model.check(options, progress, keep=keep)
+        return model.check(options, progress, Method(keeps_states=bool(arguments.states_file)))
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
     verdict = model.simulate(Walks(number, arguments.walk_length, model.request.seed), options, progress)
     if verdict.failures or verdict.cut or not model.module.has_behaviour:

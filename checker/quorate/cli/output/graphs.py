@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from typing import TYPE_CHECKING
 
 from quorate.cli.errors import check_variables, usage_error
 from quorate.cli.output.console import Console
@@ -11,6 +11,10 @@ from quorate.cli.output.progress import SearchProgress
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, StateGraph, Verdict
+
+if TYPE_CHECKING:
+    from quorate.check.checker import Checker
+    from quorate.search.problem import Options
 
 MAX_DRAWN_NODES = 4_000
 """The maximal number of nodes. Larger drawings are unreadable, and slow in browsers."""
@@ -32,8 +36,8 @@ class GraphRequest:
         """The option that requested a graph, or an empty text."""
         return "--dot" if self.dot else "--graph" if self.page else ""
 
-    def write(self, graph_of: Callable[[int, SearchProgress], StateGraph], verdict: Verdict, console: Console) -> None:
-        """Writes the graphs of an instance. `graph_of` takes the most states.
+    def write(self, checker: Checker, options: Options, verdict: Verdict, console: Console) -> None:
+        """Writes the graphs of an instance.
 
         Raises SpecError for too many states (Q0721) or unknown variables (Q0719).
         """
@@ -46,7 +50,7 @@ class GraphRequest:
             raise self._too_large_error(verdict.instance, f"{counted:,} states", most)
         try:
             with SearchProgress(console, f"graph of {verdict.instance}") as progress:
-                graph = graph_of(most, progress)
+                graph = checker.state_graph(self.option, most, options, progress)
         except TooManyStates as many:
             raise self._too_large_error(verdict.instance, f"more than {many.seen:,} states", most) from None
         drawing = draw(graph, self._merge_variables(graph))

@@ -37,7 +37,6 @@ from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, Item, Topic
 
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
-    from quorate.language.ir import EngineChoice
     from quorate.native.disk.storage import Storage
     from quorate.search.interpreted.simulate import Walks
     from quorate.tla.direct.search.stored_states import StoredStates
@@ -47,11 +46,12 @@ _USE_CHECK = "search all states, as `quorate check` does"
 
 
 class DirectCheck:
-    """Checks a module with the evaluator. Raises a Refusal, and Unavailable if only a translation can do the work."""
+    """Checks a module with the evaluator.
+
+    The constructor raises a Refusal, and Unavailable if only a translation can leave out what the request names.
+    """
 
     def __init__(self, request: Request) -> None:
-        if request.spec_invariants:
-            raise Unavailable("an expression is in the notation of a spec")
         self._request = request
         self._flagged = FlaggedPlaces()
         with allow_deep_calls(request.path):
@@ -60,7 +60,7 @@ class DirectCheck:
             self._flagged.places[NodeFlag.AMBIGUOUS] |= dict.fromkeys(self.module.reference.ambiguous)
             named = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
             if not {*request.without} <= named:
-                raise Unavailable("it leaves out a part of the specification")
+                raise Unavailable("`--without` leaves out a part of the specification")
             assert self.module.host is not None
             self._host = host = self.module.host
             if host.has_exited and self.module.has_behaviour:
@@ -90,6 +90,16 @@ class DirectCheck:
             *CompatibilityWarning.INCOMPARABLE.at_places([*incomparable, *self._host.incomparable]),
         )
 
+    def needs_compiler(self) -> bool:
+        """Return whether a check runs C code, and not only the reference evaluator."""
+        return bool(self.module.unchecked) or (self._system is not None and not self._effects.ordered)
+
+    def find_obstacle_to_disk(self) -> str:
+        """Return the part of the module that a stored search cannot repeat, or an empty text."""
+        for use in (*self._effects.ordered, *self._effects.exits, *self._effects.inputs):
+            return f"`{use.effect.value}`"
+        return "a `POSTCONDITION`" if self._postconditions.results else "a random value" * self._host.has_drawn
+
     @property
     def initial_predicates(self) -> set[str]:
         claims = self._system.safety_claims if self._system else ()
@@ -118,25 +128,18 @@ class DirectCheck:
         options: Options,
         progress: OnProgress = None,
         *,
-        engine: EngineChoice = "auto",
         liveness: bool = True,
         storage: Storage | None = None,
         keep: Callable[[StoredStates], None] | None = None,
     ) -> Verdict:
         """Search the module and return the verdict; see `Searches`.
 
-        Raises a Refusal, Unavailable, and each of `STOPS` if it comes before the search.
+        Raises a Refusal, and each of `STOPS` if it comes before the search. At a limit of the evaluator, it raises
+        TooLarge or Unavailable.
         """
-        if engine not in ("auto", "plain", "native") or options.hash_compact:
-            raise Unavailable(f"`{'--hash-compact' if options.hash_compact else f'--engine {engine}'}` is set")
-        if options.symmetry and not self._model.config.symmetry:
-            raise Unavailable("it has no `SYMMETRY`")
         effects, post = self._effects, copy(self._postconditions)
-        if storage:
-            refuse_uses([*effects.ordered, *effects.exits, *effects.inputs], "with `--disk`", "remove `--disk`")
-            if post.results or self._host.has_drawn:
-                subject = "a `POSTCONDITION`" if post.results else "a random value"
-                raise Unsupported(f"{subject} is not supported with `--disk`", None, "remove `--disk`")
+        if storage and (obstacle := self.find_obstacle_to_disk()):
+            raise Unsupported(f"{obstacle} is not supported with `--disk`", None, "remove `--disk`")
         if keep or options.coverage:
             refuse_uses(effects.ordered, "with a dump or with coverage", "remove that option")
 
@@ -164,17 +167,14 @@ class DirectCheck:
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for a violation of safety, and leave liveness undecided. Raises as `check`."""
         refuse_uses([*self._effects.ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
-        if self._system is None:
-            raise Unavailable("it has no behaviour")
+        self._model.behaviour()
         return self._run_search(options, True, lambda searches, open_: searches.hunt(open_, plan, options, progress))
 
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
-        """Hunt for so many rounds, and pass as a sample if that finds nothing new. Raises as `check`."""
+        """Hunt for so many rounds, and pass as a sample of safety if that finds nothing new. Raises as `check`."""
         from quorate.hunt.rounds import Hunt
         from quorate.hunt.sampled import accept_as_sample
 
-        if self._system is not None and self._system.liveness_claims:
-            raise Unavailable("it has a liveness property")
         verdict = self.hunt(Hunt(rounds=rounds), replace(options, ends_early=False), progress)
         return accept_as_sample(verdict, rounds, options.known)
 
@@ -209,16 +209,7 @@ class DirectCheck:
     ) -> Verdict:
         """Return the verdict of a `search`, with the postconditions. They stay open unless it decides `post`."""
         clock = Stopwatch()
-        results = [
-            result for result in self.undecided_results(options, liveness=liveness) if result.kind != POSTCONDITION_KIND
-        ]
-        notes = [f"`{name}` of the module is left out" for name in sorted({*self._request.without})]
-        verdict = Verdict(
-            self.name, self._request.instance, _ENGINE, Assurance.INCONCLUSIVE, (*results,), self._model.sizes()
-        )
-        verdict = replace(
-            verdict, notes=(*notes, *compiler_notes()), agenda=self._agenda_for(options, liveness=liveness)
-        )
+        verdict = self._start_verdict(options, liveness)
         try:
             with allow_deep_calls(self._request.path):
                 if self.module.unchecked:
@@ -235,12 +226,28 @@ class DirectCheck:
                     with self._host.restoring_registers():
                         verdict = search(searches, verdict)
         except NoValue:
-            raise Unavailable("its evaluation has failed where the reference has a value") from None
+            raise Unavailable("the evaluator has failed where the reference has a value") from None
         verdict = mark_if_violated(
             replace(verdict, properties=(*verdict.properties, *(post or self._postconditions).results))
         )
         verdict = as_random_sample(verdict, self._host.seed) if self._host.has_drawn else verdict
         return replace(verdict, seconds=clock.seconds)
+
+    def _start_verdict(self, options: Options, liveness: bool) -> Verdict:
+        """Return the verdict with which a search begins. It lacks the postconditions."""
+        results = [
+            result for result in self.undecided_results(options, liveness=liveness) if result.kind != POSTCONDITION_KIND
+        ]
+        notes = [f"`{name}` of the module is left out" for name in sorted({*self._request.without})]
+        verdict = Verdict(
+            self.name, self._request.instance, _ENGINE, Assurance.INCONCLUSIVE, (*results,), self._model.sizes()
+        )
+        return replace(verdict, notes=(*notes, *compiler_notes()), agenda=self._agenda_for(options, liveness=liveness))
+
+    def undecided_verdict(self, options: Options, reason: str, *, liveness: bool = True) -> Verdict:
+        """Return the verdict of a search that has decided nothing."""
+        results = self.undecided_results(options, liveness=liveness)
+        return replace(self._start_verdict(options, liveness), properties=(*results,), reason=reason)
 
     def _hunt_command(self, options: Options) -> str:
         return shlex.join(["quorate", "hunt", *self._request.command_arguments, *options.arguments])

@@ -43,6 +43,7 @@ class Host:
         self.asks_depth_first = request.asks_depth_first
         self.may_draw = "Random" in code
         self.may_set_registers = Effect.SET.value in code
+        self.may_read_inputs = _mentions_inputs(code)
         self.may_read_logs = Effect.READ_LOG.value in code
         mode = "simulate" if request.simulates else "bfs"
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
@@ -168,7 +169,10 @@ def _users_code(modules: Modules, config: Configuration) -> str:
 
 def may_read_inputs(modules: Modules, config: Configuration) -> bool:
     """Whether a model can depend on a file or a variable. Only its evaluation shows on which."""
-    code = _users_code(modules, config)
+    return _mentions_inputs(_users_code(modules, config))
+
+
+def _mentions_inputs(code: str) -> bool:
     return any(effect.value in code for effect in (Effect.ENVIRONMENT, Effect.READ_JSON, Effect.READ_LOG))
 
 
