@@ -41,7 +41,9 @@ def written(directory: Path, text: str) -> str:
 def verdict_of(path: str, engine: str = "auto", **request: object) -> Verdict:
     module = Import(Request(path, **request))
     options = Options(symmetry=module.uses_symmetry, threads=1)
-    return module.run_search(lambda spec, decl: check_instance(spec, decl, options, None, engine=engine))
+    return module.run_search(
+        lambda spec, decl: check_instance(spec, decl, module.search_options(options), None, engine=engine)
+    )
 
 
 def force_translation(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -52,6 +54,11 @@ def force_translation(monkeypatch: pytest.MonkeyPatch) -> None:
 def direct_verdict_of(path: str, options: Options | None = None, **request: object) -> Verdict:
     """The verdict without a translation."""
     return DirectCheck(Request(path, **request)).check(options or Options(threads=1))
+
+
+def was_repeated(verdict: Verdict) -> bool:
+    """Whether a tie under a declared symmetry has caused a search without it."""
+    return any("repeated without symmetry" in note for note in verdict.notes) and not verdict.census.symmetry
 
 
 def result_of(verdict: Verdict) -> str:

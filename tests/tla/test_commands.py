@@ -654,7 +654,7 @@ def test_a_tie_with_an_unknown_order_in_any_state_is_reported(late, config, warn
     code, output = quorate(
         "check Lock.tla --jobs 1", replaced(CHOOSING, ("LATE", late)), f"SPECIFICATION Spec {config}"
     )
-    assert (code, output.count("warning[Q1108]")) == (0, warnings), output
+    assert (code, output.count("warning[Q1108]")) == (4 if warnings else 0, warnings), output
 
 
 @pytest.mark.parametrize("condition", ["v # Nil", r"v # Nil \/ x = 70"])
@@ -679,5 +679,5 @@ def test_an_import_takes_one_configuration(quorate):
 def test_ci_names_the_modules_that_it_leaves_out(quorate):
     Path("Base.tla").touch()
     Path("quorate.toml").touch()
-    output = quorate("ci")[1]
-    assert "lists them: Lock.tla;" in output and "Base" not in output
+    code, output = quorate("ci")
+    assert code == 2 and "`Lock.cfg` is not checked" in output and "Base" not in output

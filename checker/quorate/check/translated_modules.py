@@ -93,9 +93,7 @@ class TranslatedCheck:
         """Return the verdict of a search of the spec, in the terms of the module."""
 
         def search_with_spec_names(spec: Spec, decl: InstanceDecl) -> Verdict:
-            names = self._import.runs.property_names
-            known = options.known | {in_spec for in_spec, in_module in names.items() if in_module in options.known}
-            return search(spec, decl, replace(options, known=known))
+            return search(spec, decl, self._import.search_options(options))
 
         verdict = self._import.run_search(search_with_spec_names)
         return replace(verdict, instance=self._instance_name, notes=(*verdict.notes, self._note))

@@ -11,6 +11,7 @@ from quorate.formatting.formatter import format_unchecked
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import LoadedSpec, load_source
 from quorate.search.engine import Unavailable
+from quorate.search.problem import Options
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.tla.comparison import Comparison, TranslationMismatch
@@ -146,6 +147,12 @@ class Import:
         self._may_postpone = False
         with self._explaining_failures():
             self._write_until_agreement()
+
+    def search_options(self, options: Options) -> Options:
+        """Return the options for a search of the spec, given those for the module."""
+        names = self.runs.property_names
+        known = options.known | {in_spec for in_spec, in_module in names.items() if in_module in options.known}
+        return replace(options, known=known, assumes_premises=not self.runs.translation.has_temporal_assumptions)
 
     def run_search(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
         """Run a search on the spec, and return its verdict about the module. Repeat it if a guess was wrong."""
