@@ -1,0 +1,130 @@
+"""A module's evaluator is chosen before the search, and no option for speed or memory has a part in that."""
+
+import json
+import shlex
+from pathlib import Path
+
+import pytest
+import quorate
+from quorate.cli import run
+from quorate.native import build
+from quorate.tla.direct.evaluator.interface import NoValue
+from quorate.tla.direct.searches import Searches
+from quorate.verdict import Outcome
+
+from tests.entry_points import WAYS, exit_code, run_through
+from tests.tla.importing import written
+
+pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+
+COUNTER = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1\nLow == x < 4\n-- INVARIANT Low\n"
+FAIR = COUNTER + "Fair == WF_x(Next)\nSpec == Init /\\ [][Next]_x /\\ Fair\n-- SPECIFICATION Spec\n"
+SHARED_TREE = (
+    "VARIABLES x, n\nInit == x = 0 /\\ n = 0\nNext == x' = <<x, x>> /\\ n' = n + 1\nI == n < 40\n-- INVARIANT I"
+)
+MODULES = {
+    # In a translation, integers do not overflow, and no value contains one of its own type.
+    "overflow": (COUNTER + "Large == x * 1000000000 >= 0\n-- INVARIANT Large", "", 1),
+    "nesting": (
+        "VARIABLE x\nInit == x = <<>>\nNext == Len(x) = 0 /\\ x' = <<x>>\nI == Len(x) < 2\n-- INVARIANT I",
+        "",
+        0,
+    ),
+    "postcondition": (COUNTER + 'Short == TLCGet("stats").diameter < 2\n-- POSTCONDITION Short', "", 1),
+    "translated": (FAIR + "Ends == <>(x = 3)\n-- PROPERTY Ends", "--without Fair", 1),
+}
+OPTIONS = [
+    "",
+    "--hash-compact",
+    "--symmetry",
+    "--no-symmetry",
+    *(f"--engine {engine}" for engine in ("plain", "reduced", "bmc", "interpreter")),
+    "--jobs 2",
+    "--disk states",
+]
+
+
+@pytest.fixture(autouse=True)
+def _in_scratch(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def check(text: str, options: str = "") -> tuple[int, dict]:
+    code = run(["check", written(Path(), text), "--json=verdict.json", *shlex.split(options)])
+    return code, json.loads(Path("verdict.json").read_text())["verdicts"][0]
+
+
+def is_translation(verdict: dict) -> bool:
+    return any("translation was searched" in note for note in verdict["notes"])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", MODULES)
+def test_no_option_for_speed_or_memory_changes_the_exit_code(name):
+    text, needed, expected = MODULES[name]
+    for option in OPTIONS:
+        code, verdict = check(text, f"{needed} {option}")
+        assert (code, is_translation(verdict)) == (expected, name == "translated"), option
+
+
+@pytest.mark.parametrize("option", ["--hash-compact", "--symmetry", "--engine bmc", "--disk states"])
+def test_a_note_names_an_ignored_option(option, capsys):
+    check(MODULES["postcondition"][0], option)
+    assert f"`{option.removesuffix(' states')}` is ignored" in capsys.readouterr().out
+
+
+def test_the_api_keeps_the_meaning_too():
+    module = quorate.load(written(Path(), MODULES["overflow"][0]))
+    for options in ({}, {"hash_compact": True}, {"symmetry": True}, {"engine": "interpreter"}):
+        assert module.check(**options).outcome is Outcome.VIOLATED, options
+
+
+@pytest.mark.parametrize("compiler", [None, build.Compiler(("false",), "broken")])
+def test_without_a_working_compiler_the_translation_is_searched(compiler, monkeypatch, capsys):
+    monkeypatch.setattr(build, "find_compiler", lambda: compiler)
+    code, verdict = check(COUNTER)
+    assert (code, verdict["census"]["states"]) == (0, 4) and is_translation(verdict)
+    assert "translation was searched" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", WAYS)
+def test_a_limit_in_the_search_gives_unknown(way, tmp_path):
+    written(tmp_path, SHARED_TREE)
+    Path("quorate.toml").write_text('[[module]]\npath = "Main.tla"\n')
+    ran = run_through(way, tmp_path, "check", "Main.tla")
+    assert ran.code == exit_code(way, 4) and "a value has more than" in ran.out, ran
+
+
+@pytest.mark.parametrize("search", ["decide", "hunt", "simulate"])
+def test_a_failure_of_the_evaluator_is_not_hidden_by_the_translation(search, monkeypatch):
+    def fail(*_):
+        raise NoValue
+
+    monkeypatch.setattr(Searches, search, fail)
+    module = quorate.load(written(Path(), COUNTER))
+    verdict = {"decide": module.check, "hunt": module.hunt, "simulate": module.simulate}[search]()
+    assert verdict.outcome is Outcome.UNKNOWN and "the evaluator has failed" in verdict.reason
+
+
+def test_a_loaded_module_can_be_checked_again():
+    module = quorate.load(written(Path(), COUNTER))
+    Path("Main.tla").unlink()
+    assert [module.check(depth=depth).census.states for depth in (None, 1, None)] == [4, 2, 4]
+
+
+def test_each_check_reads_the_inputs_again():
+    text = "EXTENDS Integers, Json\n" + COUNTER.replace("x < 4", 'x < JsonDeserialize("top.json").top')
+    Path("top.json").write_text('{"top": 4}')
+    module = quorate.load(written(Path(), text))
+    assert module.check().outcome is Outcome.PASSED
+    Path("top.json").write_text('{"top": 2}')
+    assert module.check().outcome is Outcome.VIOLATED
+
+
+def test_a_module_that_has_changed_is_not_loaded_again():
+    text = "CONSTANT N\n" + COUNTER + "-- CONSTANT N = 1"
+    module = quorate.load(written(Path(), text))
+    written(Path(), text.replace("x < 4", "x < 5"))
+    with pytest.raises(quorate.SpecError, match="has changed since it was loaded"):
+        module.check(sizes={"N": 2})
