@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
 SPEC = """spec {name}
 state n: 0..3 = 0
 action Count
-    require n < 3
+    require {guard}
     n := n + 1
 {more}
 instance model
@@ -27,7 +27,7 @@ instance model
 MODULE = r"""---- MODULE {name} ----
 EXTENDS Integers
 VARIABLE n
-Count == n < 3 /\ n' = n + 1
+Count == {guard} /\ n' = n + 1
 Spec == n = 0 /\ [][Count]_n
 Claim == {formula}
 ====
@@ -39,6 +39,7 @@ class Case(NamedTuple):
     in_module: str
     violation: tuple[str, int] | None  # its kind, and the steps of its run
     has_deadlock: bool = False
+    guard: str = "n < 3"
 
 
 CASES = {
@@ -46,7 +47,7 @@ CASES = {
     "Violates": Case("invariant Claim\n    n < 3", "n < 3", ("invariant", 3)),
     "Stops": Case("invariant Claim\n    n <= 3", "n <= 3", ("deadlock", 3), has_deadlock=True),
     "Idles": Case("liveness Claim\n    eventually n == 3", "<>(n = 3)", ("liveness", 0)),
-    "Divides": Case("invariant Claim\n    6 / (3 - n) > 0", r"6 \div (3 - n) > 0", ("undefined", 3)),
+    "Divides": Case("invariant Claim\n    n <= 3", "n <= 3", ("undefined", 3), guard="6 % (3 - n) < 3"),
 }
 FILES = [f"{name}.{suffix}" for name in CASES for suffix in ("spec", "tla")]
 
@@ -57,8 +58,8 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     for name, case in CASES.items():
         section = "PROPERTY" if case.in_spec.startswith("liveness") else "INVARIANT"
         setting = "" if case.has_deadlock else "allow deadlock"
-        files[f"{name}.spec"] = SPEC.format(name=name, more=case.in_spec, setting=setting)
-        files[f"{name}.tla"] = MODULE.format(name=name, formula=case.in_module)
+        files[f"{name}.spec"] = SPEC.format(name=name, more=case.in_spec, setting=setting, guard=case.guard)
+        files[f"{name}.tla"] = MODULE.format(name=name, formula=case.in_module, guard=case.guard)
         files[f"{name}.cfg"] = f"SPECIFICATION Spec {section} Claim CHECK_DEADLOCK {str(case.has_deadlock).upper()}"
     return write_project(tmp_path_factory.mktemp("both"), files)
 

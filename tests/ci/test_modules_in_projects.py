@@ -256,15 +256,16 @@ def test_the_api_loads_a_module(quorate):
     assert module.check("model", sizes={"Most": 1}).census.states == 2
     for verdict in (module.check("Tank_bug"), module.simulate("Tank_bug"), module.hunt("Tank_bug", seed=0)):
         assert module.watch(verdict, "Rim - fill").violations[0].trace.watched[0].values == (3, 2, 1, 0)
-    for text in ("fill # 1", "fill != 1", "\n  /\\ fill > 9 => Dry\n  /\\ fill < 2\n"):
+    for text in ("fill # 1", "\n  /\\ fill > 9 => Dry\n  /\\ fill < 2\n"):
         assert module.with_invariants(text).check("model").outcome is api.Outcome.VIOLATED
-    assert module.with_invariants("fill != 1").with_invariants("true").check("model").outcome is api.Outcome.VIOLATED
+    assert module.with_invariants("fill # 1").with_invariants("TRUE").check("model").outcome is api.Outcome.VIOLATED
     assert api.load("tla/Tank.tla", configs=["tla/Tank_bug.cfg"]).instances == ("Tank_bug",)
     for call in (module.check, module.prove, lambda: module.check("model", via=["fill = 1"])):
         with pytest.raises(api.SpecError):
             call()
     write("lib/Limits.tla", "---- MODULE Limits ----\nRim == 9\n====\n")
-    for call in (lambda: module.check("Tank_bug"), lambda: module.with_invariants("Low")):
+    assert module.check("Tank_bug").violations  # as a spec, it keeps the text that it has loaded
+    for call in (lambda: module.check("Tank_bug", sizes={"Most": 4}), lambda: module.with_invariants("Low")):
         with pytest.raises(api.SpecError, match="has changed"):
             call()
 

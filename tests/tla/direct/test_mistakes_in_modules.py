@@ -14,7 +14,7 @@ from quorate.source import SpecError
 from quorate.tla.errors import Refusal
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
-from quorate.verdict import Status
+from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
 from tests.export.tlc import is_violated, needs_tlc, tlc
@@ -206,7 +206,7 @@ def test_a_refusal_has_the_first_reason(tmp_path):
 @pytest.mark.parametrize(
     "setting", ["vars <- MoreVars", "Init <- MoreInit", "Next <- MoreNext", "Spec <- MoreSpec", "Inv <- MoreInv"]
 )
-def test_a_setting_that_contains_itself_is_refused(setting, tmp_path):
+def test_a_setting_that_contains_itself_exceeds_a_limit(setting, tmp_path):
     text = f"""{_COUNTER}vars == <<x>>
 Spec == Init /\\ [][Next]_vars
 Inv == x < 9
@@ -216,10 +216,14 @@ MoreNext == Next \\/ FALSE
 MoreSpec == Spec /\\ WF_x(Next)
 MoreInv == Inv /\\ TRUE
 -- SPECIFICATION Spec INVARIANT Inv CONSTANT {setting}"""
-    with pytest.raises(SpecError) as refusal:
-        module = ModuleInstance(Request(written(tmp_path, text)))
-        assert not module.warnings and module.check(Options(threads=1))
-    assert refusal.value.diagnostics[0].code == "Q1106"
+    path, reason = written(tmp_path, text), "or are defined by themselves"
+    if setting.startswith(("vars", "Spec")):
+        with pytest.raises(SpecError, match=reason) as refusal:
+            assert not ModuleInstance(Request(path)).warnings
+        assert refusal.value.diagnostics[0].code == "Q1106"
+    else:  # only the search meets the limit
+        verdict = ModuleInstance(Request(path)).check(Options(threads=1))
+        assert verdict.outcome is Outcome.UNKNOWN and reason in verdict.reason
 
 
 @pytest.mark.parametrize(
