@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from quorate.ci.checked import JobVerdict
+from quorate.ci.git_changes import is_affected
 from quorate.ci.job_results import is_failure, job_result
 from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import plan_models
@@ -52,6 +53,7 @@ class SharedResults:
         here = config.invocation_params.dir
         self._start = here if here.is_relative_to(config.rootpath) else config.rootpath
         paths = [shown_path(here / argument.partition("::")[0]) for argument in config.args]
+        self.paths = frozenset(Path(path).resolve() for path in paths)
         self._is_chosen = config.args_source is config.ArgsSource.ARGS and not config.getini("spec_paths")
         self.projects = Projects(self._start, paths, limits={"timeout": config.getoption("--spec-timeout")})
         self.shared = _shared_directory(config)
@@ -162,12 +164,29 @@ class SpecFile(_File):
 
 
 class ConfigurationFile(_File):
-    """A configuration of TLC, which has a failing test if it is neither listed nor skipped."""
+    """A configuration of TLC, which has a failing test if it is neither listed nor skipped.
+
+    It has the tests of its models if their modules are not in the paths that pytest collects.
+    """
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
-        if error := session.unlisted.get(os.path.realpath(self.path)):
+        own = os.path.realpath(self.path)
+        if error := session.unlisted.get(own):
             text = "\n".join(diagnostic.render() for diagnostic in error.diagnostics)
             yield LeftOutWarning.from_parent(self, name="listed", text=text, fails=True)
+        for model, project in session.projects.models:
+            if os.path.realpath(model.request.config_path) == own and not is_affected(
+                model.request.path, session.paths
+            ):
+                yield from self._instances(project.settings, plan_models(project.settings, [model], session.cache))
+
+    def _instances(self, settings: ProjectSettings, planned: JobPlan) -> Iterator[InstanceTests]:
+        for refused in planned.refused:
+            raise SpecError(refused.diagnostics)
+        for job in planned.jobs:
+            items = open_checker(job).agenda() if job.kind == "instance" and not job.skipped else ()
+            lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
+            yield InstanceTests.from_parent(self, name=job.name, settings=settings, job=job, cases=lines)
 
 
 class ModuleFile(ConfigurationFile):
@@ -181,14 +200,6 @@ class ModuleFile(ConfigurationFile):
             models = models_of(shown_path(self.path), project.listed or chosen)
             if is_chosen or (chosen and models[0].request.config is not None):  # the latter is a saved proof
                 yield from self._instances(project.settings, plan_models(project.settings, models, session.cache))
-
-    def _instances(self, settings: ProjectSettings, planned: JobPlan) -> Iterator[InstanceTests]:
-        for refused in planned.refused:
-            raise SpecError(refused.diagnostics)
-        for job in planned.jobs:
-            items = open_checker(job).agenda() if job.kind == "instance" and not job.skipped else ()
-            lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
-            yield InstanceTests.from_parent(self, name=job.name, settings=settings, job=job, cases=lines)
 
 
 class LeftOutWarning(pytest.Item):
