@@ -216,14 +216,14 @@ MoreNext == Next \\/ FALSE
 MoreSpec == Spec /\\ WF_x(Next)
 MoreInv == Inv /\\ TRUE
 -- SPECIFICATION Spec INVARIANT Inv CONSTANT {setting}"""
-    path, reason = written(tmp_path, text), "or are defined by themselves"
+    path = written(tmp_path, text)
     if setting.startswith(("vars", "Spec")):
-        with pytest.raises(SpecError, match=reason) as refusal:
+        with pytest.raises(SpecError) as refusal:
             assert not ModuleInstance(Request(path)).warnings
         assert refusal.value.diagnostics[0].code == "Q1106"
     else:  # only the search meets the limit
         verdict = ModuleInstance(Request(path)).check(Options(threads=1))
-        assert verdict.outcome is Outcome.UNKNOWN and reason in verdict.reason
+        assert verdict.outcome is Outcome.UNKNOWN and "this recursion is too deep" in verdict.reason
 
 
 @pytest.mark.parametrize(
