@@ -14,11 +14,11 @@ from quorate.source import SpecError
 from quorate.tla.errors import Refusal
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
-from quorate.verdict import Status
+from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
 from tests.export.tlc import is_violated, needs_tlc, tlc
-from tests.tla.importing import direct_verdict_of, result_of, written
+from tests.tla.importing import direct_verdict_of, force_translation, result_of, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
 
@@ -149,10 +149,12 @@ def test_an_assumption_with_a_missing_operator_of_the_library_leaves_the_result_
     assert [each.code for each in module.warnings] == ["Q1109"]
 
 
-@pytest.mark.parametrize("engine", ["auto", "interpreter"])
-def test_a_false_assertion_is_called_that(engine, tmp_path):
+@pytest.mark.parametrize("is_translated", [False, True])
+def test_a_false_assertion_is_called_that(is_translated, tmp_path, monkeypatch):
+    if is_translated:
+        force_translation(monkeypatch)
     path = written(tmp_path, _COUNTER.replace("x < 3", 'Assert(x < 2, "too high")'))
-    verdict = ModuleInstance(Request(path)).check(Options(threads=1), engine=engine)
+    verdict = ModuleInstance(Request(path)).check(Options(threads=1))
     assert answer(verdict)[0] == "violated: failed assertion after 2 steps"
 
 
@@ -204,7 +206,7 @@ def test_a_refusal_has_the_first_reason(tmp_path):
 @pytest.mark.parametrize(
     "setting", ["vars <- MoreVars", "Init <- MoreInit", "Next <- MoreNext", "Spec <- MoreSpec", "Inv <- MoreInv"]
 )
-def test_a_setting_that_contains_itself_is_refused(setting, tmp_path):
+def test_a_setting_that_contains_itself_exceeds_a_limit(setting, tmp_path):
     text = f"""{_COUNTER}vars == <<x>>
 Spec == Init /\\ [][Next]_vars
 Inv == x < 9
@@ -214,10 +216,14 @@ MoreNext == Next \\/ FALSE
 MoreSpec == Spec /\\ WF_x(Next)
 MoreInv == Inv /\\ TRUE
 -- SPECIFICATION Spec INVARIANT Inv CONSTANT {setting}"""
-    with pytest.raises(SpecError) as refusal:
-        module = ModuleInstance(Request(written(tmp_path, text)))
-        assert not module.warnings and module.check(Options(threads=1))
-    assert refusal.value.diagnostics[0].code == "Q1106"
+    path = written(tmp_path, text)
+    if setting.startswith(("vars", "Spec")):
+        with pytest.raises(SpecError) as refusal:
+            assert not ModuleInstance(Request(path)).warnings
+        assert refusal.value.diagnostics[0].code == "Q1106"
+    else:  # only the search meets the limit
+        verdict = ModuleInstance(Request(path)).check(Options(threads=1))
+        assert verdict.outcome is Outcome.UNKNOWN and "this recursion is too deep" in verdict.reason
 
 
 @pytest.mark.parametrize(
