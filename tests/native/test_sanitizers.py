@@ -58,7 +58,8 @@ print("clean")
 WALK = """
 import os, sys
 from quorate.search.problem import Options
-from quorate.search.interpreted.simulate import Walks, simulate
+from quorate.search.interpreted.simulate import simulate
+from quorate.search.walks import Walks
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.walks.sampling import sample

@@ -25,7 +25,7 @@ from quorate.tla.configuration import Word
 from quorate.tla.direct.evaluator.interface import Row, Successor
 from quorate.tla.direct.model.system import Claim, ClaimLevel
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
-from quorate.tla.direct.walks.stepping import Stepper
+from quorate.tla.direct.walks.stepping import ModuleStepper
 from quorate.tla.errors import Undefined
 from quorate.tla.loading import allow_deep_calls
 from quorate.tla.reference.temporal import Form
@@ -49,7 +49,7 @@ class ModuleSession(Walk[Successor]):
         self._model.behaviour()
 
     @cached_property
-    def _stepper(self) -> Stepper:
+    def _stepper(self) -> ModuleStepper:
         return self._resources.enter_context(self._instance.open_stepper("explore", Options()))
 
     @cached_property

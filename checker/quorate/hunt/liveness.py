@@ -39,7 +39,6 @@ from quorate.native.kernels import MAX_CAPACITY, compile_errors_as_unavailable
 from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
 from quorate.search.engine import Unavailable
-from quorate.search.interpreted.simulate import WalkProgress
 from quorate.search.liveness.disproving.classification import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.confirmation import RunClassifier
 from quorate.search.liveness.disproving.longer.fairness import order_end_reason
@@ -49,6 +48,7 @@ from quorate.search.liveness.queries import FoundRun, TruncatedRun
 from quorate.search.liveness.results import LivenessResults, undecided_result
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress, Progress
+from quorate.search.walks import WalkProgress
 from quorate.source import SpecError
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch

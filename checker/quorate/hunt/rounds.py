@@ -29,9 +29,9 @@ from quorate.native.library import SearchEnd
 from quorate.native.walks.walker import LabelledRun, WalkResult, WalkSearch, WalkTask, first_capacity
 from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
-from quorate.search.interpreted.simulate import WalkProgress
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
+from quorate.search.walks import WalkProgress
 from quorate.support import machine
 from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, stop_for
 from quorate.support.frozen import frozen

@@ -8,7 +8,7 @@ from itertools import zip_longest
 from random import Random
 from typing import Any, TypeAlias, TypeVar
 
-from quorate.search.interpreted.simulate import Walks
+from quorate.search.walks import Walks
 from quorate.support.budget import Budget
 
 _State = TypeVar("_State", bound=tuple[Any, ...])

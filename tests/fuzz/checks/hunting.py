@@ -12,7 +12,7 @@ from quorate.interpret.replay import NotARun
 from quorate.native.walks.sampling import sample
 from quorate.search.answer import End
 from quorate.search.interpreted.reference import explore as interpreted
-from quorate.search.interpreted.simulate import Walks
+from quorate.search.walks import Walks
 
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import ALL_FINDINGS, INCOMPLETE, MANY_STATES, Case, Finding

@@ -12,16 +12,10 @@ from quorate.native.walks.walker import Walker, WalkResult, WalkSearch, WalkTask
 from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.engine import Unavailable, empty_answer
-from quorate.search.interpreted.simulate import (
-    ENGINE,
-    MAX_STARTS,
-    WalkProgress,
-    Walks,
-    WalkSample,
-    walk_with_interpreter,
-)
+from quorate.search.interpreted.simulate import walk_with_interpreter
 from quorate.search.problem import Options, Problem
 from quorate.search.progress import OnProgress
+from quorate.search.walks import ENGINE, MAX_STARTS, WalkProgress, Walks, WalkSample
 from quorate.support.budget import STOPS, Budget, Stopwatch
 
 _ENDS = {SearchEnd.STEPS: End.COMPLETE, SearchEnd.FOUND: End.FOUND, SearchEnd.MEMORY: End.MEMORY}

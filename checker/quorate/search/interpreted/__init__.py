@@ -1,1 +1,1 @@
-"""Searches by the interpreter: the `reference` engine, random walks, and its checks beside the other engines."""
+"""Searches by the interpreter: the `reference` engine, single steps, and its checks beside the other engines."""

@@ -28,10 +28,12 @@ class TraceFormatter:
     def _show_value(self, value: Value) -> ShownValue:
         return to_shown(value, self._order)
 
+    def show_state(self, row: Row) -> tuple[ShownValue, ...]:
+        return tuple(map(self._show_value, row[: len(self._system.model.variables)]))
+
     def build_trace(self, run: Sequence[Row], steps: Sequence[Step], loop_from: int | None = None) -> Trace:
-        names = self._system.model.variables
-        states = tuple(tuple(map(self._show_value, row[: len(names)])) for row in run)
-        return Trace(tuple(map(Variable, names)), states, tuple(steps), loop_from=loop_from)
+        variables = tuple(map(Variable, self._system.model.variables))
+        return Trace(variables, tuple(map(self.show_state, run)), tuple(steps), loop_from=loop_from)
 
     def clause(self, reason: Reason, *, is_of_step: bool) -> Clause:
         return reason_to_clause(reason, self._system.model, is_of_step=is_of_step)

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from typing import NamedTuple
 
 from quorate.bounds import Bound, Constraint
+from quorate.interpret.expansion import Expansion
 from quorate.native.library import Stop
+from quorate.search.answer import DEADLOCK as DEADLOCK_SUBJECT
 from quorate.search.answer import ERROR as ERROR_SUBJECT
 from quorate.search.answer import Answer, SearchFinding
 from quorate.search.problem import Options
@@ -17,25 +19,39 @@ from quorate.tla.direct.model.system import Claim, ClaimLevel, System
 from quorate.tla.direct.results.replay import Replay, no_initial_state_error
 from quorate.tla.direct.results.traces import TraceBuilder
 from quorate.tla.direct.search.safety import ERROR, FIRST_GOAL, FinishedSearch, Goal, run_search, with_goals
+from quorate.tla.errors import Undefined
 from quorate.tla.reference import Evaluator
+from quorate.tla.values import ExactKey
+from quorate.verdict import ShownValue, Step, Variable
 
 
-class Expansion(NamedTuple):
+class Steps(NamedTuple):
     """The different steps from a state, also those that a constraint cuts. With an error, some are missing."""
 
     steps: Sequence[Successor]
     has_error: bool
 
 
-class Stepper:
-    """Takes single steps of a model, which it loads into a runtime with the plain kernel.
+class _Cuts(NamedTuple):
+    """For each step from a state, the name of the constraint that cuts it, or None."""
 
-    Its methods raise a Refusal, NoValue and Stopped.
+    names: tuple[str | None, ...]
+    has_error: bool
+
+
+class ModuleStepper:
+    """The `Stepper` of a model, which it loads into a runtime with the plain kernel.
+
+    A finding is an index into the claims of safety. Its methods raise a Refusal, NoValue and Stopped.
     """
 
     def __init__(self, system: System, reference: Evaluator, runtime: Runtime) -> None:
         self.system, self._reference, self._runtime = system, reference, runtime
         self.replay = Replay(system, reference, TraceBuilder(system, runtime))
+        self.goal_names = [claim.name for claim in system.safety_claims]
+        self.action_count = len(system.actions.labels)
+        self._last_expanded: tuple[Row, Steps] | None = None
+        self._cuts: dict[ExactKey, _Cuts] = {}  # walks often come back to a state
         self._load()
 
     def _load(self) -> None:
@@ -56,15 +72,47 @@ class Stepper:
         """Yield the different initial states within the constraints. Raises Undefined if there is none."""
         seen = set[Row]()
         for row in self.raw_initial_states():
-            if row not in seen and self.replay.is_within_constraints(row, None):
+            if row not in seen and self.is_within_constraints(row):
                 seen.add(row)
                 yield row
         if not seen:
             raise no_initial_state_error(self.system.model)
 
-    def expand(self, row: Row) -> Expansion:
-        steps = self._runtime.successors(row)
-        return Expansion([*dict.fromkeys(steps)], self._runtime.has_failed)
+    def is_within_constraints(self, state: Row) -> bool:
+        return self.replay.is_within_constraints(state, None)
+
+    def expand(self, row: Row) -> Steps:
+        if self._last_expanded is None or self._last_expanded[0] is not row:
+            steps = self._runtime.successors(row)
+            self._last_expanded = row, Steps([*dict.fromkeys(steps)], self._runtime.has_failed)
+        return self._last_expanded[1]
+
+    def successors(self, state: Row) -> Expansion:
+        steps, has_error = self.expand(state)
+        cuts, has_undefined_constraint = self._find_cuts(state, steps)
+        return Expansion(
+            steps=[(step.label, step.values) for step, cut in zip(steps, cuts, strict=True) if cut is None],
+            cut=frozenset(Constraint(cut) for cut in cuts if cut is not None),
+            has_error=has_error or has_undefined_constraint,
+            beyond=[step.values for step, cut in zip(steps, cuts, strict=True) if cut is not None],
+        )
+
+    def _find_cuts(self, row: Row, steps: Sequence[Successor]) -> _Cuts:
+        if not self.system.constraints:
+            return _Cuts((None,) * len(steps), has_error=False)
+        cuts = self._cuts.get(key := ExactKey(row))
+        if cuts is None:
+            names = tuple(self.cutting_constraint(row, step.values) for step in steps)
+            beyond = (step.values for step, name in zip(steps, names, strict=True) if name is not None)
+            cuts = self._cuts[key] = _Cuts(names, any(self._has_undefined_constraint(row, after) for after in beyond))
+        return cuts
+
+    def _has_undefined_constraint(self, row: Row, after: Row) -> bool:
+        try:
+            self.replay.is_within_constraints(after, row)
+        except Undefined:
+            return True
+        return False
 
     def cutting_constraint(self, row: Row, after: Row) -> str | None:
         """Return the name of the first constraint that is not true for a step, or None."""
@@ -77,13 +125,38 @@ class Stepper:
         """Return the value of a claim of safety in the last state or step of a run, or None if it is undefined."""
         return self._runtime.meets_goal(FIRST_GOAL + self.system.safety_claims.index(claim), _last_rows(run, claim))
 
-    def findings(self, run: Sequence[Row]) -> Iterator[int]:
-        """Yield the finding of each claim that the end of a run violates, and `ERROR` for each undefined one."""
-        for number, claim in enumerate(self.system.safety_claims, FIRST_GOAL):
-            is_of_step = claim.level is ClaimLevel.IN_STEPS
-            if len(run) > 1 if is_of_step else claim.level is ClaimLevel.IN_STATES or len(run) == 1:
-                holds = self._runtime.meets_goal(number, _last_rows(run, claim))
-                yield from () if holds else [ERROR if holds is None else number]
+    def state_findings(self, state: Row, known: Container[int] = (), *, is_initial: bool) -> Iterator[int]:
+        for number, claim in enumerate(self.system.safety_claims):
+            if claim.level is ClaimLevel.IN_STATES or (is_initial and claim.level is not ClaimLevel.IN_STEPS):
+                yield from self._test_claim(number, [state])
+
+    def step_findings(self, before: Row, after: Row, known: Container[int] = ()) -> Iterator[int]:
+        for number, claim in enumerate(self.system.safety_claims):
+            if claim.level is ClaimLevel.IN_STEPS:
+                yield from self._test_claim(number, [before, after])
+
+    def cut_findings(self, before: Row, after: Row) -> list[int]:
+        return [*self.state_findings(after, is_initial=False), *self.step_findings(before, after)]
+
+    def stuck_findings(self, state: Row) -> list[int]:
+        return [DEADLOCK_SUBJECT]
+
+    def _test_claim(self, number: int, rows: Sequence[Row]) -> list[int]:
+        """Return the finding of a claim in a state or a step, if it is false or undefined there."""
+        holds = self._runtime.meets_goal(FIRST_GOAL + number, rows)
+        return [] if holds else [ERROR_SUBJECT if holds is None else number]
+
+    def show_variables(self, state: Row) -> tuple[Variable, ...]:
+        return tuple(map(Variable, self.system.model.variables))
+
+    def show_state(self, state: Row) -> tuple[ShownValue, ...]:
+        return self.replay.traces.show_state(state)
+
+    def show_steps(self, state: Row) -> Iterator[tuple[Step, Row]]:
+        steps = self.expand(state).steps
+        for step, cut in zip(steps, self._find_cuts(state, steps).names, strict=True):
+            if cut is None:
+                yield self.replay.traces.step(step), step.values
 
     def shortest_run_to(
         self, start: Row, condition: Node, options: Options, progress: OnProgress

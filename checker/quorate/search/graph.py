@@ -1,0 +1,71 @@
+"""The state graph of a small instance, for drawing: all states, all labelled steps, and the violations in each state.
+
+Unlike a search, it keeps every step, so it is only for small state spaces. It uses no view and no symmetry.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from quorate.search.answer import DEADLOCK, ERROR, TooManyStates
+from quorate.search.progress import OnProgress, Progress
+from quorate.search.stepper import State, Stepper
+from quorate.support.breadth_first import BreadthFirst
+from quorate.verdict import Edge, StateGraph
+
+_STATES_PER_REPORT = 64
+
+
+def build_state_graph(
+    stepper: Stepper[State],
+    spec: str,
+    instance: str,
+    max_states: int,
+    max_depth: int | None,
+    progress: OnProgress,
+    *,
+    has_deadlock: bool,
+) -> StateGraph:
+    """Return the states up to a depth with their steps. Raises TooManyStates if they exceed `max_states`."""
+    names = {DEADLOCK: "Deadlock", ERROR: "undefined operation", **dict(enumerate(stepper.goal_names))}
+    states = BreadthFirst[State]()
+    findings: list[set[int]] = []
+    edges: dict[Edge, None] = {}
+
+    def sorted_names(subjects: Iterable[int]) -> tuple[str, ...]:
+        return tuple(sorted({names[subject] for subject in subjects}))
+
+    def add_state(state: State, parent: State | None) -> None:
+        if not states.add(state, parent):
+            return
+        if len(states) > max_states:
+            raise TooManyStates(max_states)
+        findings.append(set(stepper.state_findings(state, is_initial=parent is None)))
+        if progress is not None and len(states) % _STATES_PER_REPORT == 1:
+            progress(Progress(len(states), len(edges), states.depths[-1], 0, 0.0))
+
+    for state in stepper.initial_states():
+        add_state(state, None)
+    for source, (state, depth) in enumerate(states):
+        if depth == max_depth:
+            break
+        expansion = stepper.successors(state)
+        if expansion.has_error:
+            findings[source].add(ERROR)
+        if has_deadlock and expansion.stuck:
+            findings[source].update(stepper.stuck_findings(state))
+        for step, after in stepper.show_steps(state):
+            add_state(after, state)
+            violated = sorted_names(stepper.step_findings(state, after))
+            edges.setdefault(Edge(source, states.numbers[after], step, violated))
+    return StateGraph(
+        spec=spec,
+        instance=instance,
+        variables=stepper.show_variables(states.nodes[0]),
+        states=tuple(map(stepper.show_state, states.nodes)),
+        depths=tuple(states.depths),
+        initial=states.depths.count(0),
+        edges=tuple(edges),
+        violated=tuple(map(sorted_names, findings)),
+        unexplored=frozenset(number for number, depth in enumerate(states.depths) if depth == max_depth),
+    )

@@ -1,0 +1,57 @@
+"""Single steps of a spec or a module. The state graph and the random walks are written against this interface.
+
+`interpreted/stepping.py` implements it for specs, and `tla/direct/walks/stepping.py` for modules.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Hashable, Iterable, Iterator, Sequence
+from typing import Protocol, TypeVar
+
+from quorate.interpret.expansion import Expansion
+from quorate.verdict import ShownValue, Step, Variable
+
+State = TypeVar("State", bound=Hashable)
+
+
+class Stepper(Protocol[State]):
+    """The states and steps of one instance, what they show, and their form in reports.
+
+    A *finding* is an index into `goal_names`, `DEADLOCK`, or `ERROR` for an undefined operation. Once a finding has
+    been passed as `known`, it may be left out.
+    """
+
+    @property
+    def goal_names(self) -> Sequence[str]: ...
+
+    @property
+    def action_count(self) -> int: ...
+
+    def initial_states(self) -> Iterator[State]:
+        """Yield the initial states within the constraints. If there is none, raise an error that says why."""
+
+    def is_within_constraints(self, state: State) -> bool: ...
+
+    def successors(self, state: State) -> Expansion: ...
+
+    # --- findings -----------------------------------------------------------------------------------
+
+    def state_findings(self, state: State, known: Container[int] = (), *, is_initial: bool) -> Iterable[int]: ...
+
+    def step_findings(self, before: State, after: State, known: Container[int] = ()) -> Iterable[int]:
+        """Return the findings of the properties of steps."""
+
+    def cut_findings(self, before: State, after: State) -> Iterable[int]:
+        """Return the violations and errors of a step that a constraint cuts, and of the state after it."""
+
+    def stuck_findings(self, state: State) -> Iterable[int]:
+        """Return the findings of a state without steps: `DEADLOCK`, unless a run may end there."""
+
+    # --- display ------------------------------------------------------------------------------------
+
+    def show_variables(self, state: State) -> tuple[Variable, ...]: ...
+
+    def show_state(self, state: State) -> tuple[ShownValue, ...]: ...
+
+    def show_steps(self, state: State) -> Iterator[tuple[Step, State]]:
+        """Yield each step within the constraints, with the state after it."""
