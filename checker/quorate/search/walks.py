@@ -155,12 +155,14 @@ class RandomWalker(Generic[State]):
     def _test_other_steps(self, run: list[State], expansion: Expansion) -> None:
         """Record the findings of the steps after a run that are tested whichever one is chosen."""
         state = run[-1]
-        for action, after in expansion.steps:
-            if self._walks.tests_all_steps or after == state:
-                self._test_step(run, after)
-                if self._is_over:
-                    self._count_step(run, action, after)
-                    return
+        steps = expansion.steps
+        if not self._walks.tests_all_steps:
+            steps = [step for step in steps if step[1] == state][:1]
+        for action, after in steps:
+            self._test_step(run, after)
+            if self._is_over:
+                self._count_step(run, action, after)
+                return
         for after in expansion.beyond:
             self._record(self._stepper.cut_findings(state, after), run, after)
             if self._is_over:
