@@ -20,8 +20,9 @@ from quorate.language import ir
 from quorate.language.control_paths import Branch, control_paths_of
 from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_traces
 from quorate.scenarios.walks import Counting, random_runs
-from quorate.search.interpreted.simulate import MAX_STARTS, Walks
+from quorate.search.walks import MAX_STARTS, Walks
 from quorate.source import Span, SpecError
+from quorate.support.breadth_first import BreadthFirst
 from quorate.support.budget import STOPS, UNLIMITED, Budget, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Cut
@@ -98,7 +99,7 @@ def generate(
         decl.name,
         scenarios,
         missed,
-        states=len(search.links),
+        states=len(search.states),
         exhausted=exhausted,
         cut=cut,
     )
@@ -146,9 +147,8 @@ class _CoverageSearch:
         self.driver, self.labels = driver, labels
         self.most, self.budget, self.progress = most, budget, progress
         self.covered = covered
-        self.links: dict[
-            State, tuple[State, TakenStep] | None
-        ] = {}  # the first step to a state, with the state before it
+        self.states = BreadthFirst[State]()
+        self.first_steps: dict[State, TakenStep] = {}  # the step by which each state was found
         self.found: dict[CoverageGoal, tuple[State, TakenStep | None]] = {}
         self.frontier: list[State] = []  # the states that were found but not expanded
         self.wanted = [goal for goal in _goals(driver.spec, labels) if goal not in covered]
@@ -156,42 +156,40 @@ class _CoverageSearch:
 
     def run(self) -> bool:
         """Search until all goals are reached. Returns whether all states were visited."""
-        frontier = list(dict.fromkeys(self.driver.initial()))
-        self.links.update(dict.fromkeys(frontier))
-        for state in frontier:
+        self.states = BreadthFirst(self.driver.initial())
+        for state in self.states.nodes:
             self._check_reachables(state)
-        while frontier:
-            following: list[State] = []
-            for state in frontier:
-                if self._is_over():
-                    self.frontier = [*following, *frontier]
-                    return False
-                following.extend(self._expand(state))
-            frontier = following
+        for state, depth in self.states:
+            if self._is_over():
+                self.frontier = [*self.states.level(depth + 1), *self.states.level(depth)]
+                return False
+            self._expand(state)
         return True
 
     def dive(self, states: int) -> None:
         """Take random steps from states of the frontier, always to a new state, until all goals are reached."""
-        chance, self.most = random.Random(0), len(self.links) + states
+        chance, self.most = random.Random(0), len(self.states) + states
         stalled = 0
         while self.frontier and stalled < _MAX_DIVE_STEPS:
-            known, state = len(self.links), chance.choice(self.frontier)
+            known, state = len(self.states), chance.choice(self.frontier)
             for _ in range(_MAX_DIVE_STEPS):
                 if self._is_over():
                     return
-                following = list(self._expand(state))
+                following = self._expand(state)
                 if not following:
                     break
                 state = chance.choice(following)
-            stalled = 0 if len(self.links) > known else stalled + 1
+            stalled = 0 if len(self.states) > known else stalled + 1
 
     def _is_over(self) -> bool:
-        if self.progress is not None and len(self.links) % 100 == 0:
-            self.progress(len(self.links), self.most)
-        return self.budget.is_late or len(self.links) >= self.most or all(goal in self.found for goal in self.wanted)
+        if self.progress is not None and len(self.states) % 100 == 0:
+            self.progress(len(self.states), self.most)
+        return self.budget.is_late or len(self.states) >= self.most or all(goal in self.found for goal in self.wanted)
 
-    def _expand(self, state: State) -> Iterator[State]:
+    def _expand(self, state: State) -> list[State]:
+        """Record the goals of the steps from a state, and return its successors that are new."""
         deadlock = True
+        following: list[State] = []
         for number, action in enumerate(self.driver.spec.actions):
             for result in self.driver.try_action(state, number, {}):
                 if isinstance(result, BlockedStep):
@@ -204,12 +202,13 @@ class _CoverageSearch:
                     CoverageGoal("path", self.labels.path(action.qualified, result.branches)), state, result
                 )
                 new = result.taken.state
-                if new not in self.links:
-                    self.links[new] = state, result
+                if self.states.add(new, state):
+                    self.first_steps[new] = result
                     self._check_reachables(new)
-                    yield new
+                    following.append(new)
         if deadlock:
             self._record_goal(CoverageGoal("border", "no enabled step"), state, None)
+        return following
 
     def _check_reachables(self, state: State) -> None:
         for name, holds in self.reachables.items():
@@ -239,11 +238,9 @@ class _CoverageSearch:
             yield Scenario(states, steps, tuple(sorted(goals, key=str)))
 
     def _run_to(self, state: State, done: TakenStep | None) -> tuple[tuple[State, ...], tuple[TakenStep, ...]]:
-        states, steps = ([state], []) if done is None else ([done.taken.state, state], [done])
-        while (link := self.links[states[-1]]) is not None:
-            states.append(link[0])
-            steps.append(link[1])
-        return tuple(reversed(states)), tuple(reversed(steps))
+        states = self.states.path_to(state)
+        steps = tuple(self.first_steps[each] for each in states[1:])
+        return (states, steps) if done is None else ((*states, done.taken.state), (*steps, done))
 
 
 class PathLabels:

@@ -10,9 +10,10 @@ from quorate.check.modules import ModuleInstance
 from quorate.conform.read.events import Json
 from quorate.scenarios.generation import CoverageGoal, walk_goal
 from quorate.scenarios.walks import Counting, random_runs
-from quorate.search.interpreted.simulate import MAX_STARTS, Walks
 from quorate.search.problem import Options
+from quorate.search.walks import MAX_STARTS, Walks
 from quorate.source import Diagnostic, SpecError
+from quorate.support.breadth_first import BreadthFirst
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.tla.direct.evaluator.interface import Row, Successor
 from quorate.tla.loading import allow_deep_calls
@@ -55,18 +56,19 @@ class ModuleSuite:
         return [each for each in steps if not self._stepper.cutting_constraint(row, each.values)]
 
     def _search(self, most: int, progress: Counting) -> None:
-        queue, share = [*islice(self._stepper.initial_states(), most)], self._budget.first_fraction(0.75)
-        links: dict[Row, tuple[Row, Successor] | None] = dict.fromkeys(queue)
-        for row in queue:  # the list grows
-            progress(len(queue), most)
+        rows = BreadthFirst(islice(self._stepper.initial_states(), most))
+        first_steps: dict[Row, Successor] = {}  # the step by which each state was found
+        share = self._budget.first_fraction(0.75)
+        for row, _ in rows:
+            progress(len(rows), most)
             for step in self._steps(row):
                 if self._goals[step.label] not in self._runs:
-                    self._runs[self._goals[step.label]] = _run_to(row, step, links)
-                if step.values not in links:
-                    links[step.values] = row, step
-                    queue.append(step.values)
-            self.states = len(queue)
-            if len(queue) >= most or share.is_late or self._runs.keys() >= {*self._goals}:
+                    start, *later = rows.path_to(row)
+                    self._runs[self._goals[step.label]] = start, [*(first_steps[each] for each in later), step]
+                if rows.add(step.values, row):
+                    first_steps[step.values] = step
+            self.states = len(rows)
+            if len(rows) >= most or share.is_late or self._runs.keys() >= {*self._goals}:
                 return
         self.exhausted = True
 
@@ -109,14 +111,6 @@ class ModuleSuite:
 
     def _json(self, value: Value) -> Json:
         return _json_value(value, self._model.order)
-
-
-def _run_to(row: Row, last: Successor, links: dict[Row, tuple[Row, Successor] | None]) -> _Run:
-    steps = [last]
-    while link := links[row]:
-        row, step = link
-        steps.append(step)
-    return row, steps[::-1]
 
 
 def _json_value(value: Value, order: Order) -> Json:

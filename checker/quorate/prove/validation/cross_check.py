@@ -25,6 +25,7 @@ from quorate.language import types as ty
 from quorate.language.passes.unbounded import with_symbolic_bounds
 from quorate.language.traverse import walk_parts
 from quorate.source import SpecError
+from quorate.support.breadth_first import BreadthFirst
 from quorate.support.host import IN_BROWSER, thread_time
 
 _MIN_STATES, _MAX_STATES = 50, 500  # for each instance
@@ -72,9 +73,8 @@ class _PropertyTester:
 
     def check_first_states(self) -> Iterator[State]:
         """The first states in breadth-first order, each as soon as the properties are true in it."""
-        found = list(islice(self.interpreter.initial(), _MAX_INITIAL))
-        seen = set(found)
-        for state in found:  # grows
+        states = BreadthFirst(islice(self.interpreter.initial(), _MAX_INITIAL))
+        for state, _ in states:
             for name, holds in self.invariants:
                 self.require_holds(name, holds, state)
             yield state
@@ -84,9 +84,8 @@ class _PropertyTester:
             for _, after in expansion.steps:
                 for name, keeps in self.steps:
                     self.require_holds(name, keeps, state, after)
-                if after not in seen and len(found) < _MAX_STATES:
-                    seen.add(after)
-                    found.append(after)
+                if len(states) < _MAX_STATES:
+                    states.add(after, state)
 
     def has_undefined_step(self, state: State) -> bool:
         steps = (*self.interpreter.steps(state), *self.interpreter.constraint_cut_steps(state))

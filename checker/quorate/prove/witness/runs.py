@@ -42,6 +42,7 @@ from quorate.prove.witness.proposals import (
 from quorate.prove.witness.start import InitialStateSearch
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.queries import UndefinedFormula
+from quorate.support.breadth_first import BreadthFirst
 from quorate.support.work import PER_SECOND, Meter
 
 _WORK_PER_INSTANCE = PER_SECOND // 2  # for each instance
@@ -115,23 +116,21 @@ class _RunSearch:
         spec, is_spare = interpreter.spec, _make_headroom_test(interpreter, self.ends.spared_orders)
         begins = interpreter.predicate((premise_of(self.plan.spec, self.clause, self.ends.spared_orders),))
         blind = {n for n, action in enumerate(spec.actions) if not self.ends.is_observed_in(action, spec)}
-        found: list[tuple[State, bool]] = []
-        seen: set[tuple[State, bool]] = set()
+        found = BreadthFirst[tuple[State, bool]]()
 
-        def entered(state: State, has_begun: bool) -> Iterator[tuple[State, bool]]:
+        def enter(node: tuple[State, bool], parent: tuple[State, bool] | None) -> Iterator[tuple[State, bool]]:
             meter.spend(_WORK_PER_STATE)
-            if (state, has_begun) not in seen and is_spare(state):
-                seen.add((state, has_begun))
-                found.append((state, has_begun))
-                yield state, has_begun
+            if node not in found and is_spare(node[0]):
+                found.add(node, parent)
+                yield node
 
         for state in interpreter.initial():
-            yield from entered(state, begins(state))
-        for state, has_begun in found:  # grows
+            yield from enter((state, begins(state)), None)
+        for (state, has_begun), _ in found:
             for step in interpreter.enabled_steps(state):
                 if step.action in blind:
                     is_begun = has_begun or (self.clause.premise is not None and begins(step.state))
-                    yield from entered(step.state, is_begun)
+                    yield from enter((step.state, is_begun), (state, has_begun))
 
     def _check_fairness(self, interpreter: Interpreter) -> _SearchOutcome:
         if not self.property_.assumed and not self.property_.excluded:

@@ -9,10 +9,10 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.search.answer import TooManyStates
 from quorate.search.liveness.fair_graph import FairGraph, GraphStep
-from quorate.search.liveness.fair_runs import RunPattern, shortest_path
 from quorate.search.liveness.fair_steps import FairSteps, Group
 from quorate.search.liveness.queries import UndefinedFormula, counting_states_on_stop
 from quorate.search.progress import OnProgress, Progress
+from quorate.support.breadth_first import BreadthFirst
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.frozen import frozen
 
@@ -43,18 +43,15 @@ def build_state_space(
     Raises Stopped, and UndefinedFormula if a step or its fairness is undefined.
     """
     interpreter = fair_steps.interpreter
-    numbers: dict[State, int] = {}
-    for state in interpreter.initial():
-        numbers.setdefault(state, len(numbers))
-    initial = frozenset(numbers.values())
-    states = list(numbers)
+    states = BreadthFirst(interpreter.initial())
+    initial = frozenset(range(len(states)))
     groups: dict[Group, int] = {}
     sets: dict[frozenset[Group], frozenset[Group]] = {}  # equal sets are stored once
     steps: list[list[GraphStep]] = []
     enabled: list[frozenset[Group]] = []
     bounded: dict[int, frozenset[int]] = {}
     clock = Stopwatch()
-    for at, state in enumerate(states):  # grows during the loop
+    for at, (state, _) in enumerate(states):
         if len(states) > most:
             raise TooManyStates(len(states))
         if at % _STATES_PER_CHECK == 0:
@@ -65,25 +62,21 @@ def build_state_space(
         try:
             enabled_here = fair_steps.enabled(state)
         except EvaluationError as error:
-            explored = FairGraph([*steps, *([] for _ in states[at:])], enabled=(), strong=frozenset())
-            path = shortest_path(explored, initial, RunPattern(initial.__contains__, lambda _: True), {at})
-            raise UndefinedFormula(tuple(states[number] for number in path), error) from None
+            raise UndefinedFormula(states.path_to(state), error) from None
         out: dict[GraphStep, None] = {}
         for taken, group in enabled_here.steps:
-            if taken.state not in numbers:
-                numbers[taken.state] = len(states)
-                states.append(taken.state)
+            states.add(taken.state, state)
             number = None if group is None else groups.setdefault(group, len(groups))
-            out[GraphStep(numbers[taken.state], taken.action, number)] = None
+            out[GraphStep(states.numbers[taken.state], taken.action, number)] = None
         steps.append(list(out))
         if enabled_here.bounded:
             bounded[at] = frozenset(action for action, _ in enabled_here.cut)
         enabled.append(sets.setdefault(enabled_here.groups, enabled_here.groups))
     graph = _number_groups(fair_steps, steps, enabled, groups)
     by_valuation: list[list[int]] = [[] for _ in interpreter.instance.valuations]
-    for number, state in enumerate(states):
+    for number, state in enumerate(states.nodes):
         by_valuation[interpreter.valuation_index(state)].append(number)
-    return StateSpace(states, graph, initial, by_valuation, bounded)
+    return StateSpace(states.nodes, graph, initial, by_valuation, bounded)
 
 
 def _number_groups(

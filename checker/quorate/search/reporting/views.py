@@ -6,7 +6,6 @@ hides something, but never that it does not. The work is counted, so the result 
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Hashable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -18,6 +17,7 @@ from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
 from quorate.search.interpreted.sample import MIN_WORK_UNITS
 from quorate.search.problem import Problem
 from quorate.source import SpecError
+from quorate.support.breadth_first import BreadthFirst
 from quorate.support.plurals import count
 from quorate.support.work import Meter, TooCostly
 from quorate.verdict import Assurance, Status, Verdict
@@ -82,15 +82,14 @@ class _SearchWithoutView:
     def explore(self, problem: Problem, meter: Meter, depth: int | None) -> None:
         of_steps = [i for i, goal in enumerate(problem.goals) if goal.kind == "step"]
         of_states = [i for i, goal in enumerate(problem.goals) if goal.kind != "step"]
-        runs = deque[tuple[State, ...]]((state,) for state in islice(problem.initial(), MAX_STARTS))
-        reached = {run[0] for run in runs}
+        states = BreadthFirst(islice(problem.initial(), MAX_STARTS))
         next_views: dict[Hashable, set[Hashable]] = {}
-        while runs:
-            run = runs.popleft()
+        for state, distance in states:
+            run = states.path_to(state)
             self._record_missed(problem, problem.findings(run, of_states), run)
-            if len(run) - 1 == depth:
+            if distance == depth:
                 continue
-            expansion = problem.interpreter.expand(state := run[-1])
+            expansion = problem.interpreter.expand(state)
             meter.spend((1 + len(expansion.steps)) * (_STEP_WORK + len(state) + len(run) // 8))
             self._record_missed(
                 problem, [ERROR] * expansion.has_error + [DEADLOCK] * (problem.deadlock and expansion.stuck), run
@@ -104,9 +103,7 @@ class _SearchWithoutView:
                 self.differing_action = next((action for view, action in views.items() if view not in usual), None)
             for _, after in expansion.steps:
                 self._record_missed(problem, problem.findings(longer := (*run, after), of_steps), longer)
-                if after not in reached:
-                    reached.add(after)
-                    runs.append(longer)
+                states.add(after, state)
 
     def _record_missed(self, problem: Problem, subjects: Iterable[int], run: tuple[State, ...]) -> None:
         for subject in subjects:
