@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from quorate.ci.checked import JobVerdict
-from quorate.ci.job_events import Crash, JobFinished, JobInterrupted, Overrun
+from quorate.ci.job_events import JobFinished, JobInterrupted, Overrun
 from quorate.ci.job_results import job_result
 from quorate.ci.jobs import Job
 from quorate.ci.plan import find_specs, order_jobs, plan_specs
@@ -17,6 +17,7 @@ from quorate.ci.run_job import perform_job
 from quorate.ci.settings import JobLimits, ProjectSettings, find_settings, matches_pattern
 from quorate.ci.spec_files import looks_like_spec
 from quorate.report.formats.cache import VerdictCache, is_final
+from quorate.support.children import Crash
 from quorate.support.digests import digest
 from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
@@ -196,21 +197,10 @@ def test_an_interrupt_reaches_a_job_that_is_being_started(here: Path, monkeypatc
     text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
     (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i * j + x != 9000001 + x * x")))
     pool = Pool([job], 1)
-    monkeypatch.setattr(pool, "context", _Interrupting(pool))
+    start = pool.server.start
+    monkeypatch.setattr(pool.server, "start", lambda *arguments: pool.interrupt() or start(*arguments))
     events = [event for event in pool.events() if isinstance(event, JobFinished)]
     assert isinstance(events[-1].answer, JobInterrupted | Verdict)
-
-
-class _Interrupting:
-    """A function that starts processes and interrupts the pool in the meantime."""
-
-    def __init__(self, pool: Pool) -> None:
-        self.pool, self.context = pool, pool.context
-
-    def __getattr__(self, name: str) -> object:
-        if name == "Process":
-            self.pool.interrupt()
-        return getattr(self.context, name)
 
 
 def test_reading_a_spec_has_the_limits_of_its_checks(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -8,14 +8,8 @@ from quorate.ci.checked import JobVerdict
 from quorate.ci.jobs import Job
 from quorate.search.progress import Progress
 from quorate.source import SpecError
+from quorate.support.children import Crash
 from quorate.support.frozen import frozen
-
-
-@frozen
-class Crash:
-    """The job ended without an answer. `message` is the reason."""
-
-    message: str
 
 
 @frozen

@@ -10,13 +10,14 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
 from quorate.ci.checked import JobVerdict
-from quorate.ci.job_events import Crash, JobAnswer, JobInterrupted, Overrun
+from quorate.ci.job_events import JobAnswer, JobInterrupted, Overrun
 from quorate.ci.jobs import Job
 from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches_pattern
 from quorate.ci.spec_files import is_tla_file
 from quorate.report.findings import collect_findings
 from quorate.report.results import Report, Result, invalid_result
 from quorate.source import Diagnostic, Severity, SpecError
+from quorate.support.children import Crash
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 from quorate.verdict.agenda import NO_ERRORS, WHOLE_PROOF, Standing, Topic
 from quorate.verdict.check import COMPLETE, ERROR_NAMES, Entry, checklist, outcome

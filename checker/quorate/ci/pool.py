@@ -9,20 +9,12 @@ No job gets a lower limit because of the others, since a limit can change its an
 
 from __future__ import annotations
 
-import os
-import signal
-import tempfile
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
-from dataclasses import dataclass, replace
-from multiprocessing.connection import Connection, wait
-from multiprocessing.context import ForkServerContext, SpawnContext
-from multiprocessing.process import BaseProcess
+from dataclasses import dataclass
 
 from quorate.ci.job_events import (
-    Crash,
     JobEvent,
     JobFinished,
     JobInterrupted,
@@ -34,33 +26,31 @@ from quorate.ci.job_events import (
 from quorate.ci.job_process import main
 from quorate.ci.jobs import Job
 from quorate.ci.run_job import MODULES
+from quorate.search.progress import Progress
 from quorate.support import machine
 from quorate.support.budget import UNLIMITED, Budget
+from quorate.support.children import Child, Finished
+from quorate.support.fork_server import ForkServer, wait_for_messages
 from quorate.support.machine import cores
-from quorate.support.processes import safe_paths
 
 _GRACE_SECONDS = 15.0
 """The time in seconds that a job has to stop after its timeout or an interrupt."""
 
 _POLL_SECONDS = 0.2
 
-_LONGEST_TMPDIR = 64
-"""In bytes. The fork server has a socket below this directory, and the path of a socket has at most 103 bytes."""
-
 
 @dataclass
 class _RunningJob:
     job: Job
-    process: BaseProcess
-    pipe: Connection
+    child: Child
     deadline: float
     is_alone: bool = False
 
     @property
     def memory(self) -> int:
         """The bytes that the job uses, with its solvers and other engines."""
-        pid = self.process.pid
-        return 0 if pid is None else sum(map(machine.resident_memory, (pid, *machine.descendants(pid))))
+        pid = self.child.pid
+        return sum(map(machine.resident_memory, (pid, *machine.descendants(pid))))
 
 
 class Pool:
@@ -73,12 +63,9 @@ class Pool:
         self.interrupted = False
         self.memory = UNLIMITED.memory_left
         self._pause = Budget(_POLL_SECONDS)
-        self.context: ForkServerContext | SpawnContext = ForkServerContext()  # so Python starts only once
-        if len(os.fsencode(tempfile.gettempdir())) > _LONGEST_TMPDIR:
-            self.context = SpawnContext()
         needed = Counter(module for job in jobs for module in MODULES["model" if job.request else job.kind])
         shared = [module for module, count in needed.items() if count > 1]
-        self.context.set_forkserver_preload(["quorate.ci.job_process", *shared])
+        self.server = ForkServer(["quorate.ci.job_process", *shared])
 
     def events(self) -> Iterator[JobEvent]:
         """Yield the events of all jobs, until they have ended or the pool is interrupted or stopped."""
@@ -86,8 +73,8 @@ class Pool:
             while self.running or (self.waiting and not self.interrupted):
                 while self.waiting and self._has_free_slot() and not self.interrupted:
                     yield JobStarted(self._start(self.waiting.pop(0)))
-                for ready in wait([r.pipe for r in self.running], _POLL_SECONDS):
-                    running = next((r for r in self.running if r.pipe is ready), None)
+                for ready in wait_for_messages([r.child for r in self.running], _POLL_SECONDS):
+                    running = next((r for r in self.running if r.child is ready), None)
                     if running is not None:  # otherwise it was stopped in the meantime
                         yield self._receive(running)
                 yield from self._kill_overdue()
@@ -100,17 +87,13 @@ class Pool:
         self.interrupted = True
         for running in self.running:
             running.deadline = min(running.deadline, time.monotonic() + _GRACE_SECONDS)
-            with suppress(OSError):
-                pid = running.process.pid
-                assert pid is not None
-                has_begun = os.getpgid(pid) == pid  # before that, an interrupt would end it with a traceback
-                os.kill(pid, signal.SIGINT if has_begun else signal.SIGKILL)
+            running.child.interrupt()
 
     def stop(self) -> None:
         """Kill all running jobs, which then have no answer."""
         self.waiting.clear()
         for running in self.running:
-            _kill(running.process)
+            running.child.kill()
         self.running.clear()
 
     def _has_free_slot(self) -> bool:
@@ -127,51 +110,33 @@ class Pool:
         self.running[used.index(max(used))].is_alone = True
         others = [running for running in self.running if not running.is_alone]
         for running in others:
-            _kill(running.process)
+            running.child.kill()
             self._remove(running)
         self.waiting[:0] = [running.job for running in others]
         return [JobPostponed(running.job) for running in others]
 
     def _start(self, job: Job) -> Job:
-        ours, theirs = self.context.Pipe(duplex=False)
         # If fewer jobs than slots remain, they share all processors.
         shares = min(self.slots, len(self.running) + 1 + len(self.waiting))
         threads = max(1, cores() // shares)
-        process = self.context.Process(target=main, args=(theirs, job, threads), daemon=True)
-        with safe_paths():
-            process.start()
-        theirs.close()
-        self.running.append(_RunningJob(job, process, ours, time.monotonic() + job.limits.timeout + _GRACE_SECONDS))
+        child = self.server.start(main, job, threads)
+        self.running.append(_RunningJob(job, child, time.monotonic() + job.limits.timeout + _GRACE_SECONDS))
         if self.interrupted:  # the interrupt came before the process was in the list
             self.interrupt()
         return job
 
     def _receive(self, running: _RunningJob) -> JobEvent:
-        try:
-            message = running.pipe.recv()
-        except EOFError:
-            running.process.join(_GRACE_SECONDS)
-            message = JobFinished(running.job, self._answer_for_exit(running.process.exitcode))
-        except Exception as error:  # an incomplete message of a process that was killed
-            message = JobFinished(running.job, Crash(f"the answer of the process cannot be read: {error}"))
-        if isinstance(message, JobFinished):
-            self._remove(running)
-        assert isinstance(message, JobProgress | JobFinished)
-        return replace(message, job=running.job)  # the original job, not the unpickled copy
-
-    def _answer_for_exit(self, code: int | None) -> Crash | JobInterrupted:
-        """Return the answer for a process that has ended with this exit code without sending one."""
-        if self.interrupted:
-            return JobInterrupted()
-        if code is not None and code < 0:
-            name = signal.Signals(-code).name
-            killed = ", probably because memory ran out" if name == "SIGKILL" else ""
-            return Crash(f"the process was killed by {name}{killed}")
-        return Crash(f"the process exited with code {code} without an answer")
+        message = running.child.receive()
+        if isinstance(message, Progress):
+            return JobProgress(running.job, message)
+        assert isinstance(message, Finished)
+        self._remove(running)
+        was_stopped = self.interrupted and running.child.is_lost
+        return JobFinished(running.job, JobInterrupted() if was_stopped else message.answer)
 
     def _kill_overdue(self) -> Iterator[JobEvent]:
         for running in [r for r in self.running if time.monotonic() > r.deadline]:
-            _kill(running.process)
+            running.child.kill()
             self._remove(running)
             if self.interrupted:
                 yield JobFinished(running.job, JobInterrupted())
@@ -183,14 +148,4 @@ class Pool:
 
     def _remove(self, running: _RunningJob) -> None:
         self.running.remove(running)
-        running.pipe.close()
-
-
-def _kill(process: BaseProcess) -> None:
-    """Kill a process and all processes that it has started."""
-    if process.pid is not None:
-        for leader in (process.pid, *machine.descendants(process.pid)):  # solvers and engines have their own groups
-            with suppress(OSError):
-                os.killpg(leader, signal.SIGKILL)
-    process.kill()
-    process.join(_GRACE_SECONDS)
+        running.child.pipe.close()
