@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 Pipe: TypeAlias = "Connection"
 _Answer = TypeVar("_Answer")
+_Other = TypeVar("_Other")
 
 _EXIT_SECONDS = 15.0
 """The time that a process has to exit, once it is killed or has closed its pipe."""
@@ -138,7 +139,7 @@ def connect_to_parent() -> Pipe:
     return Connection(os.dup(1), readable=False)
 
 
-def run_task(task: Callable[[], _Answer], if_interrupted: _Answer) -> _Answer | Crash:
+def run_task(task: Callable[[], _Answer], if_interrupted: _Other) -> _Answer | _Other | Crash:
     """Run the task of this process. It can be interrupted, and all that follows cannot."""
     processes.collect_garbage_rarely()
     repeat_lost_interrupts()
