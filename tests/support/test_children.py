@@ -37,9 +37,10 @@ def start(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> It
     monkeypatch.chdir(Path(__file__).parent)
     monkeypatch.setenv("PYTHONPATH", str(Path(__file__).parents[2]))
     children = []
+    server = ForkServer(["quorate.ci.job_process"])  # later tests of `ci` get the same server
 
     def start_child(name: str) -> Child:
-        children.append(ModuleChild(MODULE, name) if request.param == "module" else ForkServer([]).start(main, name))
+        children.append(ModuleChild(MODULE, name) if request.param == "module" else server.start(main, name))
         assert children[-1].receive() == "begun"
         return children[-1]
 
