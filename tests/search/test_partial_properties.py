@@ -6,9 +6,10 @@ from quorate.check.instance import check_instance
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
-from quorate.search.interpreted.simulate import Walks, simulate
+from quorate.search.interpreted.simulate import simulate
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.problem import Options
+from quorate.search.walks import Walks
 from quorate.support.budget import Stopped
 from quorate.verdict import Outcome
 from quorate.verdict.check import checklist

@@ -192,8 +192,9 @@ class Spec:
         """Takes random walks through an instance. The verdict contains the seed, with which the walks can be
         repeated.
         """
-        from quorate.search.interpreted.simulate import Walks, fresh_seed
+        from quorate.search.interpreted.simulate import fresh_seed
         from quorate.search.problem import Options
+        from quorate.search.walks import Walks
 
         chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
         options = Options(budget=Budget(timeout))

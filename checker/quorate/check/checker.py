@@ -13,15 +13,12 @@ if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
     from quorate.language.ir import EngineChoice
     from quorate.native.disk.storage import Storage
-    from quorate.search.interpreted.simulate import Walks
     from quorate.search.problem import Options
     from quorate.search.progress import OnProgress
+    from quorate.search.walks import Walks
     from quorate.source import Diagnostic
     from quorate.verdict import PropertyResult, StateGraph, Verdict
     from quorate.verdict.agenda import Item
-
-PLAIN_ENGINES = ("plain", "native")
-"""The names that choose the plain search alone."""
 
 
 @frozen

@@ -19,10 +19,10 @@ if TYPE_CHECKING:
     from quorate.check.steering.route import Route
     from quorate.hunt.rounds import Hunt
     from quorate.interpret.watching import Watcher
-    from quorate.search.interpreted.simulate import Walks
     from quorate.search.problem import Options
     from quorate.search.progress import OnProgress
     from quorate.search.visited import VisitedStates
+    from quorate.search.walks import Walks
     from quorate.source import Diagnostic
     from quorate.support.work import Meter
     from quorate.verdict import PropertyResult, StateGraph, Verdict

@@ -143,8 +143,8 @@ def _find_write_in_steps(model: ModuleInstance) -> Expr | Definition | None:
 
 def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, progress: OnProgress) -> Verdict:
     from quorate.check.checker import Method
-    from quorate.search.interpreted.simulate import Walks
     from quorate.search.problem import Options
+    from quorate.search.walks import Walks
 
     options = Options(
         budget=budget,
@@ -155,7 +155,8 @@ def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, prog
     if not arguments.simulates:
         return model.check(options, progress, Method(keeps_states=bool(arguments.states_file)))
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
-    verdict = model.simulate(Walks(number, arguments.walk_length, model.request.seed), options, progress)
+    walks = Walks(number, arguments.walk_length, model.request.seed)
+    verdict = model.simulate(walks, options, progress)
     if verdict.failures or verdict.cut or not model.module.has_behaviour:
         return verdict
     # This refuses a module that needs a translation, whose walks test only the steps that they take.

@@ -28,7 +28,7 @@ from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
 from quorate.tla.direct.results.verdicts import as_random_sample, mark_if_violated
 from quorate.tla.direct.search.views import with_tested_view
 from quorate.tla.direct.searches import Searches
-from quorate.tla.direct.walks.stepping import Stepper
+from quorate.tla.direct.walks.stepping import ModuleStepper
 from quorate.tla.errors import UncheckedEffect, Unsupported
 from quorate.tla.loading import CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
@@ -38,7 +38,7 @@ from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, Item, Topic
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
     from quorate.native.disk.storage import Storage
-    from quorate.search.interpreted.simulate import Walks
+    from quorate.search.walks import Walks
     from quorate.tla.direct.search.stored_states import StoredStates
 
 _ENGINE = "native"
@@ -179,14 +179,15 @@ class DirectCheck:
         return accept_as_sample(verdict, rounds, options.known)
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
-        """Check the module on random walks. Raises as `check`."""
+        """Check the module on random walks, which test each step that they generate. Raises as `check`."""
+        walks = replace(walks, tests_all_steps=True)
         refuse_uses([*self._effects.ordered, *self._effects.exits], "in a simulation", _USE_CHECK)
         return self._run_search(
             options, True, lambda searches, open_: searches.simulate(open_, walks, options, progress)
         )
 
     @contextmanager
-    def open_stepper(self, options: Options) -> Iterator[Stepper]:
+    def open_stepper(self, options: Options) -> Iterator[ModuleStepper]:
         """Yield a stepper for the module during a `with` block. Raises as `check`."""
         self._model.behaviour()
         refuse_uses(self._effects.ordered, "in single steps or in a graph", _USE_CHECK)
@@ -195,7 +196,7 @@ class DirectCheck:
             Kernel.PLAIN, self._system.lowering, self._model.order, options.budget, self._flagged
         ) as runtime:
             with allow_deep_calls(self._request.path):
-                stepper = Stepper(self._system, self.module.reference, runtime)
+                stepper = ModuleStepper(self._system, self.module.reference, runtime)
             yield stepper
 
     def _run_search(
