@@ -13,46 +13,25 @@ static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next
     puts("");
 }
 
-HOT void emit_still(Worker *w, uint32_t action)
-{
-    emit(w, action, 0, w->current);
-}
+HOT void emit_still(Worker *w, uint32_t action) { emit(w, action, 0, w->current); }
 
-static inline void undefined(Worker *w, uint32_t finding, uint32_t action)
-{
-    printf("%u undefined\n", action);
-}
+static inline void undefined(Worker *w, uint32_t finding, uint32_t action) { printf("%u undefined\n", action); }
 
-static inline void cut(Worker *w, uint32_t bound)
-{
-    printf("%u cut\n", w->action);
-}
+static inline void cut(Worker *w, uint32_t bound) { printf("%u cut\n", w->action); }
 
-static inline void overflow(Worker *w)
-{
-    printf("%u overflow\n", w->action);
-}
+static inline void overflow(Worker *w) { printf("%u overflow\n", w->action); }
 
 static inline void emit_initial(Worker *w, const State *state) {}
 static inline void found(Worker *w, uint32_t finding, const State *s) {}
 static inline void found_step(Worker *w, uint32_t finding, const State *s, uint32_t action, const State *next) {}
 
-static inline bool wanted(const Worker *w, uint32_t finding)
-{
-    return true;
-}
+static inline bool wanted(const Worker *w, uint32_t finding) { return true; }
 
 static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly) {}
 
-HOT bool admits(const Worker *w, uint64_t node)
-{
-    return true;
-}
+HOT bool admits(const Worker *w, uint64_t node) { return true; }
 
-HOT bool accepts(const Worker *w)
-{
-    return true;
-}
+HOT bool accepts(const Worker *w) { return true; }
 
 HOT void begin_step(Worker *w) {}
 

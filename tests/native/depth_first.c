@@ -50,7 +50,8 @@ static inline void found(Worker *w, uint32_t finding, const State *s UNUSED)
     w->findings[finding] = w->memo.finding = true;
 }
 
-static inline void found_step(Worker *w, uint32_t finding, const State *s, uint32_t action UNUSED, const State *next UNUSED)
+static inline void found_step(Worker *w, uint32_t finding, const State *s, uint32_t action UNUSED,
+                              const State *next UNUSED)
 {
     found(w, finding, s);
 }

@@ -65,20 +65,14 @@ static const uint8_t sort_sizes[SORTS] = {3};
 static const Group sort_groups[SORTS] = {{NULL, 0}};
 static const uint8_t *state_images, *group_images; /* of each number, under the permutations in lexicographic order */
 
-void set_images(const uint8_t *states, const uint8_t *groups)
-{
-    state_images = states, group_images = groups;
-}
+void set_images(const uint8_t *states, const uint8_t *groups) { state_images = states, group_images = groups; }
 
 static uint64_t image(const uint8_t *images, uint64_t number, const Renaming *to)
 {
     return images[6 * number + 2 * to->of[0][0] + (to->of[0][1] > to->of[0][2])];
 }
 
-static void permute(const State *s, const Renaming *to, State *out)
-{
-    out->w[0] = image(state_images, s->w[0], to);
-}
+static void permute(const State *s, const Renaming *to, State *out) { out->w[0] = image(state_images, s->w[0], to); }
 
 static uint64_t permute_group(uint32_t action, uint64_t group, const Renaming *to)
 {

@@ -28,10 +28,7 @@ enum { LARGE_SUM = 1, LAST_STEP, BROKEN };
 
 uint64_t permutations; /* how many were tried */
 
-static unsigned counter(const State *s, unsigned i)
-{
-    return (unsigned)load(s->w, FIRST_BIT + WIDTH * i, WIDTH);
-}
+static unsigned counter(const State *s, unsigned i) { return (unsigned)load(s->w, FIRST_BIT + WIDTH * i, WIDTH); }
 
 static unsigned sum(const State *s)
 {
@@ -130,7 +127,6 @@ static void permute(const State *s, const Renaming *to, State *out)
 {
     __atomic_fetch_add(&permutations, 1, __ATOMIC_RELAXED);
     memset(out, 0, sizeof *out);
-    for (unsigned i = 0; i < COUNTERS; i++)
-        store(out->w, FIRST_BIT + WIDTH * to->of[0][i], WIDTH, counter(s, i));
+    for (unsigned i = 0; i < COUNTERS; i++) store(out->w, FIRST_BIT + WIDTH * to->of[0][i], WIDTH, counter(s, i));
 }
 #endif

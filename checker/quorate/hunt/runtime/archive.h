@@ -23,7 +23,7 @@ typedef struct {
 /* A feature that some state has shown. */
 typedef struct {
     uint64_t hash;
-    Cost cost;       /* of the cheapest state that shows it */
+    Cost cost; /* of the cheapest state that shows it */
     uint32_t view;
     uint32_t entry;  /* of that state */
     uint32_t starts; /* the walks that began there, since its costly steps last became fewer */
@@ -31,8 +31,8 @@ typedef struct {
     uint32_t walk;   /* the last of these */
 } Feature;
 
-#define NONE UINT32_MAX /* in place of the number of an entry or a feature */
-#define LEVELS 24       /* of a pool; runs with more costly steps share the last one */
+#define NONE UINT32_MAX   /* in place of the number of an entry or a feature */
+#define LEVELS 24         /* of a pool; runs with more costly steps share the last one */
 #define MOST_PENALISED 16 /* costly steps that count for the step penalty, so that its shift fits into a word */
 
 /* The features of a view, by the costly steps of their states. Costly ones are far more numerous, and would crowd out

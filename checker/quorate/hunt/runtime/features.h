@@ -48,15 +48,15 @@ typedef struct {
     const Leaf *leaves;
     const View *views;
     uint32_t nodes;
-    VECTOR(Reader) *readers; /* for each word of a state */
+    VECTOR(Reader) *readers;  /* for each word of a state */
     VECTOR(uint32_t) *ranked; /* for each node, its leaves that count by rank */
-    uint64_t firsts;        /* the first element of each order, which always has a rank of its own */
+    uint64_t firsts;          /* the first element of each order, which always has a rank of its own */
     uint64_t *state, *values;
     uint64_t (*hashes)[FIELDS]; /* of the other leaves */
-    uint64_t *changed; /* for each node, the bits of the fields that the last `describe` changed */
-    uint64_t changes;  /* their union */
-    uint64_t *versions;  /* for each node, the number of changes so far */
-    Summary *summaries; /* for each view and node; they are updated when they are needed */
+    uint64_t *changed;          /* for each node, the bits of the fields that the last `describe` changed */
+    uint64_t changes;           /* their union */
+    uint64_t *versions;         /* for each node, the number of changes so far */
+    Summary *summaries;         /* for each view and node; they are updated when they are needed */
     VECTOR(uint64_t) found;
 } Features;
 

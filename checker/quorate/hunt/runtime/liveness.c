@@ -101,8 +101,8 @@ static void go_to_rare_state(Round *r)
     Walk *walk = &a->walk;
     const Pool *pool = &a->pools[below(walk, a->views)];
     uint32_t link = pool->count
-        ? a->entries.items[a->features.items[any_feature(a, pool, chance(walk, 50))].entry].last_link
-        : below(walk, walk->task->start_count);
+                        ? a->entries.items[a->features.items[any_feature(a, pool, chance(walk, 50))].entry].last_link
+                        : below(walk, walk->task->start_count);
     r->stem.count = 0;
     for (; link >= walk->task->start_count; link = walk->links.items[link].before)
         PUSH(walk, r->stem, walk->links.items[link].label);
@@ -116,7 +116,8 @@ static void take_random_steps(Round *r)
     uint32_t least = chance(&n->archive.walk, 50) ? 0 : below(&n->archive.walk, MOST_RANDOM_STEPS / 3);
     draw_group(n);
     draw_odds(n);
-    for (uint32_t i = 0; i < MOST_RANDOM_STEPS && (i < least || pending_target(r) == NONE) && random_step(n); i++) step_on(r);
+    for (uint32_t i = 0; i < MOST_RANDOM_STEPS && (i < least || pending_target(r) == NONE) && random_step(n); i++)
+        step_on(r);
 }
 
 /* Lose all messages in transit, or some of each kind. */
@@ -203,7 +204,8 @@ static void vary_stem(Round *r, uint32_t start, uint32_t target, uint64_t most)
 {
     uint32_t length = (uint32_t)r->stem.count;
     for (uint32_t size = length; size; size /= 2)
-        for (uint32_t first = 0; first < length && may_work(r, most, MEMORY_SHARE - 1); first += size == length ? 1 : size) {
+        for (uint32_t first = 0; first < length && may_work(r, most, MEMORY_SHARE - 1);
+             first += size == length ? 1 : size) {
             start_from(r, start);
             follow_stem(r, 0, first);
             follow_stem(r, first + size, length);
@@ -237,7 +239,8 @@ static void keep_path(Subgraph *s, Lasso *kept, uint32_t first, Lasso lasso)
 {
     uint64_t words = walk_of(s)->words;
     if (!(lasso.states = calloc(lasso.length, 8 * words))) end_search(walk_of(s), STOPPED_MEMORY);
-    for (uint32_t i = 0; i < lasso.length; i++) memcpy(lasso.states + i * words, state_at(s, s->graph.path[first + i]), 8 * words);
+    for (uint32_t i = 0; i < lasso.length; i++)
+        memcpy(lasso.states + i * words, state_at(s, s->graph.path[first + i]), 8 * words);
     free(kept->states);
     *kept = lasso;
 }
@@ -262,7 +265,8 @@ static void collect_leads(Round *r)
     }
 }
 
-/* Exclude the loop of the last fair run. With `thinning`, also half of the others, so that the next run is less like it. */
+/* Exclude the loop of the last fair run. With `thinning`, also half of the others, so that the next run is less like
+ * it. */
 static void bar_loops(Subgraph *s, bool thinning)
 {
     const FairGraph *g = &s->graph;
@@ -271,7 +275,8 @@ static void bar_loops(Subgraph *s, bool thinning)
     uint64_t salt = draw(&walk_of(s)->worker);
     for (uint32_t vertex = 0; vertex < g->states; vertex++) {
         uint32_t loop = stops ? vertex : g->component[vertex];
-        if (g->mark[vertex] & FAIR && (loop == (stops ? last : g->component[last]) || (thinning && mix(salt, loop) >> 63)))
+        if (g->mark[vertex] & FAIR
+            && (loop == (stops ? last : g->component[last]) || (thinning && mix(salt, loop) >> 63)))
             s->vertices.items[vertex].lasting = false;
     }
 }
@@ -314,11 +319,14 @@ static int seek_lassos(Walk *walk)
     return has_lasso ? STOPPED_FOUND : idle ? COMPLETE : STOPPED_STEPS;
 }
 
-/* `lassos` are zeroed, and so are the `leads`, unless NULL. Those that get states are results, however the round ends. */
+/* `lassos` are zeroed, and so are the `leads`, unless NULL. Those that get states are results, however the round
+ * ends. */
 int fair_lassos(const Task *task, Counts *counts, const Strategy *strategy, const HuntedProperty *hunted, Lasso *lassos,
                 uint32_t most, Lasso *leads)
 {
-    Round r = {.subgraph = {.novelty.strategy = strategy, .hunted = hunted}, .lassos = lassos, .leads = leads,
+    Round r = {.subgraph = {.novelty.strategy = strategy, .hunted = hunted},
+               .lassos = lassos,
+               .leads = leads,
                .most_lassos = most};
     int end = perform(walk_of(&r.subgraph), task, counts, seek_lassos);
     free_arrays(&r.subgraph.graph, 0);
@@ -326,7 +334,4 @@ int fair_lassos(const Task *task, Counts *counts, const Strategy *strategy, cons
     return end;
 }
 
-void forget_lasso(Lasso *lasso)
-{
-    free(lasso->states);
-}
+void forget_lasso(Lasso *lasso) { free(lasso->states); }

@@ -27,7 +27,7 @@
 typedef struct {
     const Leaf *leaves;
     const View *views;       /* from coarse to fine */
-    const Run *best_run;        /* unless NULL, look only for runs with fewer costly steps than this one */
+    const Run *best_run;     /* unless NULL, look only for runs with fewer costly steps than this one */
     const uint32_t *weights; /* of each action, at most USUAL_WEIGHT */
     uint32_t leaf_count, view_count, first_views;
     uint32_t length, step_penalty, candidates, imitation, trimming;
@@ -64,8 +64,10 @@ static void draw_odds(Novelty *n)
     bool no_rare = chance(&n->archive.walk, NO_RARE_PERCENT);
     for (uint32_t action = 0; action < n->archive.walk.model->actions; action++) {
         uint32_t weight = n->strategy->weights[action];
-        n->odds[action] = weight * (chance(&n->archive.walk, SWITCHED_OFF_PERCENT) || (no_rare && weight < USUAL_WEIGHT)
-                                    ? 1 : SWITCHED_ON_FACTOR);
+        n->odds[action] = weight
+                          * (chance(&n->archive.walk, SWITCHED_OFF_PERCENT) || (no_rare && weight < USUAL_WEIGHT)
+                                 ? 1
+                                 : SWITCHED_ON_FACTOR);
     }
 }
 
@@ -114,8 +116,8 @@ static bool choose_start(Novelty *n)
 {
     Archive *a = &n->archive;
     Walk *walk = &a->walk;
-    uint32_t feature = chance(walk, RESTART_PERCENT)
-                       ? NONE : rare_feature(a, n->strategy->candidates, n->strategy->step_penalty);
+    uint32_t feature =
+        chance(walk, RESTART_PERCENT) ? NONE : rare_feature(a, n->strategy->candidates, n->strategy->step_penalty);
     if (feature == NONE) {
         begin_at(walk, below(walk, walk->task->start_count));
         a->cost = (Cost){0, 0};
@@ -141,7 +143,8 @@ static void take_walk(Novelty *n)
     const Strategy *strategy = n->strategy;
     walk->counts->walks++;
     bool fresh = choose_start(n);
-    uint32_t prolongs_up_to = a->cost.costly + 1; /* a costlier state has many new features, but does not prolong the walk */
+    /* a costlier state has many new features, but does not prolong the walk */
+    uint32_t prolongs_up_to = a->cost.costly + 1;
     draw_group(n);
     draw_odds(n);
     n->script.count = 0;

@@ -1,7 +1,8 @@
 /* Walks that try to close a fair loop: a scheduler takes the fair steps in turn, and avoids the goal of a target.
  *
  * A random walk seldom returns to a state if many messages are in transit. A scheduler that is a function of the state
- * and of its last turn does so as soon as the protocol has settled. The walks only add to the subgraph, and decide nothing.
+ * and of its last turn does so as soon as the protocol has settled. The walks only add to the subgraph, and decide
+ * nothing.
  */
 #ifndef SCHEDULE_H
 #define SCHEDULE_H

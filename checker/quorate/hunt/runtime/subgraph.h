@@ -1,8 +1,8 @@
 /* The states that the walks of a hunt for liveness have passed, and the steps between them.
  *
- * The search for fair runs (liveness/fair_graph.h) takes this as the graph of an instance. A fair step to a state outside
- * counts as enabled and is never taken, like one that a bound disables. A loop passes only states whose fair steps are
- * all known. So each fair run of the subgraph is one of the instance.
+ * The search for fair runs (liveness/fair_graph.h) takes this as the graph of an instance. A fair step to a state
+ * outside counts as enabled and is never taken, like one that a bound disables. A loop passes only states whose fair
+ * steps are all known. So each fair run of the subgraph is one of the instance.
  */
 #ifndef SUBGRAPH_H
 #define SUBGRAPH_H
@@ -26,7 +26,7 @@ typedef struct {
     const Target *targets;
     const uint64_t *observed;                                 /* as in `FairGraph` */
     const uint8_t *fair, *strong, *excluded, *loses, *faults; /* for each action */
-    uint32_t *undefined;                                      /* set if a formula or a `fair where` has no value in a state */
+    uint32_t *undefined; /* set if a formula or a `fair where` has no value in a state */
     uint32_t target_count, first_assumed, assumed_count;
 } HuntedProperty;
 
@@ -39,7 +39,7 @@ typedef struct {
 } Vertex;
 
 typedef struct {
-    uint64_t target; /* the hash of a state; 0 if a bound disables the step */
+    uint64_t target;        /* the hash of a state; 0 if a bound disables the step */
     uint32_t source, label; /* `label`: as in `Edge` */
 } Arc;
 
@@ -54,7 +54,7 @@ typedef struct {
     Novelty novelty; /* first, because it begins with the walk */
     const HuntedProperty *hunted;
     FairGraph graph;
-    Worker judge; /* evaluates the formulas */
+    Worker judge;  /* evaluates the formulas */
     uint64_t work; /* the computed states */
 
     HashTable numbers, linked; /* the number of each state, from 1; the arcs of `link_to` */
@@ -74,7 +74,10 @@ static void abandon(FairGraph *g UNUSED) {}
 static int compare_contents(const FairGraph *g UNUSED, uint32_t s, uint32_t t) { return (s > t) - (s < t); }
 
 HOT Walk *walk_of(Subgraph *s) { return &s->novelty.archive.walk; }
-HOT const uint64_t *state_at(Subgraph *s, uint32_t vertex) { return s->states.items + (uint64_t)vertex * walk_of(s)->words; }
+HOT const uint64_t *state_at(Subgraph *s, uint32_t vertex)
+{
+    return s->states.items + (uint64_t)vertex * walk_of(s)->words;
+}
 
 HOT uint8_t formulas_at(const Subgraph *s, uint32_t vertex, uint32_t target)
 {
@@ -241,7 +244,8 @@ static void build_graph(Subgraph *s)
     FOR_EACH_ITEM(arc, s->arcs) g->first[arc->source]++;
     for (uint32_t vertex = 0; vertex < g->states; vertex++) g->first[vertex + 1] += g->first[vertex];
     FOR_EACH_ITEM(arc, s->arcs) {
-        uint32_t target = arc->target ? probe(&s->numbers, arc->target)->value - 1 : NONE; /* an empty slot gives NONE */
+        /* an empty slot gives NONE */
+        uint32_t target = arc->target ? probe(&s->numbers, arc->target)->value - 1 : NONE;
         if (!arc->target) g->bounded[arc->source] = CUTS_FAIR_STEP;
         g->edges[--g->first[arc->source]] = (Edge){target, arc->label};
     }
@@ -254,8 +258,12 @@ static FairQuestion question_for(Subgraph *s, uint32_t number)
     const Target *t = &s->hunted->targets[number];
     for (uint32_t vertex = 0; vertex < g->states; vertex++)
         g->goals[vertex] = formulas_at(s, vertex, number) & (s->vertices.items[vertex].lasting ? ~0 : ~ASSUMED);
-    return (FairQuestion){.begin = PREMISE, .avoid = t->again ? 0 : GOAL, .lasting = ASSUMED, .initial = t->initial,
-                          .excluded = s->hunted->excluded, .missed = t->again ? GOAL : 0};
+    return (FairQuestion){.begin = PREMISE,
+                          .avoid = t->again ? 0 : GOAL,
+                          .lasting = ASSUMED,
+                          .initial = t->initial,
+                          .excluded = s->hunted->excluded,
+                          .missed = t->again ? GOAL : 0};
 }
 
 /* Whether `graph` has a fair run that violates a target. It is then the path of the graph. */

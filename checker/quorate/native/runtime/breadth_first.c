@@ -8,7 +8,11 @@
 /* While the graph of fair runs is built, a report of the model only has this effect on it. */
 #ifdef FAIRNESS
 #include "liveness/stored_graph.h"
-#define IN_GRAPH(w, effect) if ((w)->part) { effect; return; }
+#define IN_GRAPH(w, effect) \
+    if ((w)->part) { \
+        effect; \
+        return; \
+    }
 #else
 #define IN_GRAPH(w, effect)
 #endif
@@ -20,7 +24,7 @@ typedef struct {
     PartMemo parts;
 } Local;
 
-/* --- findings ------------------------------------------------------------------------------------------------------ */
+/* --- findings ----------------------------------------------------------------------------------------------------- */
 
 static inline bool wanted(const Worker *w, uint32_t finding)
 {
@@ -30,13 +34,10 @@ static inline bool wanted(const Worker *w, uint32_t finding)
     return !record_at(w->search->records, finding, STATE_WORDS)->found;
 }
 
-HOT uint64_t sought(const Worker *w)
-{
-    return w->search->sought | PARTIAL_GOALS;
-}
+HOT uint64_t sought(const Worker *w) { return w->search->sought | PARTIAL_GOALS; }
 
-static __attribute__((noinline, cold)) void
-keep_finding(Worker *w, uint32_t finding, uint32_t where, const State *s, uint32_t action, const State *next)
+static __attribute__((noinline, cold)) void keep_finding(Worker *w, uint32_t finding, uint32_t where, const State *s,
+                                                         uint32_t action, const State *next)
 {
     union {
         Record record;
@@ -75,12 +76,9 @@ static inline void cut(Worker *w, uint32_t bound)
     w->cuts |= UINT64_C(1) << bound;
 }
 
-static inline void overflow(Worker *w)
-{
-    halt(w->search, STOPPED_CAPACITY);
-}
+static inline void overflow(Worker *w) { halt(w->search, STOPPED_CAPACITY); }
 
-/* --- steps --------------------------------------------------------------------------------------------------------- */
+/* --- steps -------------------------------------------------------------------------------------------------------- */
 
 static inline void pursue(Pursuit *pursuit, const Candidate *c)
 {
@@ -177,4 +175,4 @@ static void expand_one(Worker *w, const uint64_t *state)
 }
 
 const Kernel kernel = {VISITED_MEMBERS, .batch_bytes = sizeof(Local), .begin = begin, .expand_range = expand_range,
-                       .flush = flush, .expand_one = expand_one};
+                       .flush = flush,  .expand_one = expand_one};

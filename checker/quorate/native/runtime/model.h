@@ -69,10 +69,7 @@ HOT int compare_words(const uint64_t *a, const uint64_t *b, uint32_t words)
 }
 
 /* The two halves of a product, for hashes. */
-HOT uint64_t folded(uint64_t a, uint64_t b)
-{
-    return a * b ^ (uint64_t)((__uint128_t)a * b >> 64);
-}
+HOT uint64_t folded(uint64_t a, uint64_t b) { return a * b ^ (uint64_t)((__uint128_t)a * b >> 64); }
 
 /* A hash of two words. */
 static inline uint64_t mix(uint64_t a, uint64_t b)
@@ -82,7 +79,8 @@ static inline uint64_t mix(uint64_t a, uint64_t b)
 
 /* for (each bit i set in a 64-bit mask) */
 #define FOR_EACH_BIT(i, mask) \
-    for (uint64_t i##_rest = (mask), i; i##_rest && (i = (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
+    for (uint64_t i##_rest = (mask), i; i##_rest && (i = (uint64_t)__builtin_ctzll(i##_rest), 1); \
+         i##_rest &= i##_rest - 1)
 
 #ifdef STATE_BYTES /* the parts of a search that are compiled once for all models cannot use the rest */
 
@@ -115,27 +113,28 @@ typedef struct {
     const State *masks; /* the bits that the goals read: for all nodes, then for each node */
 } Footprint;
 
-/* --- functions of the model ---------------------------------------------------------------------------------------- */
+/* --- functions of the model --------------------------------------------------------------------------------------- */
 
 static inline void initial_states(Worker *w);         /* calls `emit_initial` */
 static inline void expand(Worker *w, const State *s); /* calls `emit`, `emit_still`, `undefined` and `cut` */
-/* The two parts of `expand`. A state is a deadlock if the first one reports nothing, and the state is not `terminal`. */
+/* The two parts of `expand`. A state is a deadlock if the first one reports nothing, and the state is not
+ * `terminal`. */
 static inline void expand_protocol(Worker *w, const State *s);
 static inline void expand_faults(Worker *w, const State *s);
 static inline bool terminal(Worker *w, const State *s);
 static inline void check_state(Worker *w, uint64_t touched, const State *s); /* calls `found` */
 static inline void check_step(Worker *w, uint64_t touched, const State *s, uint32_t action, const State *next);
-/* Check the steps that a constraint cuts, and their new states. Calls `found_step`, also for invariants, and `undefined`.
- * A model without WALKS can do this in `expand` instead. */
+/* Check the steps that a constraint cuts, and their new states. Calls `found_step`, also for invariants, and
+ * `undefined`. A model without WALKS can do this in `expand` instead. */
 static inline void check_beyond(Worker *w, const State *s);
 
-/* --- functions of the kernel --------------------------------------------------------------------------------------- */
+/* --- functions of the kernel -------------------------------------------------------------------------------------- */
 
 /* Report a step. If an action has several choices, each is a step.
- * `touched` has the bits of all properties that the step may have changed: bit i for finding FIRST_GOAL + i, and the last
- * of the GOAL_BITS bits for all others. The model can use the higher bits. ALL_TOUCHED is always correct. `check_state`
- * and `check_step` evaluate only the properties whose bits they receive.
- * Many steps change nothing, for example if a message is sent again. `emit_still` is faster for these. */
+ * `touched` has the bits of all properties that the step may have changed: bit i for finding FIRST_GOAL + i, and the
+ * last of the GOAL_BITS bits for all others. The model can use the higher bits. ALL_TOUCHED is always correct.
+ * `check_state` and `check_step` evaluate only the properties whose bits they receive. Many steps change nothing, for
+ * example if a message is sent again. `emit_still` is faster for these. */
 static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next);
 HOT void emit_still(Worker *w, uint32_t action); /* a step to the same state */
 static inline void emit_initial(Worker *w, const State *state);
@@ -154,17 +153,18 @@ static inline bool wants_fairness(const Worker *w); /* false while the kernel ig
 #endif
 
 #ifdef WALKS
-static inline void expand_action(Worker *w, uint32_t action, const State *s); /* of the model: `expand` for one action */
+/* of the model: `expand` for one action */
+static inline void expand_action(Worker *w, uint32_t action, const State *s);
 static inline bool is_fault(uint32_t action); /* of the model: whether the action belongs to `expand_faults` */
 
-/* After each choice of a node or a message: whether this node, or the sender or receiver, takes part in steps. The nodes
- * of all roles are numbered in one sequence. */
+/* After each choice of a node or a message: whether this node, or the sender or receiver, takes part in steps. The
+ * nodes of all roles are numbered in one sequence. */
 HOT bool admits(const Worker *w, uint64_t node);
 
-/* After the guards of a step. `key` is a hash of all its choices, and `party` stands for the nodes in them. `costly`: the
- * step is a fault, or uses up an element of an order. The model goes on only if the kernel then `accepts`, so a guard
- * that is seldom false can wait until then. The work on the next state starts with `begin_step`, and ends with one call
- * of `emit`, `emit_still`, `undefined` or `cut`. */
+/* After the guards of a step. `key` is a hash of all its choices, and `party` stands for the nodes in them. `costly`:
+ * the step is a fault, or uses up an element of an order. The model goes on only if the kernel then `accepts`, so a
+ * guard that is seldom false can wait until then. The work on the next state starts with `begin_step`, and ends with
+ * one call of `emit`, `emit_still`, `undefined` or `cut`. */
 static inline void offer(Worker *w, uint64_t key, uint64_t party, bool costly);
 HOT bool accepts(const Worker *w);
 HOT void begin_step(Worker *w);
@@ -182,28 +182,34 @@ static inline void found_step(Worker *w, uint32_t finding, const State *s, uint3
 static inline bool wanted(const Worker *w, uint32_t finding); /* false if the check for a finding can be skipped */
 static inline void overflow(Worker *w);                       /* a list is full */
 
-/* --- helpers for both ---------------------------------------------------------------------------------------------- */
+/* --- helpers for both --------------------------------------------------------------------------------------------- */
 
 /* A statement for each i below a constant. Quick compilation does not unroll loops, so the first four need none. */
-#define AT(i, n, count, ...) if (n < count) { enum { i = n % count }; __VA_ARGS__; }
+#define AT(i, n, count, ...) \
+    if (n < count) { \
+        enum { i = n % count }; \
+        __VA_ARGS__; \
+    }
 #define FOR_EACH(i, count, ...) \
     do { \
-        AT(i, 0, count, __VA_ARGS__) AT(i, 1, count, __VA_ARGS__) \
-        AT(i, 2, count, __VA_ARGS__) AT(i, 3, count, __VA_ARGS__) \
-        if (count > 4) for (int i = 4; i < count; i++) { __VA_ARGS__; } \
+        AT(i, 0, count, __VA_ARGS__) \
+        AT(i, 1, count, __VA_ARGS__) \
+        AT(i, 2, count, __VA_ARGS__) \
+        AT(i, 3, count, __VA_ARGS__) \
+        if (count > 4) \
+            for (int i = 4; i < count; i++) { \
+                __VA_ARGS__; \
+            } \
     } while (0)
 #define FOR_EACH_WORD(i, ...) FOR_EACH(i, STATE_WORDS, __VA_ARGS__)
 
-static inline int compare_states(const State *a, const State *b)
-{
-    return compare_words(a->w, b->w, STATE_WORDS);
-}
+static inline int compare_states(const State *a, const State *b) { return compare_words(a->w, b->w, STATE_WORDS); }
 
 /* --- Views -----------------------------------------------------------------------------------------------------
  *
- * If VIEW_AT is defined, the words of a state from this one on have room for its view, which steps and properties do not
- * read. The visited set compares only these words, and keeps the first state with each view. The functions for symmetry
- * then work on the view, so a stored state is never renamed.
+ * If VIEW_AT is defined, the words of a state from this one on have room for its view, which steps and properties do
+ * not read. The visited set compares only these words, and keeps the first state with each view. The functions for
+ * symmetry then work on the view, so a stored state is never renamed.
  */
 #ifdef VIEW_AT
 #define UNDEFINED_VIEW (UINT64_C(1) << 63) /* in the last word; no view uses this bit */
@@ -214,8 +220,8 @@ static inline bool view_of(Worker *w, const State *s, State *out);
 
 /* --- Symmetry --------------------------------------------------------------------------------------------------
  *
- * If SORTS is defined, the elements of sorts 0..SORTS-1 are interchangeable, and a kernel can store each state as its least
- * image under a group of permutations. Generated code defines:
+ * If SORTS is defined, the elements of sorts 0..SORTS-1 are interchangeable, and a kernel can store each state as its
+ * least image under a group of permutations. Generated code defines:
  *
  *     static const uint8_t sort_sizes[SORTS] = {4, 2};
  *     // The allowed permutations of each sort: NULL for all, or else `count` rows of `size` bytes.
@@ -242,10 +248,7 @@ typedef struct {
 typedef Renaming Colours;
 
 /* The new name of an element. */
-static inline uint64_t renamed(const Renaming *to, uint32_t sort, uint64_t element)
-{
-    return to->of[sort][element];
-}
+static inline uint64_t renamed(const Renaming *to, uint32_t sort, uint64_t element) { return to->of[sort][element]; }
 
 typedef struct {
     const uint8_t *rows;

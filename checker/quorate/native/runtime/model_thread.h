@@ -1,4 +1,5 @@
-/* Threads that run a model. Generated code has whole states on its stack, and some systems give a thread only 128 KiB. */
+/* Threads that run a model. Generated code has whole states on its stack, and some systems give a thread only 128 KiB.
+ */
 #ifndef MODEL_THREAD_H
 #define MODEL_THREAD_H
 
@@ -12,7 +13,7 @@
 
 #define STACK_BYTES ((size_t)64 << 20) /* as in build.py */
 #define THREADS_SHARE 16 /* of limited addresses, a search leaves one in so many for the data of a model's threads */
-#define OWN 128 /* two cache lines: distance between data that different threads write */
+#define OWN 128          /* two cache lines: distance between data that different threads write */
 
 /* The most bytes of addresses that the process may have, as with `ulimit -v` or `-d`. */
 static inline uint64_t address_limit(void)
@@ -23,14 +24,17 @@ static inline uint64_t address_limit(void)
     return least == RLIM_INFINITY ? UINT64_MAX : (uint64_t)least;
 }
 
-/* Gives pages back to the system. They keep their addresses, and read as zeros. Outside of Linux, MADV_DONTNEED keeps the memory. */
+/* Gives pages back to the system. They keep their addresses, and read as zeros. Outside of Linux, MADV_DONTNEED keeps
+ * the memory. */
 static inline void release_pages(void *start, size_t bytes)
 {
 #if defined(__linux__) && !defined(REMAPS_PAGES) /* which tests define */
     madvise(start, bytes, MADV_DONTNEED);
 #else
     /* After a failure, the addresses may be gone. */
-    if (mmap(start, bytes, PROT_READ | PROT_WRITE, MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) == MAP_FAILED) abort();
+    if (mmap(start, bytes, PROT_READ | PROT_WRITE, MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0)
+        == MAP_FAILED)
+        abort();
 #endif
 }
 
@@ -39,7 +43,8 @@ static inline bool start_thread(pthread_t *thread, void *(*function)(void *), vo
 {
     pthread_attr_t attributes;
     if (pthread_attr_init(&attributes)) return false;
-    bool started = !pthread_attr_setstacksize(&attributes, STACK_BYTES) && !pthread_create(thread, &attributes, function, argument);
+    bool started = !pthread_attr_setstacksize(&attributes, STACK_BYTES)
+                   && !pthread_create(thread, &attributes, function, argument);
     pthread_attr_destroy(&attributes);
     return started;
 }

@@ -35,33 +35,34 @@ typedef struct {
 #ifdef PARTS
 #define UNROLLED _Pragma("GCC unroll 16")
 
-HOT uint64_t piece_of(const State *s, uint32_t piece)
-{
-    return s->w[part_pieces[piece][0]] & part_pieces[piece][1];
-}
+HOT uint64_t piece_of(const State *s, uint32_t piece) { return s->w[part_pieces[piece][0]] & part_pieces[piece][1]; }
 
 /* Four bits for the name or colour of each element, after a `kind` that is not 0. */
 HOT uint64_t tag_of_names(const Renaming *names, uint64_t kind)
 {
-    UNROLLED for (uint32_t sort = 0; sort < SORTS; sort++)
-        UNROLLED for (uint32_t e = 0; e < sort_sizes[sort]; e++) kind = kind << 4 | names->of[sort][e];
+    UNROLLED for (uint32_t sort = 0; sort < SORTS; sort++) UNROLLED
+        for (uint32_t e = 0; e < sort_sizes[sort]; e++) kind = kind << 4 | names->of[sort][e];
     return kind;
 }
 
 HOT uint32_t largest_sort(void)
 {
     uint32_t most = 0;
-    UNROLLED for (uint32_t sort = 0; sort < SORTS; sort++) most = sort_sizes[sort] > most ? sort_sizes[sort] : most;
+    UNROLLED for (uint32_t sort = 0; sort < SORTS; sort++)
+        most = sort_sizes[sort] > most ? sort_sizes[sort] : most;
     return most;
 }
 
 /* The entry for a part of a state. It has `copies` words for each piece, and `more` others. */
-HOT uint64_t *entry_of_part(uint64_t *tables, uint32_t copies, uint32_t more, uint32_t part, uint64_t tag, const State *s)
+HOT uint64_t *entry_of_part(uint64_t *tables, uint32_t copies, uint32_t more, uint32_t part, uint64_t tag,
+                            const State *s)
 {
     uint32_t first = part_starts[part], end = part_starts[part + 1];
     uint64_t slots = MEMO_WORDS / (copies * PIECES + more * PARTS), hash = tag * UINT64_C(0xd1b54a32d192ed03);
-    UNROLLED for (uint32_t i = first; i < end; i++) hash = folded(hash ^ piece_of(s, i), UINT64_C(0x9e3779b97f4a7c15));
-    return tables + slots * (copies * first + more * part) + ((hash >> 32) * slots >> 32) * (copies * (end - first) + more);
+    UNROLLED for (uint32_t i = first; i < end; i++)
+        hash = folded(hash ^ piece_of(s, i), UINT64_C(0x9e3779b97f4a7c15));
+    return tables + slots * (copies * first + more * part)
+           + ((hash >> 32) * slots >> 32) * (copies * (end - first) + more);
 }
 
 /* Make an entry that of a part. The result is whether it was another one, so that its results must be computed. */
@@ -69,15 +70,16 @@ HOT bool claim_entry(uint64_t *entry, uint32_t part, uint64_t tag, const State *
 {
     uint32_t first = part_starts[part], end = part_starts[part + 1];
     uint64_t difference = entry[0] ^ tag;
-    UNROLLED for (uint32_t i = first; i < end; i++) difference |= entry[1 + i - first] ^ piece_of(s, i);
+    UNROLLED for (uint32_t i = first; i < end; i++)
+        difference |= entry[1 + i - first] ^ piece_of(s, i);
     if (__builtin_expect(!difference, 1)) return false;
     entry[0] = tag;
     for (uint32_t i = first; i < end; i++) entry[1 + i - first] = piece_of(s, i);
     return true;
 }
 
-static __attribute__((noinline)) void
-compute_keys(const State *s, const Colours *colours, uint32_t sort, uint32_t part, uint64_t *keys)
+static __attribute__((noinline)) void compute_keys(const State *s, const Colours *colours, uint32_t sort, uint32_t part,
+                                                   uint64_t *keys)
 {
     for (uint32_t e = 0; e < sort_sizes[sort]; e++) keys[e] = part_key(s, colours, sort, e, part);
 }
@@ -126,7 +128,8 @@ static __attribute__((noinline)) void image_of(PartMemo *memo UNUSED, const Stat
             uint32_t first = part_starts[part], end = part_starts[part + 1];
             uint64_t *entry = entries[part], *known = entry + 1 + end - first;
             if (claim_entry(entry, part, tag, s)) compute_image(s, to, part, known);
-            UNROLLED for (uint32_t i = first; i < end; i++) image->w[part_pieces[i][0]] ^= piece_of(s, i) ^ known[i - first];
+            UNROLLED for (uint32_t i = first; i < end; i++)
+                image->w[part_pieces[i][0]] ^= piece_of(s, i) ^ known[i - first];
         }
         return;
     }

@@ -17,7 +17,7 @@
 #define DEFAULT_SLOTS (UINT64_C(1) << 16)
 #define BEFORE_INITIAL UINT32_MAX /* the depth before the initial states are stored, which have depth 0 */
 
-/* --- findings ---------------------------------------------------------------------------------------------------- */
+/* --- findings ----------------------------------------------------------------------------------------------------- */
 
 /* Collect the findings of all workers in this level. Returns true if they end the search. */
 static bool merge_findings(Search *search)
@@ -46,7 +46,8 @@ void keep_witness(Search *search, const uint64_t *state)
     size_t bytes = words * sizeof *state;
     pthread_mutex_lock(&search->mutex);
     uint64_t *at = search->witnesses + (size_t)search->witness_count * words; /* there is room for one more */
-    for (; at > search->witnesses && compare_words(state, at - words, words) < 0; at -= words) memcpy(at, at - words, bytes);
+    for (; at > search->witnesses && compare_words(state, at - words, words) < 0; at -= words)
+        memcpy(at, at - words, bytes);
     memcpy(at, state, bytes);
     search->witness_count += search->witness_count < MOST_WITNESSES;
     pthread_mutex_unlock(&search->mutex);
@@ -60,7 +61,7 @@ void keep_sample(Search *search, uint64_t hash, const uint64_t *state)
     pthread_mutex_unlock(&search->mutex);
 }
 
-/* --- levels and threads -------------------------------------------------------------------------------------------- */
+/* --- levels and threads ------------------------------------------------------------------------------------------- */
 
 /* Wait until no worker has work left, and help to grow the table in the meantime. */
 static void finish(Worker *w)
@@ -102,12 +103,14 @@ static bool take_states(Worker *w)
 static void work(Worker *w)
 {
     Search *search = w->search;
-    while (!__atomic_load_n(&search->stopped, __ATOMIC_RELAXED) && !needs_rest(search) && (w->from < w->to || take_states(w))) {
+    while (!__atomic_load_n(&search->stopped, __ATOMIC_RELAXED) && !needs_rest(search)
+           && (w->from < w->to || take_states(w))) {
         uint64_t first = w->from;
         w->from = search->at_rest ? first + 1 : w->to;
         __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->expand_range(w, first, w->from);
         if (w->from < w->to) continue;
-        while (__atomic_load_n(&search->paused, __ATOMIC_RELAXED)) nanosleep(&(struct timespec){0, PAUSE_NANOSECONDS}, NULL);
+        while (__atomic_load_n(&search->paused, __ATOMIC_RELAXED))
+            nanosleep(&(struct timespec){0, PAUSE_NANOSECONDS}, NULL);
         poll_limits(search);
     }
     __atomic_load_n(&search->code, __ATOMIC_ACQUIRE)->flush(w);
@@ -241,7 +244,7 @@ void visit_states(const Search *search, void (*visit)(const uint64_t *state))
     for (size_t i = 0; i < search->witness_count; i++) visit(search->witnesses + i * search->kernel.state_words);
 }
 
-/* --- allocation ------------------------------------------------------------------------------------------------------ */
+/* --- allocation --------------------------------------------------------------------------------------------------- */
 
 static bool new_worker(Worker *w, Search *search)
 {
@@ -288,7 +291,8 @@ static bool new_search(Search *search, const Kernel *kernel, const Options *opti
     search->records = calloc(kernel->shape.findings, record_bytes(kernel->state_words));
     search->witnesses = calloc(MOST_WITNESSES + 1, kernel->state_words * sizeof *search->witnesses);
     search->samples = calloc(SAMPLES, (2 + kernel->state_words) * sizeof *search->samples);
-    if (!search->workers || !search->levels || !search->stop_on || !search->records || !search->witnesses || !search->samples)
+    if (!search->workers || !search->levels || !search->stop_on || !search->records || !search->witnesses
+        || !search->samples)
         return false;
     if (options->stop_on) memcpy(search->stop_on, options->stop_on, kernel->shape.findings);
     for (uint32_t f = 0; f < kernel->shape.findings; f++) {
@@ -327,7 +331,7 @@ void search_free(Search *search)
     free(search);
 }
 
-/* --- results ----------------------------------------------------------------------------------------------------------- */
+/* --- results ------------------------------------------------------------------------------------------------------ */
 
 bool search_adopt(Search *search, const Kernel *other)
 {
@@ -336,15 +340,9 @@ bool search_adopt(Search *search, const Kernel *other)
     return true;
 }
 
-void search_stop(Search *search)
-{
-    halt(search, STOPPED_INTERRUPTED);
-}
+void search_stop(Search *search) { halt(search, STOPPED_INTERRUPTED); }
 
-void search_pause(Search *search, bool paused)
-{
-    __atomic_store_n(&search->paused, paused, __ATOMIC_RELAXED);
-}
+void search_pause(Search *search, bool paused) { __atomic_store_n(&search->paused, paused, __ATOMIC_RELAXED); }
 
 void search_progress(const Search *search, Progress *progress)
 {
@@ -394,10 +392,7 @@ void search_finding(const Search *search, uint32_t finding, Finding *out)
     *out = (Finding){record->found, record->depth, record->action, record->is_step};
 }
 
-const uint64_t *search_samples(const Search *search)
-{
-    return search->samples;
-}
+const uint64_t *search_samples(const Search *search) { return search->samples; }
 
 bool search_has(const Search *search, const uint64_t *state)
 {
@@ -424,10 +419,7 @@ void search_witness(const Search *search, uint32_t finding, uint64_t *states)
     memcpy(states, record_at(search->records, finding, words)->words, 2 * words * sizeof *states);
 }
 
-void search_observe(Search *search, void (*before_level)(void))
-{
-    search->before_level = before_level;
-}
+void search_observe(Search *search, void (*before_level)(void)) { search->before_level = before_level; }
 
 void search_used_bits(const Search *search, uint64_t *used, uint64_t *state)
 {
@@ -446,7 +438,8 @@ bool search_choose_witness(Search *search, uint32_t finding, uint32_t number)
 {
     size_t words = search->kernel.state_words;
     if (number >= search->witness_count) return false;
-    memcpy(record_at(search->records, finding, words)->words, search->witnesses + number * words, words * sizeof(uint64_t));
+    memcpy(record_at(search->records, finding, words)->words, search->witnesses + number * words,
+           words * sizeof(uint64_t));
     return true;
 }
 

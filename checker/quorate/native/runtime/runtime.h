@@ -5,8 +5,8 @@
  *     cc -O2 -fPIC -c runtime.c
  *     cc -O3 -march=native -fPIC -shared -include generated.h breadth_first.c runtime.o -pthread -o model.so
  *
- * Each kernel exports its descriptor with the name `kernel`, which begins with a `Shape`. With -DHASH_COMPACT, it stores
- * 64-bit hashes of states instead of states.
+ * Each kernel exports its descriptor with the name `kernel`, which begins with a `Shape`. With -DHASH_COMPACT, it
+ * stores 64-bit hashes of states instead of states.
  */
 #ifndef RUNTIME_H
 #define RUNTIME_H
@@ -57,7 +57,7 @@ typedef struct {
 
 /* All functions are exported. Other threads can call `search_stop`, `search_progress` and `search_levels`. */
 Search *search_new(const Kernel *kernel, const Options *options); /* NULL: out of memory */
-Ending search_run(Search *search);                               /* once; blocks until the search ends */
+Ending search_run(Search *search);                                /* once; blocks until the search ends */
 void search_stop(Search *search);                                 /* from any thread or signal handler */
 void search_pause(Search *search, bool paused);                   /* from any thread; it cannot end in a pause */
 void search_progress(const Search *search, Progress *progress);
@@ -77,11 +77,12 @@ int64_t search_trace(Search *search, uint32_t finding, uint8_t *states, uint32_t
 /* Let `search_trace` lead to another witness of the finding with STOP_TARGET: the least MOST_WITNESSES states that show
  * it are numbered from 0. Returns false if there is no witness with this number. */
 bool search_choose_witness(Search *search, uint32_t finding, uint32_t number);
-/* For each level that was expanded, the state with the least hash. Levels that are SAMPLES apart share a row. A row has the
- * depth plus one, or 0 if it is empty, then the hash, then the words of the state. */
+/* For each level that was expanded, the state with the least hash. Levels that are SAMPLES apart share a row. A row has
+ * the depth plus one, or 0 if it is empty, then the hash, then the words of the state. */
 const uint64_t *search_samples(const Search *search);
 bool search_has(const Search *search, const uint64_t *state); /* after the search: whether it has stored the state */
-/* After the search: write the stored state with a number. Returns false if there is none, or only its hash is stored. */
+/* After the search: write the stored state with a number. Returns false if there is none, or only its hash is
+ * stored. */
 bool search_state(const Search *search, uint64_t number, uint64_t *state);
 /* Write the stored states from `first` to before `end`. They must be in complete levels, and not only hashes. */
 void search_states(const Search *search, uint64_t first, uint64_t end, uint64_t *states);

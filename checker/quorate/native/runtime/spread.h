@@ -1,7 +1,7 @@
 /* Counts the distinct values of parts of the stored states, in constant memory. Part of runtime.c; see spread.py.
  *
- * This is adaptive sampling: a sketch keeps the hashes whose lowest `level` bits are zero, and raises the level when it is
- * full. So there are about `count << level` values, and exactly that many at level 0.
+ * This is adaptive sampling: a sketch keeps the hashes whose lowest `level` bits are zero, and raises the level when it
+ * is full. So there are about `count << level` values, and exactly that many at level 0.
  */
 #ifndef SPREAD_H
 #define SPREAD_H
@@ -35,13 +35,10 @@ static void sketch_add(Sketch *sketch, Sketch *spare, uint64_t hash)
 }
 
 /* The hash of several words is the sum of these, so that one word can be exchanged. */
-static uint64_t word_hash(uint64_t word, uint64_t place)
-{
-    return mix(mix(word, 0), place);
-}
+static uint64_t word_hash(uint64_t word, uint64_t place) { return mix(mix(word, 0), place); }
 
-/* Add the states from `first` to `end`. `masks` has the bits of all variables, and then those of each part. After a spare
- * sketch, each part has one for its values and one for the rest of the state. `state` is room for one state. */
+/* Add the states from `first` to `end`. `masks` has the bits of all variables, and then those of each part. After a
+ * spare sketch, each part has one for its values and one for the rest of the state. `state` is room for one state. */
 void search_spread(const Search *search, uint64_t first, uint64_t end, const uint64_t *masks, uint32_t parts,
                    Sketch *sketches, uint64_t *state)
 {

@@ -15,12 +15,9 @@
 #define SPARE_ADDRESSES (UINT64_C(1) << 29)
 #define FIRST_SEGMENT_SLOTS (UINT64_C(1) << 12)
 
-/* --- memory ------------------------------------------------------------------------------------------------------ */
+/* --- memory ------------------------------------------------------------------------------------------------------- */
 
-static uint64_t round_up(uint64_t n, uint64_t unit)
-{
-    return (n + unit - 1) / unit * unit;
-}
+static uint64_t round_up(uint64_t n, uint64_t unit) { return (n + unit - 1) / unit * unit; }
 
 /* Reserve address space, which is initially zero. Use large pages if the system has them, but not at the beginning:
  * clearing one large page takes longer than many small searches. */
@@ -108,13 +105,10 @@ static uint64_t bytes_for(const Search *search, uint64_t slots, uint64_t entries
     return bytes;
 }
 
-/* --- the visited set --------------------------------------------------------------------------------------------- */
+/* --- the visited set ---------------------------------------------------------------------------------------------- */
 
 /* How many entries workers can still allocate after the request to meet, before all of them wait. */
-static uint64_t slack(const Search *search)
-{
-    return (uint64_t)search->options.threads * 2 * (BLOCK + BATCH);
-}
+static uint64_t slack(const Search *search) { return (uint64_t)search->options.threads * 2 * (BLOCK + BATCH); }
 
 /* The maximum number of entries with a table of this size. */
 static uint64_t room_with(const Search *search, uint64_t slots)
@@ -150,7 +144,8 @@ static bool reserve_all(Search *search, uint64_t slots)
     for (uint64_t *bytes = &search->options.max_bytes;; *bytes -= *bytes / 4) {
         Range spare = {0};
         bool fits = reserve(&spare, *bytes < SPARE_ADDRESSES + for_model ? *bytes : SPARE_ADDRESSES + for_model)
-                    && reserve_arena(search) && reserve_segments(search) && reserve_frontiers(search) && reserve_table(search, slots);
+                    && reserve_arena(search) && reserve_segments(search) && reserve_frontiers(search)
+                    && reserve_table(search, slots);
         release(&spare);
         if (fits) return true;
         release_all(search);
@@ -169,7 +164,7 @@ static bool enlarge_table(Search *search)
     return true;
 }
 
-/* --- segments ---------------------------------------------------------------------------------------------------- */
+/* --- segments ----------------------------------------------------------------------------------------------------- */
 
 /* The number of a segment. It is stored if it is new. If several threads store it at once, one copy remains unused. */
 bool share_segment(Search *search, const Segment *segment, uint32_t *number)
@@ -213,7 +208,7 @@ static bool enlarge_segments(Search *search)
     return true;
 }
 
-/* --- growth ------------------------------------------------------------------------------------------------------ */
+/* --- growth ------------------------------------------------------------------------------------------------------- */
 
 /* Called while all workers wait. */
 static void open_growth(Search *search)
@@ -318,7 +313,8 @@ void poll_limits(Search *search)
 {
     double most = search->options.max_seconds;
     if (most > 0 && now() - search->start > most) halt(search, STOPPED_TIME);
-    uint64_t states = search->options.max_states, unused = (uint64_t)search->options.threads * (BLOCK + 1); /* at most */
+    /* at most */
+    uint64_t states = search->options.max_states, unused = (uint64_t)search->options.threads * (BLOCK + 1);
     if (states && count_states(search) > states + unused) halt(search, STOPPED_STATES);
 }
 

@@ -32,7 +32,7 @@ typedef struct {
     Renaming to;
     Cell cells[MAX_CELLS]; /* with more than one possible order */
     uint32_t cell_count;
-    uint32_t rows[SORTS]; /* for a sort with a listed group: the row in use, */
+    uint32_t rows[SORTS];               /* for a sort with a listed group: the row in use, */
     uint8_t least[SORTS][MAX_ELEMENTS]; /* and the order of colours that each row to try must produce */
 } Arrangement;
 
@@ -85,7 +85,8 @@ static inline void refine(PartMemo *memo, const State *s, Colours *colours, Orde
     for (uint32_t before = 0; cells > before && cells < elements;) {
         before = cells;
         cells = 0;
-        for (uint32_t sort = 0; sort < USED_SORTS; sort++) cells += split_by_keys(memo, s, colours, sort, &orders[sort]);
+        for (uint32_t sort = 0; sort < USED_SORTS; sort++)
+            cells += split_by_keys(memo, s, colours, sort, &orders[sort]);
     }
 }
 
@@ -144,8 +145,8 @@ static inline void place(const Cell *cell, Renaming *to)
 }
 
 /* Put the elements of a sort in order, and group them into cells by colour. The sort must allow all permutations. */
-static inline void
-start_cells(PartMemo *memo, const State *s, const Colours *colours, uint32_t sort, const uint8_t *at, Arrangement *a)
+static inline void start_cells(PartMemo *memo, const State *s, const Colours *colours, uint32_t sort, const uint8_t *at,
+                               Arrangement *a)
 {
     const uint8_t *colour = colours->of[sort];
     for (uint32_t i = 0, end; i < sort_sizes[sort]; i = end) {
@@ -264,12 +265,10 @@ static __attribute__((noinline)) void least_image(PartMemo *memo, const State *s
 }
 
 /* `used`, unless it is NULL, receives a renaming that leads to the canonical state. */
-static inline void canonical_by(const State *s, State *least, Renaming *used)
-{
-    least_image(NULL, s, least, used);
-}
+static inline void canonical_by(const State *s, State *least, Renaming *used) { least_image(NULL, s, least, used); }
 
-/* The renaming that `least_image` uses if the first keys all differ, as they do in most states. False if they do not. */
+/* The renaming that `least_image` uses if the first keys all differ, as they do in most states. False if they do
+ * not. */
 HOT bool order_at_once(PartMemo *memo, const State *s, Renaming *to)
 {
     for (uint32_t sort = 0; sort < USED_SORTS; sort++) {
@@ -302,9 +301,6 @@ static __attribute__((noinline, unused)) void canonical(PartMemo *memo, const St
 }
 
 /* The canonical form of a packed state, for library.py. */
-void model_canonical(const State *s, State *least)
-{
-    canonical_by(s, least, NULL);
-}
+void model_canonical(const State *s, State *least) { canonical_by(s, least, NULL); }
 
 #endif

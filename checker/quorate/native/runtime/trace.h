@@ -39,7 +39,8 @@ static uint64_t link_parent(const Search *search, uint64_t index)
 /* Find the least state of the level before that matches the link of `state` and has a step to it. */
 static bool step_back(Search *search, Worker *w, uint32_t depth, const uint64_t *state, uint64_t *before)
 {
-    uint64_t hash = search->kernel.hash_state(state), index = find_entry(search, hash, state), end = search->levels[depth];
+    uint64_t hash = search->kernel.hash_state(state), index = find_entry(search, hash, state),
+             end = search->levels[depth];
     uint64_t other[search->kernel.state_words], reached[search->kernel.state_words];
     Pursuit pursuit = {.hash = hash, .target = state, .best = reached};
     bool any = false;

@@ -10,21 +10,12 @@
 
 #define SHARED static inline UNUSED /* too long to be compiled again for each call */
 
-HOT uint64_t low_mask(unsigned width)
-{
-    return width >= 64 ? ~UINT64_C(0) : (UINT64_C(1) << width) - 1;
-}
+HOT uint64_t low_mask(unsigned width) { return width >= 64 ? ~UINT64_C(0) : (UINT64_C(1) << width) - 1; }
 
 /* Division that rounds down, unlike that of C. The divisor is positive. */
-HOT int64_t quotient(int64_t a, int64_t b)
-{
-    return a / b - (a % b < 0);
-}
+HOT int64_t quotient(int64_t a, int64_t b) { return a / b - (a % b < 0); }
 
-HOT int64_t modulo(int64_t a, int64_t b)
-{
-    return a % b + (a % b < 0 ? b : 0);
-}
+HOT int64_t modulo(int64_t a, int64_t b) { return a % b + (a % b < 0 ? b : 0); }
 
 /* Read up to 64 bits. */
 HOT uint64_t load(const uint64_t *w, unsigned at, unsigned width)
@@ -51,25 +42,20 @@ HOT void store_in_word(uint64_t *word, unsigned at, unsigned width, uint64_t val
     *word = (*word & ~(low_mask(width) << at % 64)) | value << at % 64;
 }
 
-HOT bool has_bit(const uint64_t *w, unsigned at)
-{
-    return w[at / 64] >> (at % 64) & 1;
-}
+HOT bool has_bit(const uint64_t *w, unsigned at) { return w[at / 64] >> (at % 64) & 1; }
 
-HOT void put_bit(uint64_t *w, unsigned at)
-{
-    w[at / 64] |= UINT64_C(1) << (at % 64);
-}
+HOT void put_bit(uint64_t *w, unsigned at) { w[at / 64] |= UINT64_C(1) << (at % 64); }
 
 /* for (each piece of at most 64 bits of a row): its offset and its width */
 #define FOR_EACH_PIECE(offset, piece, width) \
-    for (unsigned offset = 0, piece; offset < (width) && (piece = (width) - offset < 64 ? (width) - offset : 64, 1); offset += 64)
+    for (unsigned offset = 0, piece; offset < (width) && (piece = (width) - offset < 64 ? (width) - offset : 64, 1); \
+         offset += 64)
 
 /* for (each bit i set in a row) */
 #define FOR_EACH_BIT_IN_ROW(i, w, at, width) \
     FOR_EACH_PIECE(i##_offset, i##_piece, width) \
-    for (uint64_t i##_rest = load(w, (at) + i##_offset, i##_piece), i; \
-         i##_rest && (i = i##_offset + (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
+        for (uint64_t i##_rest = load(w, (at) + i##_offset, i##_piece), i; \
+             i##_rest && (i = i##_offset + (uint64_t)__builtin_ctzll(i##_rest), 1); i##_rest &= i##_rest - 1)
 
 SHARED void copy_long_row(uint64_t *to, unsigned at, const uint64_t *from, unsigned start, unsigned width)
 {
@@ -102,13 +88,15 @@ HOT void clear_row(uint64_t *w, unsigned at, unsigned width)
 
 HOT bool same_row(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
 {
-    FOR_EACH_PIECE(i, n, width) if (load(a, at + i, n) != load(b, start + i, n)) return false;
+    FOR_EACH_PIECE(i, n, width)
+        if (load(a, at + i, n) != load(b, start + i, n)) return false;
     return true;
 }
 
 HOT bool any_bit(const uint64_t *w, unsigned at, unsigned width)
 {
-    FOR_EACH_PIECE(i, n, width) if (load(w, at + i, n)) return true;
+    FOR_EACH_PIECE(i, n, width)
+        if (load(w, at + i, n)) return true;
     return false;
 }
 
@@ -129,7 +117,8 @@ SHARED uint64_t hash_row(const uint64_t *w, unsigned at, unsigned width)
 /* Operations on bit sets: whether a is a subset of b, then union, intersection and difference of `to` and a. */
 HOT bool inside_row(const uint64_t *a, unsigned at, const uint64_t *b, unsigned start, unsigned width)
 {
-    FOR_EACH_PIECE(i, n, width) if (load(a, at + i, n) & ~load(b, start + i, n)) return false;
+    FOR_EACH_PIECE(i, n, width)
+        if (load(a, at + i, n) & ~load(b, start + i, n)) return false;
     return true;
 }
 
@@ -159,7 +148,7 @@ HOT int compare_rows(const uint64_t *a, unsigned at, const uint64_t *b, unsigned
     return 0;
 }
 
-/* --- lists: the length in `head` bits, then items of `width` bits each; unused bits are zero ------------- */
+/* --- lists: the length in `head` bits, then items of `width` bits each; unused bits are zero ---------------------- */
 
 SHARED unsigned word_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, uint64_t item)
 {
@@ -174,7 +163,8 @@ SHARED unsigned word_seek(const uint64_t *w, unsigned at, unsigned head, unsigne
     return low;
 }
 
-SHARED unsigned row_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+SHARED unsigned row_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item,
+                         unsigned start)
 {
     unsigned low = 0, high = (unsigned)load(w, at, head);
     while (low < high) {
@@ -188,9 +178,11 @@ SHARED unsigned row_seek(const uint64_t *w, unsigned at, unsigned head, unsigned
 }
 
 /* The first position in a sorted list whose item is not less than the given one. */
-HOT unsigned list_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+HOT unsigned list_seek(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item,
+                       unsigned start)
 {
-    return width <= 64 ? word_seek(w, at, head, width, load(item, start, width)) : row_seek(w, at, head, width, item, start);
+    return width <= 64 ? word_seek(w, at, head, width, load(item, start, width))
+                       : row_seek(w, at, head, width, item, start);
 }
 
 HOT bool list_at(const uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned position, const uint64_t *item,
@@ -199,7 +191,8 @@ HOT bool list_at(const uint64_t *w, unsigned at, unsigned head, unsigned width, 
     return position < load(w, at, head) && same_row(w, at + head + position * width, item, start, width);
 }
 
-SHARED bool list_has(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item, unsigned start)
+SHARED bool list_has(const uint64_t *w, unsigned at, unsigned head, unsigned width, const uint64_t *item,
+                     unsigned start)
 {
     return list_at(w, at, head, width, list_seek(w, at, head, width, item, start), item, start);
 }
@@ -254,21 +247,21 @@ SHARED bool row_put(uint64_t *w, unsigned at, unsigned head, unsigned width, uns
 
 /* Add an item to a set (unless it is there), to a bag, or to the end of a queue; false if the list is full.
  * Most sets are built in order, so their end is tried first. */
-HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity,
-                 const uint64_t *item, unsigned start)
+HOT bool set_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item,
+                 unsigned start)
 {
     return width <= 64 ? word_put(w, at, head, width, capacity, load(item, start, width))
                        : row_put(w, at, head, width, capacity, item, start);
 }
 
-HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity,
-                 const uint64_t *item, unsigned start)
+HOT bool bag_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item,
+                 unsigned start)
 {
     return list_insert(w, at, head, width, capacity, list_seek(w, at, head, width, item, start), item, start);
 }
 
-HOT bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity,
-                   const uint64_t *item, unsigned start)
+HOT bool queue_put(uint64_t *w, unsigned at, unsigned head, unsigned width, unsigned capacity, const uint64_t *item,
+                   unsigned start)
 {
     return list_insert(w, at, head, width, capacity, (unsigned)load(w, at, head), item, start);
 }

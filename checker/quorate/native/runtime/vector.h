@@ -11,7 +11,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define VECTOR(T) struct { T *items; size_t count, capacity; }
+#define VECTOR(T) \
+    struct { \
+        T *items; \
+        size_t count, capacity; \
+    }
 
 #define RESERVE(owner, vector, more) \
     do { \

@@ -9,7 +9,7 @@
 #include "search.h"
 #include "symmetry.h"
 
-/* --- entries and links ---------------------------------------------------------------------------------------- */
+/* --- entries and links -------------------------------------------------------------------------------------------- */
 
 #ifdef HASH_COMPACT
 typedef uint64_t Link;
@@ -49,32 +49,20 @@ typedef struct {
 #endif
 } Candidate;
 
-HOT uint64_t parent_bits_of(uint64_t hash)
-{
-    return (hash << 8) >> (64 - PARENT_BITS);
-}
+HOT uint64_t parent_bits_of(uint64_t hash) { return (hash << 8) >> (64 - PARENT_BITS); }
 
 HOT Link link_of(uint32_t action, uint64_t parent)
 {
     return (Link)(action + 1) << PARENT_BITS | (Link)parent_bits_of(parent);
 }
 
-HOT uint32_t action_of(Link link)
-{
-    return (uint32_t)(link >> PARENT_BITS) - 1;
-}
+HOT uint32_t action_of(Link link) { return (uint32_t)(link >> PARENT_BITS) - 1; }
 
-HOT char *entry_at(const Search *search, uint64_t index)
-{
-    return search->arena + index * ENTRY_BYTES;
-}
+HOT char *entry_at(const Search *search, uint64_t index) { return search->arena + index * ENTRY_BYTES; }
 
-HOT Link *link_at(const Search *search, uint64_t index)
-{
-    return (Link *)(void *)entry_at(search, index);
-}
+HOT Link *link_at(const Search *search, uint64_t index) { return (Link *)(void *)entry_at(search, index); }
 
-/* --- hashing --------------------------------------------------------------------------------------------------- */
+/* --- hashing ------------------------------------------------------------------------------------------------------ */
 
 /* Multiply and fold, as in Wang Yi's wyhash: one multiplication for two words, and a final one. */
 HOT uint64_t hash_of(const State *s)
@@ -158,7 +146,7 @@ static inline uint64_t hash_of_entry(const Search *search, const char *entry)
 #endif
 }
 
-/* --- lookup and storage -------------------------------------------------------------------------------------------- */
+/* --- lookup and storage ------------------------------------------------------------------------------------------- */
 
 HOT bool same_state(const Search *search, const char *entry, const Candidate *c)
 {
@@ -303,7 +291,7 @@ static inline void approach_segments(const Search *search, const Candidate *batc
 }
 #endif
 
-/* --- batches ------------------------------------------------------------------------------------------------------- */
+/* --- batches ------------------------------------------------------------------------------------------------------ */
 
 /* Hash the state of a candidate, and prefetch its slot. */
 HOT void locate(const Search *search, Candidate *c)
@@ -394,7 +382,7 @@ HOT bool next_state(Worker *w, uint64_t index, uint64_t end, State *s)
     return true;
 }
 
-/* --- the descriptor ------------------------------------------------------------------------------------------------ */
+/* --- the descriptor ----------------------------------------------------------------------------------------------- */
 
 static uint64_t hash_words(const uint64_t *state)
 {

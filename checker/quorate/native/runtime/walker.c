@@ -3,8 +3,8 @@
  * Each step gets a random rank before its state is computed, and is skipped if an earlier one had a lower rank. So of n
  * steps, about log n are computed.
  *
- * If a list is full while a state is computed, that step is dropped. If it is full in a guard, the remaining steps of the
- * action are dropped too, because they may share the value.
+ * If a list is full while a state is computed, that step is dropped. If it is full in a guard, the remaining steps of
+ * the action are dropped too, because they may share the value.
  */
 #include "model.h"
 #include "walker.h"
@@ -74,7 +74,8 @@ static inline void cut(Worker *w, uint32_t bound)
     w->cuts |= UINT64_C(1) << bound;
     if ((uint64_t)LAST_NODES >> bound & 1) w->alive = alive;
 #ifdef FAIRNESS
-    else if (w->choice == EACH && w->group && w->visit_cut) w->visit_cut(w);
+    else if (w->choice == EACH && w->group && w->visit_cut)
+        w->visit_cut(w);
 #endif
 }
 
@@ -94,7 +95,8 @@ static inline void found(Worker *w, uint32_t finding, const State *s UNUSED)
     w->hits[w->hit_count++] = finding;
 }
 
-static inline void found_step(Worker *w, uint32_t finding, const State *s, uint32_t action UNUSED, const State *next UNUSED)
+static inline void found_step(Worker *w, uint32_t finding, const State *s, uint32_t action UNUSED,
+                              const State *next UNUSED)
 {
     found(w, finding, s);
 }

@@ -49,7 +49,8 @@ struct Worker {
     uint64_t rank, least;
     bool building, full, spoiled;
 
-    /* Only for a model with fairness: the last call of `fair`, and what `EACH` calls if a bound disables a fair step. */
+    /* Only for a model with fairness: the last call of `fair`, and what `EACH` calls if a bound disables a fair
+     * step. */
     uint64_t group;
     uint32_t leader;
     void (*visit_cut)(Worker *);
@@ -70,9 +71,6 @@ HOT uint64_t scrambled(uint64_t x)
     return folded(x ^ x >> 31 ^ UINT64_C(0x2d358dccaa6c78a5), UINT64_C(0x8bb84b93962eacc9) ^ x);
 }
 
-HOT uint64_t draw(Worker *w)
-{
-    return scrambled(w->random += UINT64_C(0x9e3779b97f4a7c15));
-}
+HOT uint64_t draw(Worker *w) { return scrambled(w->random += UINT64_C(0x9e3779b97f4a7c15)); }
 
 #endif

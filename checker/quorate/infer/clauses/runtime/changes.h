@@ -31,13 +31,15 @@ static Cell random_value(const Block *block, int32_t domain, uint64_t random)
 void mutate(const Circuit *circuit, Block *block, uint64_t seed)
 {
     for (int32_t lane = 0; lane < block->count && circuit->table_count; lane++)
-        for (int32_t changes = 1 << lane % MUTATION_LEVELS, tries = TRIES_PER_CHANGE * changes; changes && tries; tries--) {
+        for (int32_t changes = 1 << lane % MUTATION_LEVELS, tries = TRIES_PER_CHANGE * changes; changes && tries;
+             tries--) {
             size_t t = mix(seed++, 0) % (size_t)circuit->table_count, entries = entries_of(circuit, block, t);
             int32_t domain = circuit->tables[t].values;
             if (!can_change(circuit, block, t, OF_VARIABLE)) continue;
             if (mix(seed, 1) % CLEAR_ONE_IN)
                 *cell_of(block, t, mix(seed, 2) % entries, lane) = random_value(block, domain, mix(seed, 3));
-            else for (size_t k = 0; k < entries; k++) *cell_of(block, t, k, lane) = random_value(block, domain, 0);
+            else
+                for (size_t k = 0; k < entries; k++) *cell_of(block, t, k, lane) = random_value(block, domain, 0);
             changes--;
         }
 }
@@ -52,15 +54,17 @@ typedef struct {
 #define TABLE_STRIDE 7919 /* a prime, so that its multiples visit each table once */
 
 /* Make a state a variant of another: try to give each cell another value, in random order, as far as the
- * conditions and `work` allow. The value is the least one with the odds `clear_odds` to 4, and otherwise a random one. */
-void vary(const Circuit *circuit, Block *block, int32_t lane, int32_t parent,
-          const Conditions *conditions, uint64_t seed, uint64_t clear_odds, uint64_t work)
+ * conditions and `work` allow. The value is the least one with the odds `clear_odds` to 4, and otherwise a random
+ * one. */
+void vary(const Circuit *circuit, Block *block, int32_t lane, int32_t parent, const Conditions *conditions,
+          uint64_t seed, uint64_t clear_odds, uint64_t work)
 {
     Evaluation e = {.circuit = circuit, .block = block, .lane = lane};
     free(block->loops), block->loops = NULL;
     size_t tables = (size_t)circuit->table_count;
     for (size_t t = 0; t < tables; t++)
-        for (size_t k = 0; k < entries_of(circuit, block, t); k++) *cell_of(block, t, k, lane) = *cell_of(block, t, k, parent);
+        for (size_t k = 0; k < entries_of(circuit, block, t); k++)
+            *cell_of(block, t, k, lane) = *cell_of(block, t, k, parent);
     int32_t failed = 0; /* the condition that failed last is likely to fail again */
     for (size_t i = 0, first = mix(seed, 0); i < tables; i++) {
         size_t t = (first % tables + i * TABLE_STRIDE) % tables, entries = entries_of(circuit, block, t);
@@ -131,12 +135,17 @@ bool settle(const Circuit *circuit, Block *block, const int32_t *negations, int3
         int64_t next = *cell == old ? now : conflicts(&e, negations, count);
         /* Each further conflict halves the odds this many times. */
         int inverse_temperature = 1 + (int)(seed / (TRIES_PER_CELL * cells) % TEMPERATURES);
-        if (inverse_temperature * (next - now) <= __builtin_ctzll(mix(seed, 3) | UINT64_C(1) << 63)) now = next;
-        else *cell = old;
+        if (inverse_temperature * (next - now) <= __builtin_ctzll(mix(seed, 3) | UINT64_C(1) << 63))
+            now = next;
+        else
+            *cell = old;
     }
     return !now;
 }
 
-int32_t cell_value(Block *block, int32_t table, int32_t entry) { return *cell_of(block, (size_t)table, (size_t)entry, 0); }
+int32_t cell_value(Block *block, int32_t table, int32_t entry)
+{
+    return *cell_of(block, (size_t)table, (size_t)entry, 0);
+}
 
 #endif

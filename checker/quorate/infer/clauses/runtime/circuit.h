@@ -13,7 +13,7 @@
 
 #define LANES 256 /* states of a block */
 #define LANE_WORDS (LANES / 64)
-#define MOST_KEYS 6     /* of a table */
+#define MOST_KEYS 6       /* of a table */
 #define MOST_REGISTERS 64 /* the holes of an atom, then the variables of its quantifiers */
 #define LOOP_SLOTS 512    /* of the cache of a block */
 #define EACH_LANE for (int i = 0; i < LANES; i++)
@@ -22,8 +22,25 @@ typedef int8_t Cell;
 
 /* See `Gate` in gates.py. */
 enum {
-    CONSTANT, REGISTER, ELEMENTS, LEAST, LOAD, KEY, NOT, AND, EQUAL, LESS, ADD, SUBTRACT, MULTIPLY, QUOTIENT, BIT, SELECT,
-    SOME, SUM, GREATEST
+    CONSTANT,
+    REGISTER,
+    ELEMENTS,
+    LEAST,
+    LOAD,
+    KEY,
+    NOT,
+    AND,
+    EQUAL,
+    LESS,
+    ADD,
+    SUBTRACT,
+    MULTIPLY,
+    QUOTIENT,
+    BIT,
+    SELECT,
+    SOME,
+    SUM,
+    GREATEST
 };
 
 typedef struct {
@@ -180,9 +197,12 @@ static const Cell *loop(Evaluation *e, const Gate *g, Cell *out)
     for (int32_t k = 0; k < e->block->size[g->b]; k++) {
         Cell element = (Cell)(e->registers[g->a] = e->block->low[g->b] + k);
         const Cell *body = values(e, g->c, buffer);
-        if (g->operation == SOME) lanes_or_and(out, body, body);
-        else if (g->operation == SUM) lanes_add_to(out, body);
-        else lanes_set_to(out, body, &element);
+        if (g->operation == SOME)
+            lanes_or_and(out, body, body);
+        else if (g->operation == SUM)
+            lanes_add_to(out, body);
+        else
+            lanes_set_to(out, body, &element);
     }
     e->registers[g->a] = outer;
     return out;
@@ -281,8 +301,10 @@ void gate_values(const Circuit *circuit, const Block *block, int32_t gate, int32
     Evaluation e = {.circuit = circuit, .block = block};
     for (int32_t i = 0; i < holes; i++)
         if (block->size[domains[i]]) e.registers[i] = block->low[domains[i]] + picks[i] % block->size[domains[i]];
-    if (block->stride == 1) *out = (Cell)value_in_lane(&e, gate);
-    else memmove(out, values(&e, gate, out), LANES);
+    if (block->stride == 1)
+        *out = (Cell)value_in_lane(&e, gate);
+    else
+        memmove(out, values(&e, gate, out), LANES);
 }
 
 #endif

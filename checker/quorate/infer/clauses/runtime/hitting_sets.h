@@ -1,8 +1,8 @@
 /* The cheapest empty cubes that a given state satisfies, as minimal hitting sets.
  *
- * Such a cube is a subset of a row of that state, and has a literal that is false in each row of the samples. The search
- * branches on the literals that are false in the nearest known row that satisfies the cube so far. If no known row does,
- * the samples are searched for one. So only few of their rows are ever computed.
+ * Such a cube is a subset of a row of that state, and has a literal that is false in each row of the samples. The
+ * search branches on the literals that are false in the nearest known row that satisfies the cube so far. If no known
+ * row does, the samples are searched for one. So only few of their rows are ever computed.
  *
  * This is an implicit hitting set problem (Moreno-Centeno and Karp, 2013). The branching follows MMCS (Murakami and
  * Uno, 2014), but a bound on the cost prunes it, and a cube is tested for minimality only when it is complete.
@@ -41,9 +41,10 @@ typedef struct {
     uint8_t cost, sign;
 } Fact;
 
-/* The first lane of `state` is the state to exclude, and up to 63 others are its variants. A literal costs its cost, the
- * extra cost of its family, and `unstable` for each variant in which it is false for the same choice of the variables. A
- * cube costs the sum of these, and `penalty` for each of the `others` that does not satisfy it for any choice. */
+/* The first lane of `state` is the state to exclude, and up to 63 others are its variants. A literal costs its cost,
+ * the extra cost of its family, and `unstable` for each variant in which it is false for the same choice of the
+ * variables. A cube costs the sum of these, and `penalty` for each of the `others` that does not satisfy it for any
+ * choice. */
 typedef struct {
     const Block *state, *others[MOST_OTHERS];
     const uint8_t *extra_costs;
@@ -55,10 +56,10 @@ typedef struct {
 
 /* What is known about one template for one query. It is kept from one bound to the next. */
 typedef struct {
-    int32_t *places;   /* for each literal: 0, or 1 + its place in `truths` */
-    uint64_t *truths;  /* for some literals: a bit for each choice of the variables in each of the other states */
+    int32_t *places;  /* for each literal: 0, or 1 + its place in `truths` */
+    uint64_t *truths; /* for some literals: a bit for each choice of the variables in each of the other states */
     int32_t truth_count;
-    int32_t cut;       /* the last search left out a cube because of its cost */
+    int32_t cut; /* the last search left out a cube because of its cost */
 } Progress;
 
 typedef struct {
@@ -80,7 +81,7 @@ static bool is_over(const Search *s)
            || s->query->result_count == s->query->result_capacity;
 }
 
-/* --- other states -------------------------------------------------------------------------------------------------- */
+/* --- other states ------------------------------------------------------------------------------------------------- */
 
 static size_t choices_in(const Template *t, const Block *block)
 {
@@ -103,7 +104,8 @@ static void fill_truth(Search *s, int32_t literal, const Block *other, uint64_t 
     memset(known, -1, (size_t)own);
     size_t count = choices_in(t, other);
     for (size_t k = 0; k < count; k++) {
-        if (known[place] < 0) known[place] = (int8_t)value_in_lane(&e, bind(s->samples, &e, atom, choice)->literal[literal % 2]);
+        if (known[place] < 0)
+            known[place] = (int8_t)value_in_lane(&e, bind(s->samples, &e, atom, choice)->literal[literal % 2]);
         truth[k / 64] |= (uint64_t)known[place] << k % 64;
         for (int32_t v = 0; v < t->variables; v++) {
             place += weight[v];
@@ -120,14 +122,17 @@ static const uint64_t *truth_of(Search *s, int32_t literal)
 {
     Progress *p = s->progress;
     size_t words = s->first_word[s->query->other_count];
-    if (!p->places && !(p->places = calloc(2 * (size_t)s->template->listed, sizeof *p->places))) s->samples->failed = true;
+    if (!p->places && !(p->places = calloc(2 * (size_t)s->template->listed, sizeof *p->places)))
+        s->samples->failed = true;
     if (s->samples->failed) return NULL;
     if (!p->places[literal]) {
-        if (p->truth_count % 64 == 0) p->truths = resized(s->samples, p->truths, (size_t)(p->truth_count + 64) * words * 8);
+        if (p->truth_count % 64 == 0)
+            p->truths = resized(s->samples, p->truths, (size_t)(p->truth_count + 64) * words * 8);
         if (s->samples->failed) return NULL;
         uint64_t *truth = memset(p->truths + (size_t)p->truth_count * words, 0, words * 8);
         for (int32_t o = 0; o < s->query->other_count; o++)
-            if (s->first_word[o] < s->first_word[o + 1]) fill_truth(s, literal, s->query->others[o], truth + s->first_word[o]);
+            if (s->first_word[o] < s->first_word[o + 1])
+                fill_truth(s, literal, s->query->others[o], truth + s->first_word[o]);
         p->places[literal] = ++p->truth_count;
     }
     return p->truths + (size_t)(p->places[literal] - 1) * words;
@@ -140,14 +145,15 @@ static int32_t added_cost(Search *s, int32_t literal, const uint64_t *before, ui
     const uint64_t *truth = s->first_word[s->query->other_count] ? truth_of(s, literal) : NULL;
     for (int32_t o = 0; truth && o < s->query->other_count; o++) {
         uint64_t was = 0, is = 0;
-        for (size_t w = s->first_word[o]; w < s->first_word[o + 1]; w++) was |= before[w], is |= after[w] = before[w] & truth[w];
+        for (size_t w = s->first_word[o]; w < s->first_word[o + 1]; w++)
+            was |= before[w], is |= after[w] = before[w] & truth[w];
         if (was && !is) cost += s->query->penalty;
     }
     s->samples->work += 1 + s->first_word[s->query->other_count] / 8;
     return cost;
 }
 
-/* --- the search ---------------------------------------------------------------------------------------------------- */
+/* --- the search --------------------------------------------------------------------------------------------------- */
 
 static void report_if_minimal(Search *s, int32_t cost)
 {
@@ -193,7 +199,8 @@ static bool is_refuted(const Template *t, const uint64_t *witnesses, size_t word
 /* Report the empty cubes that extend the current one by literals of `permitted`, for a cost of at most `left`.
  * `used` has a bit for each variable in the cube, and `needless` for each that it does not need yet (see `Atom`).
  * `in_others` has the choices in the other states that satisfy the cube. */
-static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, const uint64_t *permitted, const uint64_t *in_others)
+static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, const uint64_t *permitted,
+                   const uint64_t *in_others)
 {
     Template *t = s->template;
     Cube *cube = &s->cube;
@@ -204,11 +211,14 @@ static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, co
     for (size_t i = 0; i < words; i++) allowed[i] = permitted[i] & s->within[left][i];
     bool deeper = cube->count + 1 < MOST_LITERALS;
     nearest_difference(s, witnesses, allowed, words,
-                       !deeper || left < SHALLOW_BELOW ? SHALLOW_ROWS : left < MEDIUM_BELOW ? MEDIUM_ROWS : KNOWN_ROWS,
+                       !deeper || left < SHALLOW_BELOW ? SHALLOW_ROWS
+                       : left < MEDIUM_BELOW           ? MEDIUM_ROWS
+                                                       : KNOWN_ROWS,
                        branches);
     s->samples->work += CUBE_WORK;
     int32_t here = cube->count++;
-    for (int pass = 0; pass < 1 + deeper; pass++) /* literals that complete the cube come first, to keep them out of the others */
+    /* literals that complete the cube come first, to keep them out of the others */
+    for (int pass = 0; pass < 1 + deeper; pass++)
         for (size_t i = 0; i < words; i++)
             FOR_EACH_BIT(bit, branches[i] & allowed[i]) {
                 int32_t literal = cube->literal[here] = (int32_t)(64 * i + bit);
@@ -219,10 +229,14 @@ static void extend(Search *s, int32_t left, uint32_t used, uint32_t needless, co
                 if (last && deeper) s->progress->cut = true;
                 if (is_over(s) || (pass ? last : (last && rest) || is_refuted(t, witnesses, known, literal))) continue;
                 int32_t cost = added_cost(s, literal, in_others, after);
-                if (cost + (pass ? s->cheapest : 0) > left) s->progress->cut = true;
-                else if (pass) extend(s, left - cost, used | atom->uses, rest, allowed, after);
-                else if (!is_empty(s->samples, t, cube)) continue;
-                else if (!rest) report_if_minimal(s, s->bound - left + cost);
+                if (cost + (pass ? s->cheapest : 0) > left)
+                    s->progress->cut = true;
+                else if (pass)
+                    extend(s, left - cost, used | atom->uses, rest, allowed, after);
+                else if (!is_empty(s->samples, t, cube))
+                    continue;
+                else if (!rest)
+                    report_if_minimal(s, s->bound - left + cost);
                 allowed[i] &= ~(UINT64_C(1) << bit);
             }
     cube->count--;
@@ -289,13 +303,15 @@ static int32_t sort_literals(Search *s, const int32_t *choice)
     return atoms;
 }
 
-/* Search the rows in which the variables of each domain ascend. Others give the same cubes, or those of fewer variables. */
+/* Search the rows in which the variables of each domain ascend. Others give the same cubes, or those of fewer
+ * variables. */
 static void search_rows(Search *s, int32_t *choice, int32_t v)
 {
     Template *t = s->template;
     if (v < t->variables) {
         choice[v] = v && t->domain[v - 1] == t->domain[v] ? choice[v - 1] + 1 : 0;
-        for (; choice[v] < s->query->state->filled[t->domain[v]] && !is_over(s); choice[v]++) search_rows(s, choice, v + 1);
+        for (; choice[v] < s->query->state->filled[t->domain[v]] && !is_over(s); choice[v]++)
+            search_rows(s, choice, v + 1);
         return;
     }
     if (!has_atoms(s->samples, t)) return;
@@ -307,8 +323,8 @@ static void search_rows(Search *s, int32_t *choice, int32_t v)
     extend(s, s->bound, 0, (1u << t->variables) - 1, s->within[s->bound], everywhere);
 }
 
-/* Add to the results the minimal empty cubes that the state satisfies, that need all variables of the template, and cost at
- * most `bound`, which is less than MOST_COST. */
+/* Add to the results the minimal empty cubes that the state satisfies, that need all variables of the template, and
+ * cost at most `bound`, which is less than MOST_COST. */
 void search(Samples *samples, Template *t, Query *query, Progress *p, int32_t bound)
 {
     Search *s = resized(samples, NULL, sizeof *s);

@@ -1,8 +1,8 @@
 /* Templates, and the test of cubes in the sampled states.
  *
- * A template is a list of variables. Its atoms are the families with a variable in each hole. Literal 2a says that atom a
- * is defined and false, and 2a + 1 that it is defined and true. A cube is a conjunction of literals. If no sampled state
- * satisfies it for any choice of the variables, it is empty, and its negation is a candidate clause.
+ * A template is a list of variables. Its atoms are the families with a variable in each hole. Literal 2a says that atom
+ * a is defined and false, and 2a + 1 that it is defined and true. A cube is a conjunction of literals. If no sampled
+ * state satisfies it for any choice of the variables, it is empty, and its negation is a candidate clause.
  */
 #ifndef TEMPLATES_H
 #define TEMPLATES_H
@@ -16,8 +16,8 @@
 #define ROW_WORDS (2 * MOST_ATOMS / 64)
 #define KNOWN_ROWS 1024 /* more refute more cubes without the samples, but make each test slower */
 #define KNOWN_WORDS (KNOWN_ROWS / 64)
-#define ATOM_WORK 24    /* an estimate of the fixed work to evaluate an atom in a block */
-#define MEMO_SLOTS (1 << 19) /* of a cache for the truth of atoms, which all templates share */
+#define ATOM_WORK 24                /* an estimate of the fixed work to evaluate an atom in a block */
+#define MEMO_SLOTS (1 << 19)        /* of a cache for the truth of atoms, which all templates share */
 #define KNOWN_EMPTY_SLOTS (1 << 16) /* of a cache; a cube that it has lost is tested again */
 
 /* See `Twins` in atoms.py. */
@@ -31,7 +31,8 @@ typedef struct {
     int32_t holes, domain[MOST_HOLES];
 } Family;
 
-/* A variable that is only compared once says nothing. So an atom `needs` those that it `uses` in another way, or twice. */
+/* A variable that is only compared once says nothing. So an atom `needs` those that it `uses` in another way, or
+ * twice. */
 typedef struct {
     int32_t family;
     uint8_t variable[MOST_HOLES], uses, needs;
@@ -70,10 +71,10 @@ typedef struct {
     const Family *families;
     Block *const *blocks;
     int32_t family_count, block_count; /* the search reads only these blocks; `refuting_block` can read more */
-    uint64_t work;  /* grows by about 1 for each 10 ns */
-    int32_t failed; /* there was no memory */
-    int32_t last_refuting;  /* the block that last had a witness */
-    int32_t numbered;       /* the blocks that have a `number` */
+    uint64_t work;                     /* grows by about 1 for each 10 ns */
+    int32_t failed;                    /* there was no memory */
+    int32_t last_refuting;             /* the block that last had a witness */
+    int32_t numbered;                  /* the blocks that have a `number` */
     KnownEmpty *known_empty;
     Memo *memo;
 } Samples;
@@ -91,7 +92,7 @@ static void charge(Samples *s, Evaluation *e)
     e->work = 0;
 }
 
-/* --- atoms --------------------------------------------------------------------------------------------------------- */
+/* --- atoms -------------------------------------------------------------------------------------------------------- */
 
 static int32_t least_cost(const Family *f) { return f->cost[0] < f->cost[1] ? f->cost[0] : f->cost[1]; }
 
@@ -118,7 +119,8 @@ static bool has_atoms(Samples *s, Template *t)
 {
     if (t->atoms) return true;
     if (!(t->atoms = resized(s, NULL, MOST_ATOMS * sizeof *t->atoms))) return false;
-    for (int32_t f = 0; f < s->family_count && t->listed < MOST_ATOMS; f++) add_atoms(t, &s->families[f], (Atom){.family = f}, 0);
+    for (int32_t f = 0; f < s->family_count && t->listed < MOST_ATOMS; f++)
+        add_atoms(t, &s->families[f], (Atom){.family = f}, 0);
     t->atoms = resized(s, t->atoms, (size_t)t->listed * sizeof *t->atoms);
     s->work += (uint64_t)s->family_count;
     return true;
@@ -136,7 +138,8 @@ static void widen(Template *t, int32_t atoms)
 static const Family *bind(const Samples *s, Evaluation *e, const Atom *atom, const int32_t *choice)
 {
     const Family *family = &s->families[atom->family];
-    for (int32_t h = 0; h < family->holes; h++) e->registers[h] = e->block->low[family->domain[h]] + choice[atom->variable[h]];
+    for (int32_t h = 0; h < family->holes; h++)
+        e->registers[h] = e->block->low[family->domain[h]] + choice[atom->variable[h]];
     return family;
 }
 
@@ -171,7 +174,7 @@ static void fill_row(Samples *s, const Template *t, Evaluation *e, const int32_t
     }
 }
 
-/* --- witnesses of cubes -------------------------------------------------------------------------------------------- */
+/* --- witnesses of cubes ------------------------------------------------------------------------------------------- */
 
 /* The search for a state of one block, and a choice of the variables, that satisfy a cube. */
 typedef struct {
@@ -236,9 +239,12 @@ static bool is_in_block(Witness *w, Block *block)
     return complete(w, 0, all_lanes(block));
 }
 
-/* --- known rows ---------------------------------------------------------------------------------------------------- */
+/* --- known rows --------------------------------------------------------------------------------------------------- */
 
-static size_t known_words(const Template *t) { return t->refutations < KNOWN_ROWS ? (t->refutations + 63) / 64 : KNOWN_WORDS; }
+static size_t known_words(const Template *t)
+{
+    return t->refutations < KNOWN_ROWS ? (t->refutations + 63) / 64 : KNOWN_WORDS;
+}
 
 HOT uint64_t column(const Template *t, size_t word, int32_t literal)
 {

@@ -13,7 +13,8 @@ enum { IGNORED, SCALAR, OPTION, RECORD, MAP, SEQUENCE, BIT_SET, SLOTS_OF_BITS, S
 
 /* A shape. Its parts are `parts[child]` and those after it. `codes` is 0 if it is wide. `count` is the number of its
  * fields, keys or possible items, and `head` the width of the length of a list.
- * COPIES are in `count` lists of `bits` each. An `entry` has a message of `payload` bits, then the tag `low` of its kind. */
+ * COPIES are in `count` lists of `bits` each. An `entry` has a message of `payload` bits, then the tag `low` of its
+ * kind. */
 typedef struct {
     uint64_t codes;
     int32_t form, table, domain, child, count, bits, head, low, entry, payload;
@@ -106,7 +107,8 @@ static void unpack(Unpacker *u, const Part *part, const uint64_t *row, size_t at
     case SEQUENCE: {
         uint64_t length = load(row, at + count * width, part->head);
         put_cell(u, part, cell, (int64_t)length);
-        for (size_t k = 1; k <= length && k < size; k++) unpack(u, item, row, at + (count - k) * width, cell * size + k);
+        for (size_t k = 1; k <= length && k < size; k++)
+            unpack(u, item, row, at + (count - k) * width, cell * size + k);
         break;
     }
     case BIT_SET:
@@ -138,7 +140,8 @@ static void unpack_states(const Packing *packing, const uint64_t *states, Block 
 static size_t entries_of(const Circuit *circuit, const Block *block, size_t table)
 {
     size_t entries = 1;
-    for (int32_t k = 0; k < circuit->tables[table].keys; k++) entries *= (size_t)block->size[circuit->tables[table].domain[k]];
+    for (int32_t k = 0; k < circuit->tables[table].keys; k++)
+        entries *= (size_t)block->size[circuit->tables[table].domain[k]];
     return entries;
 }
 

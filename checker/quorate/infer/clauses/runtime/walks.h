@@ -22,16 +22,16 @@
 #define ODDS_LEVELS 4   /* against a costly step */
 #define WEIGHT_LEVELS 4 /* of an action; these are powers of four */
 
-#define TAKEN_OFFSET 100  /* is added to the steps of each action, so that its first steps change its weight little */
-#define ABSENCE_STEPS 16  /* for which a node may take no part, so that it falls behind */
+#define TAKEN_OFFSET 100 /* is added to the steps of each action, so that its first steps change its weight little */
+#define ABSENCE_STEPS 16 /* for which a node may take no part, so that it falls behind */
 
 typedef struct {
     const Walker *model;
     const uint64_t *starts;
     const uint64_t *views; /* masks over states; a state is rare if few others agree with it in some view */
     uint64_t *states;      /* the sample: `count` states, with room for `wanted` */
-    uint64_t *costs;       /* for each action, the values that one attempt tries: an estimate, or the most offers so far */
-    uint64_t work;         /* the values that each expensive action may try in all */
+    uint64_t *costs; /* for each action, the values that one attempt tries: an estimate, or the most offers so far */
+    uint64_t work;   /* the values that each expensive action may try in all */
     uint64_t seed;
     int32_t start_count, view_count, nodes, count, wanted;
 } Sampling;
@@ -111,7 +111,8 @@ static bool attempt(Sampler *s, uint32_t action)
     return taken;
 }
 
-/* Take a step, if there is one. A costly step is taken only with the odds 1 to `costly_odds`, or if there is no other. */
+/* Take a step, if there is one. A costly step is taken only with the odds 1 to `costly_odds`, or if there is no
+ * other. */
 static bool step(Sampler *s, uint32_t costly_odds)
 {
     uint32_t actions = s->task->model->actions, put_off = actions;
@@ -156,7 +157,8 @@ static void walk(Sampler *s)
     keep(s);
 }
 
-/* Add states to the sample until it has `wanted`, or no new ones are found. The result is false if there is no memory. */
+/* Add states to the sample until it has `wanted`, or no new ones are found. The result is false if there is no
+ * memory. */
 bool sample(Sampling *task)
 {
     size_t words = task->model->words, actions = task->model->actions, slots = 2;

@@ -9,12 +9,9 @@
 
 #define MOST_AT_ONCE 256 /* states that are expanded between two looks at the limits */
 
-uint64_t disk_view_at(Job *job)
-{
-    return job->kernel->view_at;
-}
+uint64_t disk_view_at(Job *job) { return job->kernel->view_at; }
 
-/* --- a search in memory ------------------------------------------------------------------------------------------ */
+/* --- a search in memory ------------------------------------------------------------------------------------------- */
 
 /* Copy the findings of complete levels, or those of the first worker in the current level. */
 void disk_records(Job *job, const Search *search, uint64_t complete, char *out)
@@ -24,17 +21,14 @@ void disk_records(Job *job, const Search *search, uint64_t complete, char *out)
 }
 
 /* Prepare the levels up to `depth` for `disk_write_level`. */
-void disk_dismantle(Job *job, Search *search, uint64_t depth)
-{
-    rank_segments(job, search, search->levels[depth + 1]);
-}
+void disk_dismantle(Job *job, Search *search, uint64_t depth) { rank_segments(job, search, search->levels[depth + 1]); }
 
 void disk_write_level(Job *job, Search *search, uint64_t depth, File *file)
 {
     write_entries(job, search, search->levels[depth], search->levels[depth + 1], depth, file, 1);
 }
 
-/* --- steps, with a new search of one thread as the table --------------------------------------------------------- */
+/* --- steps, with a new search of one thread as the table ---------------------------------------------------------- */
 
 /* Do not look for a finding, because an earlier level has it. */
 void disk_ignore(Job *job, Search *search, uint64_t finding)
@@ -51,7 +45,8 @@ void disk_begin(Job *job, Search *search)
     if (search->stopped) fail(job, search->outcome == STOPPED_CAPACITY ? LISTS_TOO_SHORT : ENOMEM, 0);
 }
 
-/* Add states that another search has found. They get the link of an initial state, which says nothing about a parent. */
+/* Add states that another search has found. They get the link of an initial state, which says nothing about a
+ * parent. */
 void disk_adopt(Job *job, Search *search, const uint8_t *states, uint64_t count)
 {
     search->options.starts = states;
@@ -59,8 +54,8 @@ void disk_adopt(Job *job, Search *search, const uint8_t *states, uint64_t count)
     disk_begin(job, search);
 }
 
-/* Expand the rows [first, end). If the table becomes full, their steps are not counted, and they must be expanded again.
- * Their successors and findings can stay: these are sets and minima. */
+/* Expand the rows [first, end). If the table becomes full, their steps are not counted, and they must be expanded
+ * again. Their successors and findings can stay: these are sets and minima. */
 static bool expand_rows(Reader *r, Worker *w, uint64_t first, uint64_t end)
 {
     const Kernel *code = r->job->kernel;
@@ -75,8 +70,8 @@ static bool expand_rows(Reader *r, Worker *w, uint64_t first, uint64_t end)
     return false;
 }
 
-/* Expand rows from `first` on, until `end`, until the table is full, or for `duration` milliseconds. Returns the position
- * of the first row that is not expanded, which is after `first`. */
+/* Expand rows from `first` on, until `end`, until the table is full, or for `duration` milliseconds. Returns the
+ * position of the first row that is not expanded, which is after `first`. */
 uint64_t disk_expand(Job *job, Search *search, const File *file, uint64_t first, uint64_t end, uint64_t duration)
 {
     Reader reader = new_reader(job, *file);
@@ -136,7 +131,7 @@ uint64_t disk_lacks_parent(Job *job, uint64_t link)
     return (link >> parent_width(job)) - 1 == job->kernel->shape.actions;
 }
 
-/* --- files ------------------------------------------------------------------------------------------------------- */
+/* --- files -------------------------------------------------------------------------------------------------------- */
 
 /* Write the states in [low, high) that are in some of the `files`, but in none of the `old` ones. Count them for the
  * actions of their links. `high` may be NULL. */
@@ -155,10 +150,7 @@ void disk_merge(Job *job, const File *files, uint64_t count, const File *old, ui
     free(readers);
 }
 
-void disk_claim(Job *job, uint64_t bytes)
-{
-    claim(job, bytes);
-}
+void disk_claim(Job *job, uint64_t bytes) { claim(job, bytes); }
 
 void disk_verify(Job *job, const File *file)
 {
@@ -171,8 +163,10 @@ void disk_verify(Job *job, const File *file)
 void disk_row(Job *job, const File *file, uint64_t position, void *row)
 {
     Reader reader = new_reader(job, *file);
-    if (read_row(&reader, position)) memcpy(row, reader.row, row_size(job));
-    else fail(job, DAMAGED, file->name);
+    if (read_row(&reader, position))
+        memcpy(row, reader.row, row_size(job));
+    else
+        fail(job, DAMAGED, file->name);
     close_reader(&reader);
 }
 

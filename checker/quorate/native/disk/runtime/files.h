@@ -50,10 +50,10 @@ typedef struct {
 } File;
 
 typedef struct {
-    uint64_t checksum;                 /* of the rest of the head */
+    uint64_t checksum;                     /* of the rest of the head */
     uint64_t offset, bytes, rows_checksum; /* of the block in the other file */
     uint32_t hashes[ROWS];
-    uint64_t ends[];                   /* the first and the last state */
+    uint64_t ends[]; /* the first and the last state */
 } Head;
 
 typedef struct {
@@ -91,28 +91,16 @@ static int open_file(const Job *job, uint64_t name, const char *suffix, int flag
     return openat(job->control->directory, path, flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0666);
 }
 
-/* --- rows -------------------------------------------------------------------------------------------------------- */
+/* --- rows --------------------------------------------------------------------------------------------------------- */
 
-static inline size_t state_size(const Job *job)
-{
-    return 8 * (size_t)job->kernel->state_words;
-}
+static inline size_t state_size(const Job *job) { return 8 * (size_t)job->kernel->state_words; }
 
-static inline size_t row_size(const Job *job)
-{
-    return state_size(job) + 16;
-}
+static inline size_t row_size(const Job *job) { return state_size(job) + 16; }
 
-static inline size_t head_size(const Job *job)
-{
-    return sizeof(Head) + 2 * state_size(job);
-}
+static inline size_t head_size(const Job *job) { return sizeof(Head) + 2 * state_size(job); }
 
 /* An upper bound on the bytes that are accessed for one difference. */
-static inline size_t difference_size(const Job *job)
-{
-    return 2 * row_size(job);
-}
+static inline size_t difference_size(const Job *job) { return 2 * row_size(job); }
 
 /* The bits of the hash that a row contains. They begin with those of `parent_bits_of` in visited.h. */
 static inline uint32_t short_hash(const Job *job, const uint64_t *state)
@@ -125,10 +113,7 @@ typedef struct {
     uint32_t first, end;
 } Key;
 
-static inline Key key_of(const Job *job)
-{
-    return (Key){job->kernel->view_at, job->kernel->state_words};
-}
+static inline Key key_of(const Job *job) { return (Key){job->kernel->view_at, job->kernel->state_words}; }
 
 /* The order of memcmp. */
 static inline int compare(const uint64_t *a, const uint64_t *b, Key key)
@@ -192,7 +177,7 @@ static uint64_t checksum(uint64_t name, uint64_t block, const void *data, uint64
     return stir(stir(stir(stir(0, a), b), c), d);
 }
 
-/* --- writing ----------------------------------------------------------------------------------------------------- */
+/* --- writing ------------------------------------------------------------------------------------------------------ */
 
 typedef struct {
     Job *job;
@@ -221,8 +206,10 @@ static void drain(Writer *w, Buffer *buffer, const char *suffix)
     if (fd < 0) fail(job, errno, w->file->name);
     for (uint64_t done = 0; !job->failure && done < buffer->bytes;) {
         ssize_t count = pwrite(fd, buffer->data + done, buffer->bytes - done, (off_t)(buffer->offset + done));
-        if (count > 0) done += (uint64_t)count;
-        else if (count == 0 || errno != EINTR) fail(job, count ? errno : ENOSPC, w->file->name);
+        if (count > 0)
+            done += (uint64_t)count;
+        else if (count == 0 || errno != EINTR)
+            fail(job, count ? errno : ENOSPC, w->file->name);
     }
     if (fd >= 0 && close(fd) != 0) fail(job, errno, w->file->name);
     buffer->offset += buffer->bytes;
@@ -273,23 +260,20 @@ static void close_writer(Writer *w)
     free(w->before);
 }
 
-/* --- reading ----------------------------------------------------------------------------------------------------- */
+/* --- reading ------------------------------------------------------------------------------------------------------ */
 
 typedef struct {
     Job *job;
     File file;
     Buffer heads, blocks;
-    const Head *head;        /* of `block`, or NULL */
+    const Head *head; /* of `block`, or NULL */
     uint64_t block;
     const uint8_t *in, *end; /* the differences of `block` that are not applied yet, or NULL */
     uint64_t next;           /* the position after that of `row` */
     uint64_t *row;
 } Reader;
 
-static Reader new_reader(Job *job, File file)
-{
-    return (Reader){job, file, .row = allocate(job, row_size(job), 1)};
-}
+static Reader new_reader(Job *job, File file) { return (Reader){job, file, .row = allocate(job, row_size(job), 1)}; }
 
 static void close_reader(Reader *r)
 {
@@ -298,10 +282,7 @@ static void close_reader(Reader *r)
     free(r->row);
 }
 
-static inline uint64_t blocks_of(File file)
-{
-    return (file.rows + ROWS - 1) / ROWS;
-}
+static inline uint64_t blocks_of(File file) { return (file.rows + ROWS - 1) / ROWS; }
 
 static inline uint64_t rows_in(File file, uint64_t block)
 {
@@ -320,9 +301,12 @@ static const void *fetch(Reader *r, Buffer *buffer, const char *suffix, uint64_t
     int fd = open_file(job, r->file.name, suffix, O_RDONLY);
     if (fd < 0) fail(job, errno == ENOENT || errno == ELOOP ? DAMAGED : errno, r->file.name);
     for (buffer->offset = offset, buffer->bytes = 0; !job->failure && buffer->bytes < bytes;) {
-        ssize_t count = pread(fd, buffer->data + buffer->bytes, wanted - buffer->bytes, (off_t)(offset + buffer->bytes));
-        if (count > 0) buffer->bytes += (uint64_t)count;
-        else if (count == 0 || errno != EINTR) fail(job, DAMAGED, r->file.name);
+        ssize_t count =
+            pread(fd, buffer->data + buffer->bytes, wanted - buffer->bytes, (off_t)(offset + buffer->bytes));
+        if (count > 0)
+            buffer->bytes += (uint64_t)count;
+        else if (count == 0 || errno != EINTR)
+            fail(job, DAMAGED, r->file.name);
     }
     if (fd >= 0) close(fd);
     return job->failure ? NULL : buffer->data;
@@ -359,7 +343,8 @@ static inline bool read_row(Reader *r, uint64_t position)
 {
     uint32_t words = r->job->kernel->state_words;
     if (position >= r->file.rows) return false;
-    if ((!r->in || r->block != position / ROWS || r->next > position + 1) && !read_block(r, position / ROWS)) return false;
+    if ((!r->in || r->block != position / ROWS || r->next > position + 1) && !read_block(r, position / ROWS))
+        return false;
     for (; r->next <= position; r->next++) {
         if (r->in >= r->end) return fail(r->job, DAMAGED, r->file.name);
         r->in = decode(r->in, r->row, words + 1);
@@ -371,7 +356,8 @@ static inline bool read_row(Reader *r, uint64_t position)
 static bool ends_before(Reader *r, uint64_t block, const uint64_t *state)
 {
     uint32_t words = r->job->kernel->state_words;
-    return block < blocks_of(r->file) && read_head(r, block) && compare(r->head->ends + words, state, key_of(r->job)) < 0;
+    return block < blocks_of(r->file) && read_head(r, block)
+           && compare(r->head->ends + words, state, key_of(r->job)) < 0;
 }
 
 /* The first block from `low` on that does not end before a state, by exponential search. */
@@ -381,8 +367,10 @@ static uint64_t seek(Reader *r, uint64_t low, const uint64_t *state)
     for (uint64_t step = 1; ends_before(r, high, state); step *= 2) low = high + 1, high += step;
     while (low < high) {
         uint64_t middle = low + (high - low) / 2;
-        if (ends_before(r, middle, state)) low = middle + 1;
-        else high = middle;
+        if (ends_before(r, middle, state))
+            low = middle + 1;
+        else
+            high = middle;
     }
     return low;
 }

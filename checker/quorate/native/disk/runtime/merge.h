@@ -13,7 +13,7 @@
 #define WINDOW_SLOTS (4 * WINDOW_ROWS)
 #define FILTER_BITS (64 * WINDOW_ROWS)
 
-/* --- the union of files ------------------------------------------------------------------------------------------ */
+/* --- the union of files ------------------------------------------------------------------------------------------- */
 
 /* A binary heap of the readers that have a row. */
 typedef struct {
@@ -55,11 +55,12 @@ static inline bool take_least(Heap *heap, const uint64_t *high, uint64_t *row)
         sift_down(heap, 0);
         r = heap->readers[0];
         if (!heap->count || r->row[words + 1] != row[words + 1] || compare(r->row, row, heap->key) != 0) return true;
-        if (r->row[words] < row[words]) memcpy(row, r->row, 8 * (words + 1)); /* with a view, a link fits only its own state */
+        /* with a view, a link fits only its own state */
+        if (r->row[words] < row[words]) memcpy(row, r->row, 8 * (words + 1));
     }
 }
 
-/* --- old states -------------------------------------------------------------------------------------------------- */
+/* --- old states --------------------------------------------------------------------------------------------------- */
 
 /* Sorted rows, with a hash table of their numbers plus one. A removed row has the link 0. */
 typedef struct {
@@ -70,10 +71,7 @@ typedef struct {
     uint64_t rows[];
 } Window;
 
-static inline uint64_t *row_at(Window *window, size_t number)
-{
-    return window->rows + number * (window->key.end + 2);
-}
+static inline uint64_t *row_at(Window *window, size_t number) { return window->rows + number * (window->key.end + 2); }
 
 static size_t window_capacity(const Job *job)
 {
@@ -99,8 +97,10 @@ static size_t first_after(Window *window, size_t low, const uint64_t *state)
 {
     for (size_t high = window->count; low < high;) {
         size_t middle = (low + high) / 2;
-        if (compare(row_at(window, middle), state, window->key) <= 0) low = middle + 1;
-        else high = middle;
+        if (compare(row_at(window, middle), state, window->key) <= 0)
+            low = middle + 1;
+        else
+            high = middle;
     }
     return low;
 }
@@ -114,7 +114,8 @@ static void remove_block(Window *window, Reader *old)
         if (__builtin_expect(!(window->filter[hash % FILTER_BITS / 64] >> hash % 64 & 1), 1)) continue;
         for (uint32_t at = hash % WINDOW_SLOTS; window->slots[at]; at = (at + 1) % WINDOW_SLOTS) {
             uint64_t *row = row_at(window, window->slots[at] - 1u);
-            if (row[words + 1] == hash && read_row(old, old->block * ROWS + i) && compare(row, old->row, window->key) == 0)
+            if (row[words + 1] == hash && read_row(old, old->block * ROWS + i)
+                && compare(row, old->row, window->key) == 0)
                 row[words] = 0;
         }
     }
@@ -132,12 +133,9 @@ static uint64_t remove_file(Window *window, Reader *old, uint64_t block)
     }
 }
 
-/* --- both -------------------------------------------------------------------------------------------------------- */
+/* --- both --------------------------------------------------------------------------------------------------------- */
 
-static int parent_width(const Job *job)
-{
-    return __builtin_popcountll(job->kernel->parent_bits(UINT64_MAX));
-}
+static int parent_width(const Job *job) { return __builtin_popcountll(job->kernel->parent_bits(UINT64_MAX)); }
 
 static void write_window(Window *window, Writer *writer, uint64_t *discovered)
 {
@@ -149,7 +147,8 @@ static void write_window(Window *window, Writer *writer, uint64_t *discovered)
     }
 }
 
-static void merge(Heap *heap, const uint64_t *high, const File *old, size_t old_count, Writer *writer, uint64_t *discovered)
+static void merge(Heap *heap, const uint64_t *high, const File *old, size_t old_count, Writer *writer,
+                  uint64_t *discovered)
 {
     Job *job = writer->job;
     Window *window = allocate(job, sizeof *window + window_capacity(job) * row_size(job), 1);

@@ -1,7 +1,7 @@
 /* Sorts the entries of a search in place, and writes them as rows. Part of disk.c.
  *
- * The numbers of segments (search.h) have a meaning only in one search, so files contain whole states. For sorting, each
- * number is replaced by the rank of its segment. The search cannot continue afterwards.
+ * The numbers of segments (search.h) have a meaning only in one search, so files contain whole states. For sorting,
+ * each number is replaced by the rank of its segment. The search cannot continue afterwards.
  */
 #ifndef SORT_H
 #define SORT_H
@@ -72,8 +72,10 @@ static void sort_entries(uint32_t *entries, size_t count, size_t size, size_t by
         uint32_t *group = entries;
         count = 0;
         for (unsigned g = 0; g < groups; group += sizes[g++] * size) {
-            if (sizes[g] > half) entries = group, count = sizes[g];
-            else if (sizes[g] > 1) sort_entries(group, sizes[g], size, byte + 1);
+            if (sizes[g] > half)
+                entries = group, count = sizes[g];
+            else if (sizes[g] > 1)
+                sort_entries(group, sizes[g], size, byte + 1);
         }
     }
     insertion_sort(entries, count, size, byte);
@@ -85,10 +87,7 @@ static int compare_segments(const void *a, const void *b)
 }
 
 /* The segments by rank, in place of their table. */
-static const Segment **ranked(const Search *search)
-{
-    return (const Segment **)(void *)search->segment_slots;
-}
+static const Segment **ranked(const Search *search) { return (const Segment **)(void *)search->segment_slots; }
 
 /* Prepare the first entries of a search for `write_entries`. */
 static void rank_segments(Job *job, Search *search, uint64_t entries)
@@ -112,7 +111,8 @@ static void rank_segments(Job *job, Search *search, uint64_t entries)
 }
 
 /* Write the entries [first, end), each to the file of the part that its hash belongs to. */
-static void write_entries(Job *job, Search *search, uint64_t first, uint64_t end, uint64_t depth, File *files, uint64_t parts)
+static void write_entries(Job *job, Search *search, uint64_t first, uint64_t end, uint64_t depth, File *files,
+                          uint64_t parts)
 {
     const Kernel *code = job->kernel;
     size_t size = code->entry_bytes / 4, words = code->state_words;
@@ -121,7 +121,8 @@ static void write_entries(Job *job, Search *search, uint64_t first, uint64_t end
     Writer *writers = allocate(job, parts, sizeof *writers);
     if (!writers) return;
     for (uint64_t p = 0; p < parts; p++) writers[p] = new_writer(job, &files[p]);
-    sort_entries(entry, end - first, size, sizeof *entry * (1 + code->view_at / SEGMENT_WORDS)); /* a view begins a segment */
+    /* a view begins a segment */
+    sort_entries(entry, end - first, size, sizeof *entry * (1 + code->view_at / SEGMENT_WORDS));
     for (; first < end && !job->failure; first++, entry += size) {
         if (!code->segments) code->load_entry(search, (const char *)entry, row);
         for (uint32_t s = 0; s < code->segments; s++)

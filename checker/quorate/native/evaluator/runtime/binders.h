@@ -1,7 +1,7 @@
 /* The operations that bind names: calls and loops.
  *
- * A loop puts each item of its first operand into the register `a`. If a bound cuts the body for one item, the loop goes
- * on, so that the bound does not hide an undefined operation at another item.
+ * A loop puts each item of its first operand into the register `a`. If a bound cuts the body for one item, the loop
+ * goes on, so that the bound does not hide an undefined operation at another item.
  */
 #ifndef BINDERS_H
 #define BINDERS_H

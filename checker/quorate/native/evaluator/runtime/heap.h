@@ -1,8 +1,8 @@
 /* Values, and the heap that stores each compound value once. So two values of one type are equal if their numbers are.
  *
- * A value is an integer, the position of an element, NONE_VALUE, or the number of a list of values. Records, maps and sequences
- * are lists in the interpreter's order. Sets and bags are sorted by the numbers of their items, and a bag repeats them.
- * A queue is a list of pairs: the number of a kind, and a message.
+ * A value is an integer, the position of an element, NONE_VALUE, or the number of a list of values. Records, maps and
+ * sequences are lists in the interpreter's order. Sets and bags are sorted by the numbers of their items, and a bag
+ * repeats them. A queue is a list of pairs: the number of a kind, and a message.
  */
 #ifndef HEAP_H
 #define HEAP_H
@@ -74,10 +74,7 @@ static void close_heap(void)
 }
 
 /* The memory in use, with that for the next growth of the table. */
-static uint64_t heap_bytes(void)
-{
-    return heap.used * sizeof(Value) + 3 * heap.mask * sizeof *heap.slots;
-}
+static uint64_t heap_bytes(void) { return heap.used * sizeof(Value) + 3 * heap.mask * sizeof *heap.slots; }
 
 HOT uint32_t hash_of_values(const Value *values, int32_t count)
 {
@@ -129,7 +126,7 @@ static __attribute__((noinline)) Value list_of(const Value *items, int32_t count
     return (Value)list;
 }
 
-/* --- building a list: remember `heap.top`, add items, and finish it -------------------------------------------------- */
+/* --- building a list: remember `heap.top`, add items, and finish it ----------------------------------------------- */
 
 typedef enum { AS_LIST, AS_BAG, AS_SET } Collecting;
 
@@ -174,7 +171,7 @@ static __attribute__((noinline)) Value finish(Value *first, Collecting how)
     return discard(first, list_of(first, how == AS_SET ? distinct : count));
 }
 
-/* --- searching a list ------------------------------------------------------------------------------------------------ */
+/* --- searching a list --------------------------------------------------------------------------------------------- */
 
 static bool contains(Value sorted, Value item)
 {

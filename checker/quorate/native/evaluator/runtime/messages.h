@@ -7,7 +7,9 @@
 HOT Value kind_of(Value queued) { return items_of(queued)[0]; }
 HOT Value message_of(Value queued) { return items_of(queued)[1]; }
 
-#define FOR_EACH_QUEUE(queue, channels) FOR_EACH_ITEM(row, channels) FOR_EACH_ITEM(queue, *row)
+#define FOR_EACH_QUEUE(queue, channels) \
+    FOR_EACH_ITEM(row, channels) \
+        FOR_EACH_ITEM(queue, *row)
 
 /* The messages in the last operand whose fields at the positions in the list `a` are the other operands.
  * With `b`, only whether there is one. */

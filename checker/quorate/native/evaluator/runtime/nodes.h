@@ -38,15 +38,9 @@ HOT Value evaluate(Operand operand, Value *r)
 }
 
 /* Whatever repeats must test this, so that limits also end the work on one state. */
-HOT bool may_continue(void)
-{
-    return ++work < next_review || review();
-}
+HOT bool may_continue(void) { return ++work < next_review || review(); }
 
-HOT bool has_stack(void)
-{
-    return (uintptr_t)__builtin_frame_address(0) > stack_end;
-}
+HOT bool has_stack(void) { return (uintptr_t)__builtin_frame_address(0) > stack_end; }
 
 /* library.py finds an operation by its name. */
 #define OPERATION(name) Value operation_##name(const Node *n UNUSED, Value *r UNUSED)
@@ -58,7 +52,7 @@ HOT bool has_stack(void)
 
 #define OPERAND(i) evaluate(n->operands[i], r)
 
-/* --- the cache of results -------------------------------------------------------------------------------------------- */
+/* --- the cache of results ----------------------------------------------------------------------------------------- */
 
 #define MOST_INPUTS 14 /* as in code.py */
 #define RESULTS (1 << 15)

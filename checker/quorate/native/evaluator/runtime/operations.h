@@ -1,4 +1,5 @@
-/* The operations that bind no names. Each evaluates its operands in the interpreter's order, up to the first failure. */
+/* The operations that bind no names. Each evaluates its operands in the interpreter's order, up to the first failure.
+ */
 #ifndef OPERATIONS_H
 #define OPERATIONS_H
 
@@ -7,14 +8,23 @@
 /* An operation with one or two operands, which are `x` and `y` in the block that follows. */
 #define UNARY(name) \
     HOT Value name##_body(const Node *n, Value x); \
-    OPERATION(name) { TRY(x, OPERAND(0)); return name##_body(n, x); } \
+    OPERATION(name) \
+    { \
+        TRY(x, OPERAND(0)); \
+        return name##_body(n, x); \
+    } \
     HOT Value name##_body(const Node *n UNUSED, Value x)
 #define BINARY(name) \
     HOT Value name##_body(const Node *n, Value x, Value y); \
-    OPERATION(name) { TRY(x, OPERAND(0)); TRY(y, OPERAND(1)); return name##_body(n, x, y); } \
+    OPERATION(name) \
+    { \
+        TRY(x, OPERAND(0)); \
+        TRY(y, OPERAND(1)); \
+        return name##_body(n, x, y); \
+    } \
     HOT Value name##_body(const Node *n UNUSED, Value x, Value y)
 
-/* --- logic ----------------------------------------------------------------------------------------------------------- */
+/* --- logic -------------------------------------------------------------------------------------------------------- */
 
 UNARY(not) { return !x; }
 UNARY(unwrap) { return x == NONE_VALUE ? UNDEFINED : x; }
@@ -40,7 +50,7 @@ OPERATION(uncut)
     return is_failure(value) ? UNDEFINED : value;
 }
 
-/* --- numbers --------------------------------------------------------------------------------------------------------- */
+/* --- numbers ------------------------------------------------------------------------------------------------------ */
 
 HOT Value integer(int64_t exact)
 {
@@ -61,7 +71,7 @@ BINARY(remainder) { return y > 0 ? x % y + (x % y < 0 ? y : 0) : UNDEFINED; }
 UNARY(next) { return x + 1 < n->a ? x + 1 : n->b; } /* a: the size of the order; b: the failure at its end */
 UNARY(previous) { return x > 0 ? x - 1 : UNDEFINED; }
 
-/* --- records, maps and sequences ------------------------------------------------------------------------------------- */
+/* --- records, maps and sequences ---------------------------------------------------------------------------------- */
 
 /* The operands, collected as `a` says. */
 OPERATION(literal)
@@ -95,7 +105,10 @@ UNARY(position) { return position_in(n->a, x); }
 UNARY(short) { return length_of(x) <= n->a ? x : n->b; } /* b: the failure if it is too long */
 BINARY(at) { return has_key(x, y, n->a) ? items_of(x)[y - n->a] : UNDEFINED; }
 BINARY(prefix) { return y >= 0 && y <= length_of(x) ? list_of(items_of(x), y) : UNDEFINED; }
-BINARY(suffix) { return y >= 1 && y <= length_of(x) + 1 ? list_of(items_of(x) + y - 1, length_of(x) - y + 1) : UNDEFINED; }
+BINARY(suffix)
+{
+    return y >= 1 && y <= length_of(x) + 1 ? list_of(items_of(x) + y - 1, length_of(x) - y + 1) : UNDEFINED;
+}
 
 OPERATION(with_at)
 {
@@ -110,7 +123,7 @@ OPERATION(with_at)
     return finish(first, AS_LIST);
 }
 
-/* --- sets ------------------------------------------------------------------------------------------------------------ */
+/* --- sets --------------------------------------------------------------------------------------------------------- */
 
 BINARY(member) { return contains(y, x); }
 

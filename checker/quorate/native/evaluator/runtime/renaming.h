@@ -49,7 +49,8 @@ static Value image(const Type *type, Value value, const Renaming *to, Value name
     if (type->kind == ELEMENT) return to->of[type->a][value];
     Value key[] = {position_of(type), IMAGE, value, names};
     Result *result = result_for(key, 4);
-    return same_values(result->key, key, 4) ? result->value : remember(result, key, 4, new_image(type, value, to, names));
+    return same_values(result->key, key, 4) ? result->value
+                                            : remember(result, key, 4, new_image(type, value, to, names));
 }
 
 /* Without memory for the image, the value stays as it is. The search then ends. */

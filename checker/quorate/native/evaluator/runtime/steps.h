@@ -30,7 +30,7 @@ HOT void leave(Worker *w, uintptr_t outer)
     if (trouble) overflow(w);
 }
 
-/* --- goals ----------------------------------------------------------------------------------------------------------- */
+/* --- goals -------------------------------------------------------------------------------------------------------- */
 
 typedef enum { OF_STATE, OF_STEP, OF_CUT_STEP } Occasion;
 
@@ -103,7 +103,7 @@ static inline bool view_of(Worker *w, const State *s, State *out)
 }
 #endif
 
-/* --- statements ------------------------------------------------------------------------------------------------------ */
+/* --- statements --------------------------------------------------------------------------------------------------- */
 
 static __attribute__((noinline)) Value end_step_with(Value failure)
 {
@@ -118,7 +118,11 @@ static __attribute__((noinline)) Value end_step_with(Value failure)
 /* A statement whose first operand is `x` in the block that follows. */
 #define STATEMENT(name) \
     HOT Value name##_body(const Node *n, Value *r, Value x); \
-    OPERATION(name) { Value x = OPERAND(0); return is_failure(x) ? end_step_with(x) : name##_body(n, r, x); } \
+    OPERATION(name) \
+    { \
+        Value x = OPERAND(0); \
+        return is_failure(x) ? end_step_with(x) : name##_body(n, r, x); \
+    } \
     HOT Value name##_body(const Node *n, Value *r, Value x)
 
 STATEMENT(require) { return x ? OPERAND(1) : 0; }
@@ -180,7 +184,7 @@ OPERATION(emit)
     return 0;
 }
 
-/* --- actions --------------------------------------------------------------------------------------------------------- */
+/* --- actions ------------------------------------------------------------------------------------------------------ */
 
 static void take_actions(Worker *w, const State *s, bool faults)
 {

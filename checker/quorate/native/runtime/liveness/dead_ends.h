@@ -28,7 +28,8 @@ static void mark_sources(FairGraph *g, uint8_t *alive)
 {
     uint32_t kept = g->array_count, size = 0;
     uint64_t *end = new_array(g, g->states, sizeof *end);
-    uint32_t *sources = new_array(g, g->first[g->states], sizeof *sources), *queue = new_array(g, g->states, sizeof *queue);
+    uint32_t *sources = new_array(g, g->first[g->states], sizeof *sources),
+             *queue = new_array(g, g->states, sizeof *queue);
     if (g->status == FOUND_NONE) {
         for (uint64_t e = 0; e < g->first[g->states]; e++)
             if (g->edges[e].target != NONE) end[g->edges[e].target + 1]++;

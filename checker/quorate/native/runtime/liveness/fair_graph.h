@@ -2,8 +2,8 @@
  *
  * With symmetry, an element can have another name in each canonical state, so each step also stores its renaming
  * (Emerson and Sistla, TOPLAS 1997). Groups are compared by the names that their parameters have along the tree of the
- * depth-first search. All other steps of a component close loops, which can permute the elements. If the component serves
- * a group, it also serves all images of this group under these permutations. No renaming may change a goal.
+ * depth-first search. All other steps of a component close loops, which can permute the elements. If the component
+ * serves a group, it also serves all images of this group under these permutations. No renaming may change a goal.
  *
  * Without symmetry, this file does not depend on a model. A hunt uses it for a part of the states.
  */
@@ -13,7 +13,7 @@
 #include "model.h"
 #include "renamings.h"
 
-#ifndef GROUP_BITS /* the including file may choose fewer */
+#ifndef GROUP_BITS    /* the including file may choose fewer */
 #define GROUP_BITS 20 /* a group is its place in a table of keys; 0: not fair */
 #endif
 #define GROUPS (1u << GROUP_BITS)
@@ -45,16 +45,16 @@ typedef struct {
 typedef struct {
     struct Search *search;    /* that has stored the states; NULL in a hunt */
     const uint64_t *observed; /* the bits whose change is a change of the state */
-    const uint8_t *strong; /* for each action, whether its fairness is strong */
+    const uint8_t *strong;    /* for each action, whether its fairness is strong */
     uint32_t states, initial;
     uint64_t *first; /* the first step of each state, and of the one after the last */
     Edge *edges;
-    uint64_t *goals; /* the goals that are true in each state, as bits */
+    uint64_t *goals;  /* the goals that are true in each state, as bits */
     uint64_t *groups; /* the keys of groups */
     uint32_t group_count, status;
     Tally tally; /* empty between two uses */
     uint8_t *mark;
-    uint8_t *bounded; /* for each state, what a bound does there: `CUTS_STEP`, `CUTS_FAIR_STEP` */
+    uint8_t *bounded;           /* for each state, what a bound does there: `CUTS_STEP`, `CUTS_FAIR_STEP` */
     uint32_t *component, *path; /* `path`: the run that was found last */
     uint32_t path_length, path_capacity, loop_from;
     void *arrays[24]; /* see `new_array` */
@@ -66,24 +66,18 @@ typedef struct {
 
 /* The kind of run to look for; see `Wanted` in fair_runs.py. Goals are given as bits. */
 typedef struct {
-    uint64_t begin;   /* all of these are true in the first state */
-    uint64_t avoid;   /* and from there on this one is false; 0: none */
-    uint64_t lasting; /* all of these are true from some point on */
-    uint32_t initial; /* 1: it begins in an initial state */
-    uint32_t within;  /* 1: steps that a bound disables do not count as enabled */
+    uint64_t begin;          /* all of these are true in the first state */
+    uint64_t avoid;          /* and from there on this one is false; 0: none */
+    uint64_t lasting;        /* all of these are true from some point on */
+    uint32_t initial;        /* 1: it begins in an initial state */
+    uint32_t within;         /* 1: steps that a bound disables do not count as enabled */
     const uint8_t *excluded; /* for each action, whether it is not taken from some point on */
     uint64_t missed;         /* this goal is false again and again; 0: none */
 } FairQuestion;
 
-static inline uint32_t group_of(Edge edge)
-{
-    return edge.label & (GROUPS - 1);
-}
+static inline uint32_t group_of(Edge edge) { return edge.label & (GROUPS - 1); }
 
-static inline uint32_t action_of_edge(Edge edge)
-{
-    return edge.label >> GROUP_BITS;
-}
+static inline uint32_t action_of_edge(Edge edge) { return edge.label >> GROUP_BITS; }
 
 static void fail(FairGraph *g, uint32_t status)
 {
@@ -91,7 +85,7 @@ static void fail(FairGraph *g, uint32_t status)
     __atomic_compare_exchange_n(&g->status, &none, status, false, __ATOMIC_RELAXED, __ATOMIC_RELAXED);
 }
 
-/* --- functions that the including file defines ------------------------------------------------------------------------ */
+/* --- functions that the including file defines -------------------------------------------------------------------- */
 
 /* Whether to continue. It must be false once the status is not FOUND_NONE, and may call `fail` for a limit. */
 static bool going(FairGraph *g);
@@ -99,7 +93,7 @@ static bool going(FairGraph *g);
 /* Stop all threads that add steps, because there are too many groups. The status is already set. */
 static void abandon(FairGraph *g);
 
-/* --- groups --------------------------------------------------------------------------------------------------------- */
+/* --- groups ------------------------------------------------------------------------------------------------------- */
 
 static uint32_t group_number(FairGraph *g, uint64_t key)
 {
@@ -121,10 +115,7 @@ static uint32_t group_number(FairGraph *g, uint64_t key)
     }
 }
 
-static inline bool is_strong(const FairGraph *g, uint32_t group)
-{
-    return g->strong[g->groups[group] & 4095];
-}
+static inline bool is_strong(const FairGraph *g, uint32_t group) { return g->strong[g->groups[group] & 4095]; }
 
 #ifdef SORTS
 static uint32_t renamed_group(FairGraph *g, uint32_t group, Names names)
@@ -141,12 +132,9 @@ static uint32_t renamed_group(FairGraph *g, uint32_t group, Names names)
 #define group_in(g, s, edge) group_of(edge)
 #endif
 
-/* --- regions --------------------------------------------------------------------------------------------------------- */
+/* --- regions ------------------------------------------------------------------------------------------------------ */
 
-static bool during(const FairGraph *g, const FairQuestion *q, uint32_t s)
-{
-    return !(g->goals[s] & q->avoid);
-}
+static bool during(const FairGraph *g, const FairQuestion *q, uint32_t s) { return !(g->goals[s] & q->avoid); }
 
 static bool begins(const FairGraph *g, const FairQuestion *q, uint32_t s)
 {
@@ -154,15 +142,9 @@ static bool begins(const FairGraph *g, const FairQuestion *q, uint32_t s)
 }
 
 /* Whether the loop of a run can begin in a state. It returns there, so the run misses the goal again and again. */
-static bool misses(const FairGraph *g, const FairQuestion *q, uint32_t s)
-{
-    return !(g->goals[s] & q->missed);
-}
+static bool misses(const FairGraph *g, const FairQuestion *q, uint32_t s) { return !(g->goals[s] & q->missed); }
 
-static bool counts(const FairQuestion *q, Edge edge)
-{
-    return group_of(edge) && !(q->within && edge.target == NONE);
-}
+static bool counts(const FairQuestion *q, Edge edge) { return group_of(edge) && !(q->within && edge.target == NONE); }
 
 /* Whether no fair step is enabled in a state, so that a run can stop there. */
 static bool can_stop(const FairGraph *g, const FairQuestion *q, uint32_t s)
@@ -194,7 +176,7 @@ static uint32_t mark_region(FairGraph *g, const FairQuestion *q, uint32_t *list)
     return lasting;
 }
 
-/* --- components ------------------------------------------------------------------------------------------------------ */
+/* --- components --------------------------------------------------------------------------------------------------- */
 
 static void clear_tally(Tally *t)
 {
@@ -254,7 +236,8 @@ static bool inside(const FairGraph *g, const FairQuestion *q, uint32_t component
 
 #ifdef SORTS
 /* The permutations of elements by the loops of a component. */
-static void find_turns(const FairGraph *g, const FairQuestion *q, const uint32_t *states, uint32_t count, Generators *turns)
+static void find_turns(const FairGraph *g, const FairQuestion *q, const uint32_t *states, uint32_t count,
+                       Generators *turns)
 {
     memset(turns, 0, offsetof(Generators, all));
     for (const uint32_t *s = states; s < states + count; s++)

@@ -76,8 +76,8 @@ static uint32_t queue_initial(const FairGraph *g, const FairQuestion *q, uint32_
 }
 
 /* Adds the new successors of a node to a queue of this size. Returns the new size. */
-static uint32_t queue_successors(const FairGraph *g, const FairQuestion *q, uint32_t *before, uint32_t *queue, uint32_t size,
-                                 uint32_t from)
+static uint32_t queue_successors(const FairGraph *g, const FairQuestion *q, uint32_t *before, uint32_t *queue,
+                                 uint32_t size, uint32_t from)
 {
     for (uint64_t e = g->first[from / 2]; e < g->first[from / 2 + 1]; e++) {
         uint32_t t = g->edges[e].target;

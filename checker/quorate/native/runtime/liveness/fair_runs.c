@@ -1,7 +1,8 @@
-/* The kernel that checks only liveness, for a model that defines FAIRNESS. Its search stores all states for their graph. */
+/* The kernel that checks only liveness, for a model that defines FAIRNESS. Its search stores all states for their
+ * graph. */
 #include "stored_graph.h"
 
-/* --- the search ---------------------------------------------------------------------------------------------------- */
+/* --- the search --------------------------------------------------------------------------------------------------- */
 
 static __attribute__((noinline)) void flush(Worker *w)
 {
@@ -20,7 +21,7 @@ static void expand_range(Worker *w, uint64_t first, uint64_t end)
 const Kernel kernel = {VISITED_MEMBERS, .batch_bytes = BATCH * sizeof(Candidate), .begin = initial_states,
                        .expand_range = expand_range, .flush = flush};
 
-/* --- functions for the model --------------------------------------------------------------------------------------- */
+/* --- functions for the model -------------------------------------------------------------------------------------- */
 
 static void emit(Worker *w, uint32_t action, uint64_t touched, const State *next)
 {
@@ -47,4 +48,6 @@ static inline void undefined(Worker *w, uint32_t finding UNUSED, uint32_t action
 static inline void overflow(Worker *w) { halt(w->search, STOPPED_CAPACITY); }
 static inline bool wanted(const Worker *w UNUSED, uint32_t finding UNUSED) { return true; }
 static inline void found_step(Worker *w UNUSED, uint32_t finding UNUSED, const State *s UNUSED, uint32_t action UNUSED,
-                              const State *next UNUSED) {}
+                              const State *next UNUSED)
+{
+}

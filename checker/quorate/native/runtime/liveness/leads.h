@@ -1,18 +1,20 @@
 /* Leads: runs that keep a goal pending until a bound stops them. The search for an endless run continues them.
  *
- * Nearly any run can waste the elements of an order if it puts off a fair step. So walks through the graph are fair, and
- * their length is counted in passes: a pass ends when each group that was enabled at its start was taken or disabled.
- * No choice depends on the numbers of states, which differ with the threads. Leads decide nothing.
+ * Nearly any run can waste the elements of an order if it puts off a fair step. So walks through the graph are fair,
+ * and their length is counted in passes: a pass ends when each group that was enabled at its start was taken or
+ * disabled. No choice depends on the numbers of states, which differ with the threads. Leads decide nothing.
  */
 #ifndef LEADS_H
 #define LEADS_H
 
 #include "fair_search.h"
 
-#define LEADS 64              /* as in library.py */
-#define LEADS_ALIKE 4         /* the most that end with the same fair actions, so that one kind does not displace all others */
-#define MOST_DETOURS 4        /* steps in a pass that are not due */
-#define LEAST_EDGES 100000    /* that the walks may look at; each edge of the graph adds one */
+#define LEADS 64 /* as in library.py */
+#define LEADS_ALIKE \
+    4                  /* the most that end with the same fair actions, so that one kind does not displace all others \
+                        * \ */
+#define MOST_DETOURS 4 /* steps in a pass that are not due */
+#define LEAST_EDGES 100000 /* that the walks may look at; each edge of the graph adds one */
 #define MOST_EDGES 4000000
 
 /* The run to `state` is in the path of the graph, from `first` up to `end`. Without `passes`, there is no lead. */
@@ -67,8 +69,8 @@ static Ways ways_from(Scout *scout, uint32_t s, bool is_new_pass)
     return ways;
 }
 
-/* A walk is a lead if it stops, if a bound disables a fair step at its end, or if it has escaped the goal before. In the
- * last case, a step that need not be taken, or a choice of an element, may have used up the bound. */
+/* A walk is a lead if it stops, if a bound disables a fair step at its end, or if it has escaped the goal before. In
+ * the last case, a step that need not be taken, or a choice of an element, may have used up the bound. */
 static FairLead walk_from(Scout *scout, uint32_t s)
 {
     FairGraph *g = scout->graph;
@@ -88,7 +90,8 @@ static FairLead walk_from(Scout *scout, uint32_t s)
             ways = ways_from(scout, s, true);
         }
         is_threatened = ways.is_threatened;
-        if (!ways.due && !is_threatened && (g->bounded[s] & CUTS_FAIR_STEP || !ways.is_waiting)) return (FairLead){passes, s, 0, 0};
+        if (!ways.due && !is_threatened && (g->bounded[s] & CUTS_FAIR_STEP || !ways.is_waiting))
+            return (FairLead){passes, s, 0, 0};
         const Edge *edge = ways.due ? ways.due : detours++ < MOST_DETOURS ? ways.detour : NULL;
         if (!edge) return (FairLead){has_escaped || g->bounded[s] & CUTS_FAIR_STEP ? passes : 0, s, 0, 0};
         scout->due[group_in(g, s, *edge)] = 0;
@@ -131,7 +134,8 @@ static void look_for_leads(Scout *scout, FairLead *leads, uint32_t *before, uint
     uint64_t work = LEAST_EDGES + (g->first[g->states] < MOST_EDGES ? g->first[g->states] : MOST_EDGES);
     memset(g->component, 0, g->states * sizeof *g->component);
     for (uint32_t i = 0; i < starts; i++)
-        if (!g->component[queue[i]] && scout->edges <= work * i / starts) keep_lead(scout, leads, walk_from(scout, queue[i]));
+        if (!g->component[queue[i]] && scout->edges <= work * i / starts)
+            keep_lead(scout, leads, walk_from(scout, queue[i]));
     for (FairLead *lead = leads; lead < leads + LEADS && going(g); lead++) {
         if (!lead->passes) continue;
         lead->first = g->path_length;

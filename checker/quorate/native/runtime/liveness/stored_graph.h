@@ -26,12 +26,13 @@ typedef struct GraphPart {
     Step steps[BATCH];
     FairGraph *graph;
     uint32_t source, to, action; /* `action` stands for the current one in its fairness group */
-    uint64_t group; /* of the current step, or 0 if it is not fair */
+    uint64_t group;              /* of the current step, or 0 if it is not fair */
     Edge *edges;
     uint64_t used, capacity;
 } GraphPart;
 
-/* A state of the graph, for the comparison with the interpreter. Its steps have the numbers from `first` up to `end`. */
+/* A state of the graph, for the comparison with the interpreter. Its steps have the numbers from `first` up to
+ * `end`. */
 typedef struct {
     uint64_t first, end, goals;
     bool initial, bounded;
@@ -44,7 +45,7 @@ static __attribute__((noinline)) void report_steps(Worker *w, const State *s)
     expand(w, s);
 }
 
-/* --- the graph ----------------------------------------------------------------------------------------------------- */
+/* --- the graph ---------------------------------------------------------------------------------------------------- */
 
 /* Also checks the time. */
 static bool going(FairGraph *g)
@@ -156,7 +157,8 @@ static void *take_steps(void *argument)
     Worker *w = argument;
     GraphPart *part = w->part;
     FairGraph *g = part->graph;
-    for (State state; part->source < part->to && !needs_rest(g->search) && (part->source % 1024 || going(g)); part->source++) {
+    for (State state; part->source < part->to && !needs_rest(g->search) && (part->source % 1024 || going(g));
+         part->source++) {
         load_state(g->search, entry_at(g->search, part->source), &state);
         check_state(w, ALL_TOUCHED, &state);
         report_steps(w, &state);
@@ -167,7 +169,8 @@ static void *take_steps(void *argument)
     return NULL;
 }
 
-/* Build the parts with the workers of the search, and join them. In each, the steps are in the order of their states. */
+/* Build the parts with the workers of the search, and join them. In each, the steps are in the order of their
+ * states. */
 static void take_all_steps(FairGraph *g)
 {
     Worker *workers = g->search->workers;
@@ -238,18 +241,12 @@ FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *s
     return g;
 }
 
-uint32_t fair_status(const FairGraph *g)
-{
-    return g->status;
-}
+uint32_t fair_status(const FairGraph *g) { return g->status; }
 
 /* Why the search was stopped, if the status is FAIR_STOPPED. */
-uint32_t fair_outcome(const FairGraph *g)
-{
-    return g->search->outcome;
-}
+uint32_t fair_outcome(const FairGraph *g) { return g->search->outcome; }
 
-/* --- what the model reports ---------------------------------------------------------------------------------------- */
+/* --- what the model reports --------------------------------------------------------------------------------------- */
 
 static inline bool wants_fairness(const Worker *w) { return w->part; }
 
@@ -272,7 +269,7 @@ static inline void add_goal(Worker *w, uint32_t finding)
     w->part->graph->goals[w->part->source] |= UINT64_C(1) << finding;
 }
 
-/* --- answers ------------------------------------------------------------------------------------------------------------- */
+/* --- answers ------------------------------------------------------------------------------------------------------ */
 
 /* The number of states of the last run that was found, and the position where its loop begins. */
 uint32_t fair_path(const FairGraph *g, uint32_t *loop_from)

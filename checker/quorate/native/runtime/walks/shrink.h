@@ -18,7 +18,7 @@ typedef struct {
     Run *run;
     uint64_t *states; /* of the run */
 
-    Label *edited; /* the steps to try instead of the end of the run; after `follow`, those that were taken */
+    Label *edited;    /* the steps to try instead of the end of the run; after `follow`, those that were taken */
     uint64_t *passed; /* the states after them */
     uint32_t *permutation;
     uint32_t last_percent; /* percent of the steps for which `follow` ignores the key of the label */
@@ -116,7 +116,8 @@ static void delete_blocks(Shrinking *s)
 #define MOST_EDITS 3 /* at once; more reach runs that single edits cannot, but fewer of these show the finding */
 
 /* The odds of the edits: 3 to delete a step, 2 to move it, and 1 each for the others. */
-enum { DELETE_BELOW = 3, MOVE_BELOW = 5, OTHER_CHOICE = 5, OTHER_ACTION = 6, EDIT_KINDS = 8 }; /* the last one inserts */
+/* the last one inserts */
+enum { DELETE_BELOW = 3, MOVE_BELOW = 5, OTHER_CHOICE = 5, OTHER_ACTION = 6, EDIT_KINDS = 8 };
 
 static void edit_randomly(Shrinking *s)
 {

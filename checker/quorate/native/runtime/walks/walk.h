@@ -33,7 +33,8 @@ typedef struct {
     uint32_t start_count, nodes, role_count;
 } Task;
 
-/* Other threads read the counts while the search runs. `states` are distinct; a hunt counts only those that it keeps. */
+/* Other threads read the counts while the search runs. `states` are distinct; a hunt counts only those that it
+ * keeps. */
 typedef struct {
     uint64_t steps, states, walks, dropped, offers;
     uint64_t *taken, *discovered, *bounds;
@@ -82,7 +83,8 @@ static _Noreturn void end_search(Walk *walk, Ending end)
 /* Zeroed memory that lasts until `release` or the end of the search. Ends the search if there is none. */
 static void *allocate(Walk *walk, uint64_t bytes)
 {
-    Block *ring = &walk->blocks, *block = ring->bytes + bytes <= walk->task->bytes ? calloc(1, sizeof *block + bytes) : NULL;
+    Block *ring = &walk->blocks,
+          *block = ring->bytes + bytes <= walk->task->bytes ? calloc(1, sizeof *block + bytes) : NULL;
     if (!block) end_search(walk, STOPPED_MEMORY);
     *block = (Block){ring->older, ring, bytes, 0};
     ring->older = ring->older->newer = block;
@@ -267,7 +269,8 @@ static void record(Walk *walk, uint32_t finding, const Label *last)
     walk->counts->runs[finding] = (Run){labels, link, length, true};
     if (last) *--at = *last;
     for (uint64_t i = walk->recent.count; i--;) *--at = walk->recent.items[i];
-    for (link = walk->last_link; at > labels; link = walk->links.items[link].before) *--at = walk->links.items[link].label;
+    for (link = walk->last_link; at > labels; link = walk->links.items[link].before)
+        *--at = walk->links.items[link].label;
     walk->wanted[finding] = false;
     walk->worker.goals &= ~goal_bit(finding);
 }

@@ -23,7 +23,4 @@ int shrink(const Task *task, Counts *counts, uint32_t finding, uint64_t most_off
 }
 
 /* Free a run that a search has recorded. */
-void forget(Run *run)
-{
-    free(run->labels);
-}
+void forget(Run *run) { free(run->labels); }

@@ -39,7 +39,7 @@ OPERATION(exit)
     return TRUE_VALUE;
 }
 
-/* --- JSON, as in json_values.py -------------------------------------------------------------------------------------- */
+/* --- JSON, as in json_values.py ----------------------------------------------------------------------------------- */
 
 typedef enum { ANY_JSON, JSON_ARRAY, JSON_OBJECT } JsonForm;
 
@@ -55,8 +55,10 @@ static void push_json_string(Machine *m, Value string)
             push_words(m, c, 1);
             continue;
         }
-        if (listed) snprintf(escape, sizeof escape, "\\%c", letters[listed - special]);
-        else snprintf(escape, sizeof escape, "\\u%04x", (unsigned)*c);
+        if (listed)
+            snprintf(escape, sizeof escape, "\\%c", letters[listed - special]);
+        else
+            snprintf(escape, sizeof escape, "\\u%04x", (unsigned)*c);
         push_characters(m, escape);
     }
     push_characters(m, "\"");
@@ -79,9 +81,12 @@ static void push_json(Machine *m, Value v, Value names, JsonForm wanted)
     spend(m, 1);
     if (form != SET && form != SEQUENCE && form != FUNCTION) {
         require(m, wanted == ANY_JSON);
-        if (kind_of(v) == BOOLEAN_KIND) push_characters(m, v == TRUE_VALUE ? "true" : "false");
-        else if (kind_of(v) == NUMBER_KIND) push_text(m, v, names);
-        else push_json_key(m, v, names);
+        if (kind_of(v) == BOOLEAN_KIND)
+            push_characters(m, v == TRUE_VALUE ? "true" : "false");
+        else if (kind_of(v) == NUMBER_KIND)
+            push_text(m, v, names);
+        else
+            push_json_key(m, v, names);
         return;
     }
     require(m, form != SET || wanted != JSON_OBJECT);

@@ -67,7 +67,8 @@ OPERATION(same)
     return truth(are_same(m, n, a, evaluate(m, n->b)));
 }
 
-/* Fails unless each part has a value. It reads only registers: a variable of an instance must not fall back on its expression. */
+/* Fails unless each part has a value. It reads only registers: a variable of an instance must not fall back on its
+ * expression. */
 OPERATION(assigned)
 {
     for (uint32_t i = 0; i < n->count; i++) require(m, m->registers[n->parts[i]->reg]);
@@ -105,7 +106,7 @@ OPERATION(prime)
     return v;
 }
 
-/* --- numbers --------------------------------------------------------------------------------------------------------- */
+/* --- numbers ------------------------------------------------------------------------------------------------------ */
 
 /* An operation on the integers `a` and `b`. */
 #define ON_INTEGERS(name) \

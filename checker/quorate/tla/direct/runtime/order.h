@@ -1,7 +1,8 @@
 /* The order of values, as `Order` in values.py, and comparisons of values of different kinds.
  *
  * TLC stops at such a comparison, but whether it gets there can depend on its order of strings. So a comparison fails
- * only if the values are incomparable in each order, as in incomparable.py. Otherwise its node gets a flag, which becomes a warning.
+ * only if the values are incomparable in each order, as in incomparable.py. Otherwise its node gets a flag, which
+ * becomes a warning.
  */
 #ifndef TLA_ORDER_H
 #define TLA_ORDER_H
@@ -55,7 +56,7 @@ HOT Value domain_of(Machine *m, Value f)
     return interval(m, 1, length_of(with_form(m, f, SEQUENCE)));
 }
 
-/* --- the order ------------------------------------------------------------------------------------------------------- */
+/* --- the order ---------------------------------------------------------------------------------------------------- */
 
 static int compare_different(Machine *m, Value a, Value b);
 
@@ -104,8 +105,10 @@ static uint32_t rank_among(Machine *m, const Value *items, uint32_t count, Value
         uint32_t middle = (low + count) / 2;
         int order = compare(m, items[middle], v);
         if (!order) return middle;
-        if (order < 0) low = middle + 1;
-        else count = middle;
+        if (order < 0)
+            low = middle + 1;
+        else
+            count = middle;
     }
     return low;
 }
@@ -121,15 +124,19 @@ HOT uint32_t position_in(Machine *m, Value set, Value v)
     return i < count && items[i] == v ? i : count;
 }
 
-/* --- what is known of TLC's order ------------------------------------------------------------------------------------ */
+/* --- what is known of TLC's order --------------------------------------------------------------------------------- */
 
-/* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are known. */
+/* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are
+ * known. */
 static struct {
     const uint32_t *ranks;
     bool has_lazy_unions, has_k_subsets;
 } known_order;
 
-HOT uint32_t other_rank(Value string) { return string < FIRST_STORED ? known_order.ranks[string - heap.first_string] : 0; }
+HOT uint32_t other_rank(Value string)
+{
+    return string < FIRST_STORED ? known_order.ranks[string - heap.first_string] : 0;
+}
 
 static bool is_known_less(Machine *m, Value a, Value b);
 
@@ -178,7 +185,8 @@ static bool has_known_order(Machine *m, Value set)
     return true;
 }
 
-/* --- incomparable values--------------------------------------------------------------------------------------------- */
+/* --- incomparable
+ * values--------------------------------------------------------------------------------------------- */
 
 static bool always_incomparable(Machine *m, Value a, Value b)
 {
@@ -188,7 +196,9 @@ static bool always_incomparable(Machine *m, Value a, Value b)
     if (is_inexact(a) || is_inexact(b)) return a != b;
     if (a == b || kind < SET_KIND || length_of(a) != length_of(b)) return false;
     if (kind == SET_KIND) {
-        FOR_EACH_ITEM(x, a) FOR_EACH_ITEM(y, b) if (!always_incomparable(m, *x, *y)) return false;
+        FOR_EACH_ITEM(x, a)
+            FOR_EACH_ITEM(y, b)
+                if (!always_incomparable(m, *x, *y)) return false;
         return true;
     }
     if (domain_of(m, a) != domain_of(m, b)) return always_incomparable(m, domain_of(m, a), domain_of(m, b));
@@ -244,7 +254,8 @@ static void compare_missing(Machine *m, const Node *n, Value set, Value v)
 {
     rank_among(m, items_of(set), length_of(set), v);
     check_mixed_set(m, set, v);
-    if (may_be_undefined(m, n)) FOR_EACH_ITEM(item, set) require(m, !always_incomparable(m, v, *item));
+    if (may_be_undefined(m, n))
+        FOR_EACH_ITEM(item, set) require(m, !always_incomparable(m, v, *item));
     flag_if_incomparable(m, n);
 }
 
@@ -262,12 +273,13 @@ static bool has_mixed_set(Machine *m, Value v)
     check_depth(m);
     if (form_of(v) == FUNCTION && has_mixed_set(m, domain_of(m, v))) return true;
     FOR_EACH_ITEM(item, v)
-        if (has_mixed_set(m, *item) || (form_of(v) == SET && item > items_of(v) && always_incomparable(m, item[-1], *item)))
+        if (has_mixed_set(m, *item)
+            || (form_of(v) == SET && item > items_of(v) && always_incomparable(m, item[-1], *item)))
             return true;
     return false;
 }
 
-/* --- sorting --------------------------------------------------------------------------------------------------------- */
+/* --- sorting ------------------------------------------------------------------------------------------------------ */
 
 /* Pushes the union of two sorted lists. */
 static void push_union(Machine *m, const Value *a, uint32_t a_count, const Value *b, uint32_t b_count)

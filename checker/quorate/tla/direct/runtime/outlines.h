@@ -1,4 +1,5 @@
-/* The words after the variables in the state of a walk. Each describes one part of a variable, for the features of a hunt.
+/* The words after the variables in the state of a walk. Each describes one part of a variable, for the features of a
+ * hunt.
  *
  * They depend on the values and not on their places in the heap, so a seed repeats a hunt.
  */
@@ -7,7 +8,7 @@
 
 #include "order.h"
 
-#define MAX_KEYS 3     /* as in features.py, like the next one */
+#define MAX_KEYS 3 /* as in features.py, like the next one */
 #define LENGTH_BITS 6
 #define FEATURE_DEPTH 4 /* of nested values */
 
@@ -50,7 +51,8 @@ static Value value_of_part(Machine *m, const Part *part, const Value *values)
     Value v = values[part->variable];
     for (const Value *key = part->keys; key < part->keys + MAX_KEYS && *key; key++) {
         if (form_of(v) != FUNCTION && form_of(v) != SEQUENCE) return NO_VALUE;
-        uint32_t i = form_of(v) == FUNCTION ? find_word(items_of(domain_of(m, v)), length_of(v), *key) : *key - ZERO - 1;
+        uint32_t i =
+            form_of(v) == FUNCTION ? find_word(items_of(domain_of(m, v)), length_of(v), *key) : *key - ZERO - 1;
         if (i >= length_of(v)) return NO_VALUE;
         v = items_of(v)[i];
     }

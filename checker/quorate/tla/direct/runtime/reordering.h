@@ -17,18 +17,21 @@ static __attribute__((noinline)) bool has_moved_atom(Machine *m, Value v)
     if ((*known & ~IS_MOVED) == v) return *known & IS_MOVED;
     check_depth(m);
     bool found = false;
-    for (uint32_t i = 0; i < length_of(v) + (form_of(v) == FUNCTION) && !found; i++) found = has_moved_atom(m, items_of(v)[i]);
+    for (uint32_t i = 0; i < length_of(v) + (form_of(v) == FUNCTION) && !found; i++)
+        found = has_moved_atom(m, items_of(v)[i]);
     *known = found ? v | IS_MOVED : v;
     return found;
 }
 
-/* Whether a loop over a set must go on after its result is known, because a later element may be undefined or incomparable. */
+/* Whether a loop over a set must go on after its result is known, because a later element may be undefined or
+ * incomparable. */
 HOT bool needs_all_elements(Machine *m, Value set)
 {
     return __builtin_expect(reordering.is_on, 0) && length_of(set) > 1 && has_moved_atom(m, set);
 }
 
-/* --- values of different kinds ------------------------------------------------------------------------------------------
+/* --- values of different kinds
+ * ------------------------------------------------------------------------------------------
  *
  * Whether a comparison fails can depend on the order of the items of a set or a function. It cannot if the values have
  * only one kind at each place. A place is a way into a value, on which all items that can be reordered count as one.
@@ -65,18 +68,23 @@ static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
         uint64_t step = !domain ? ELEMENT_STEP : has_moved_atom(m, domain) ? ENTRY_STEP : (uint64_t)domain << 32 | i;
         if (!note_kinds(m, known, items_of(v)[i], mix(place, step))) return false;
     }
-    return !domain || note_kinds(m, known, domain, mix(mix(place, DOMAIN_STEP), length_of(v))); /* of one size, they are compared */
+    /* of one size, they are compared */
+    return !domain || note_kinds(m, known, domain, mix(mix(place, DOMAIN_STEP), length_of(v)));
 }
 
-/* Gives up the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of `a`. */
+/* Gives up the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of
+ * `a`. */
 static __attribute__((noinline)) void check_mixed_kinds(Machine *m, Value a, Value b, bool is_element)
 {
-    uint64_t pair = (uint64_t)a << 32 | b | (is_element ? IS_MOVED : 0), *unmixed = &m->unmixed_pairs[pair % MOVED_VALUES];
+    uint64_t pair = (uint64_t)a << 32 | b | (is_element ? IS_MOVED : 0),
+             *unmixed = &m->unmixed_pairs[pair % MOVED_VALUES];
     if (*unmixed == pair) return;
     Places known;
     known.count = 0;
-    if (note_kinds(m, &known, a, 0) && note_kinds(m, &known, b, is_element ? mix(0, ELEMENT_STEP) : 0)) *unmixed = pair;
-    else note_order_dependence();
+    if (note_kinds(m, &known, a, 0) && note_kinds(m, &known, b, is_element ? mix(0, ELEMENT_STEP) : 0))
+        *unmixed = pair;
+    else
+        note_order_dependence();
 }
 
 /* The set that gives the items of a set or a function their order. */
@@ -85,12 +93,14 @@ HOT Value ordering_set(Value v) { return form_of(v) == FUNCTION ? items_of(v)[le
 /* Checks the kinds in two compared values of one form and length, if a permutation reorders their items. */
 HOT void check_mixed_pair(Machine *m, Value a, Value b)
 {
-    if (form_of(a) == SEQUENCE || !(needs_all_elements(m, ordering_set(a)) || needs_all_elements(m, ordering_set(b)))) return;
+    if (form_of(a) == SEQUENCE || !(needs_all_elements(m, ordering_set(a)) || needs_all_elements(m, ordering_set(b))))
+        return;
     m->has_compared_moved = true;
     check_mixed_kinds(m, a, b, false);
 }
 
-/* Checks the kinds in a set that was sorted or searched, and returns it. Another order would compare other neighbours. */
+/* Checks the kinds in a set that was sorted or searched, and returns it. Another order would compare other
+ * neighbours. */
 HOT Value check_mixed_set(Machine *m, Value set, Value sought)
 {
     if (__builtin_expect(m->has_compared_moved, 0)) check_mixed_kinds(m, set, sought, true);

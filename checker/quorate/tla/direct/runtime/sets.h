@@ -62,7 +62,8 @@ OPERATION(without)
 /* Like `pop_value`, for a set that contains another one or is part of it. */
 HOT Value pop_related_set(Machine *m, Value other, Value *first)
 {
-    if ((uint32_t)(m->top - first) != length_of(other)) return m->top == first ? heap.empty_set : pop_value(m, SET, first);
+    if ((uint32_t)(m->top - first) != length_of(other))
+        return m->top == first ? heap.empty_set : pop_value(m, SET, first);
     m->top = first;
     return other;
 }
@@ -90,7 +91,8 @@ HOT Value evaluate_searched_set(Machine *m, const Node *n, Value first)
 HOT Value elements_of_first(Machine *m, const Node *n, bool are_in_second)
 {
     Value a = evaluate_set(m, n->a), b = evaluate_searched_set(m, n, a), *first = reserve_words(m, length_of(a));
-    FOR_EACH_ITEM(item, a) if (is_element(m, n, b, *item) == are_in_second) push_word(m, *item);
+    FOR_EACH_ITEM(item, a)
+        if (is_element(m, n, b, *item) == are_in_second) push_word(m, *item);
     spend(m, 2 * length_of(a));
     return pop_related_set(m, a, first);
 }
@@ -103,7 +105,8 @@ OPERATION(subset_eq)
     Value a = evaluate_set(m, n->a), b = evaluate_searched_set(m, n, a);
     spend(m, 2 * length_of(a));
     bool is_subset = true;
-    FOR_EACH_ITEM(item, a) if (!(is_subset &= is_element(m, n, b, *item)) && !needs_all_elements(m, a)) break;
+    FOR_EACH_ITEM(item, a)
+        if (!(is_subset &= is_element(m, n, b, *item)) && !needs_all_elements(m, a)) break;
     return truth(is_subset);
 }
 
@@ -114,7 +117,7 @@ OPERATION(flatten)
     return pop_set(m, n, first);
 }
 
-/* --- subsets. They come by size, and those of one size in the order of their elements. So they are sorted ------------- */
+/* --- subsets. They come by size, and those of one size in the order of their elements. So they are sorted --------- */
 
 /* Pushes the positions of the elements of the first subset of a size. */
 static uint32_t *push_positions(Machine *m, uint32_t size)
@@ -170,8 +173,8 @@ OPERATION(subsets)
     return pop_value(m, SET, first);
 }
 
-/* The candidates for a filter that compares their size with `b`. If that is no possible size, the empty set stands for all
- * of them: the comparison is false for each, or undefined. */
+/* The candidates for a filter that compares their size with `b`. If that is no possible size, the empty set stands for
+ * all of them: the comparison is false for each, or undefined. */
 OPERATION(subsets_of_size)
 {
     Value set = evaluate_set(m, n->a), size = evaluate(m, n->b), *first = m->top;
@@ -179,7 +182,7 @@ OPERATION(subsets_of_size)
     return pop_value(m, SET, first);
 }
 
-/* --- products -------------------------------------------------------------------------------------------------------- */
+/* --- products ----------------------------------------------------------------------------------------------------- */
 
 /* All functions with a value of each of the sets on the stack. The last one changes fastest, so they are sorted. */
 static Value pop_product(Machine *m, Value domain, Value *sets)
@@ -212,7 +215,8 @@ OPERATION(product)
 
 OPERATION(functions)
 {
-    Value domain = evaluate_set(m, n->a), range = length_of(domain) ? evaluate_set(m, n->b) : attempt(m, evaluate_part, n->b);
+    Value domain = evaluate_set(m, n->a),
+          range = length_of(domain) ? evaluate_set(m, n->b) : attempt(m, evaluate_part, n->b);
     require(m, range ? form_of(range) == SET : m->failure == TOO_LARGE);
     Value *sets = reserve_words(m, length_of(domain));
     FOR_EACH_ITEM(key, domain) push_word(m, range);

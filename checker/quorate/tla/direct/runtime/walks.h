@@ -58,7 +58,8 @@ static void test_step(Machine *m, const Rest *rest UNUSED)
     first_cut(m, roots.step_constraints);
 }
 
-/* Offers the steps of an action. It can fail in a branch that the whole relation does not reach, so the latter decides on errors. */
+/* Offers the steps of an action. It can fail in a branch that the whole relation does not reach, so the latter decides
+ * on errors. */
 static inline void expand_action(Worker *w, uint32_t action, const State *s)
 {
     if (action >= roots.actions->count) return;
