@@ -173,8 +173,9 @@ def test_a_repair_for_the_configured_set_is_saved_and_proved(text, tmp_path, cap
 @pytest.mark.slow
 @pytest.mark.every_commit
 @pytest.mark.parametrize("command", ["prove", "infer"])
-def test_an_assertion_that_fails_with_more_elements_is_a_violation(command, tmp_path, capsys):
+@pytest.mark.parametrize("lemma", [[], ["--lemma", "Cardinality(W) <= 2"]])
+def test_an_assertion_that_fails_with_more_elements_is_a_violation(command, lemma, tmp_path, capsys):
     check = r"""W : Assert(w \in s \/ \A a, b \in s : a = b, "full") /\ s'"""
     text = replaced(COUNT, ("W : s'", check), ("Cardinality(s) <= 2", r"s \subseteq W"))
-    assert run([command, written(tmp_path, text), "--jobs", "1", "--no-cache"]) == 1
+    assert run([command, written(tmp_path, text), "--jobs", "1", "--no-cache", *lemma]) == 1
     assert "ASSUME Cardinality(W) = 2" in " ".join(capsys.readouterr().out.split())

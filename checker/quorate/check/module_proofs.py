@@ -163,18 +163,17 @@ class ModuleProof:
         if not wide or wide.cut:
             narrow = attempt(self.with_configured_sets(), options)
             if (cut := wide.cut if wide else cut) and is_safety_proved(narrow):
-                return self._find_refutation(options) or replace(narrow, cut=cut)
+                return self.find_refutation(options) or replace(narrow, cut=cut)
             return narrow
         with suppress(SpecError, Stopped):
             narrow = attempt(self.with_configured_sets(), replace(options, explore=0.0))
             if narrow.cut == "interrupted":
                 return narrow
             if is_safety_proved(narrow):
-                may_be_undefined = any(o.kind == "defined" and o.status is not Status.HOLDS for o in wide.obligations)
-                return (self._find_refutation(options) if may_be_undefined else None) or narrow
+                return self.find_refutation(options) or narrow
         return wide
 
-    def _find_refutation(self, options: ProofOptions) -> Verdict | None:
+    def find_refutation(self, options: ProofOptions) -> Verdict | None:
         """Hunt for a run that violates safety or is undefined, and return its verdict if the module confirms it."""
         names = [claim.name for claim in self.spec.properties if claim.kind in ("invariant", "step")]
         with suppress(SpecError, Stopped), self.errors_in_module():

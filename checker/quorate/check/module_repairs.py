@@ -77,7 +77,10 @@ def _find_widest_repair(
         return wide
     with suppress(SpecError, Stopped):
         narrow = _find_repair(proof.with_configured_sets(), options, search, enter)
-        if narrow.verdict.cut or is_safety_proved(narrow.repaired or narrow.verdict):
+        is_proved = is_safety_proved(narrow.repaired or narrow.verdict)
+        if is_proved and (refuted := proof.find_refutation(options)):
+            return ProofRepair(refuted, proof.sources[0].text, seconds=clock.seconds)
+        if narrow.verdict.cut or is_proved:
             return replace(narrow, seconds=clock.seconds)
     return wide
 
