@@ -42,9 +42,10 @@ def test_tlc_keeps_its_answer_and_warns_of_an_old_name(formula, warns, tmp_path,
         (r'Labels /\ \A p \in {1} : pc[p] # "open"' + '\nLabels == pc[1] \\in {"open_", "Done"}', True),
         ("n = 0", True),
         (r"ENABLED open \/ TRUE", True),
-        (r'pc[2] \in {"open", "Done"}', False),
+        (r'pc[2] \in {"open", "Done"}', True),
+        (r'\A p \in {1} : pc[p] \in {"open", "open_", "Done"} /\ pc[p] # "open"', True),
         (r'\A p \in {1, 2} : pc[p] \in {"open_", "open", "Done"}', False),
-        ("n = n_", False),
+        ("n = n_", True),
         (r'"open" \in {"open", "shut"}', False),
         (r'[open |-> pc].open[1] # "Error"', False),
         (r"ENABLED Next", False),
@@ -66,12 +67,18 @@ def test_a_checked_formula_with_an_old_name_is_an_error(formula, is_error, is_wr
         ("PROPERTY Always", ["check", "--without", "Always"], 0),
         ("CONSTRAINT Outside", ["check"], 2),
         ("INVARIANT Outside", ["prove"], 2),
+        ('INVARIANT Away CONSTANT Inside = {"open"}', ["check"], 2),
         ("", ["check", "--invariant", "n = 0"], 2),
         ("", ["prove", "--lemma", "Outside"], 2),
     ],
 )
 def test_each_kind_of_formula_is_searched_for_old_names(section, arguments, code, tmp_path):
     path = write_module(tmp_path, 'TRUE\nLabel == "open"\nOutside == pc[1] # Label\nAlways == []Outside')
+    if "Inside" in section:
+        text = replaced(
+            (tmp_path / "Doors.tla").read_text(), ("====", "CONSTANT Inside\nAway == pc[1] \\notin Inside\n====")
+        )
+        (tmp_path / "Doors.tla").write_text(text)
     (tmp_path / "Doors.cfg").write_text(f"SPECIFICATION Spec INVARIANT Inv {section}")
     assert run([*arguments, path]) == code
 

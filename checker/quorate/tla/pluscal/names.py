@@ -69,20 +69,17 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renamin
         processes=tuple(map(rename_routine, algorithm.processes)),
     )
     changed = ((symbol, name) for symbol, name in new_names.items() if name != symbol.name.text)
-    return renamed, [_describe_renaming(algorithm, symbol, name, foreign_uses) for symbol, name in changed]
+    return renamed, [_describe_renaming(symbol, name, foreign_uses) for symbol, name in changed]
 
 
-def _describe_renaming(algorithm: s.Algorithm, symbol: _Symbol, new: str, foreign_uses: dict[str, Span]) -> Renaming:
+def _describe_renaming(symbol: _Symbol, new: str, foreign_uses: dict[str, Span]) -> Renaming:
     old = symbol.name.text
-    owners = (each for each in algorithm.processes if each.name.text == symbol.owner and not each.is_set)
-    token = next((owner.identity.only_token for owner in owners), None)
-    process = token.text if token and (token.text.isdigit() or token.text.startswith('"')) else ""
     use = None
-    if _is_variable(symbol) and new not in foreign_uses:
+    if _is_variable(symbol):
         use = foreign_uses.get(old)
-    elif symbol.kind is _Kind.LABEL and f'"{new}"' not in foreign_uses:
+    elif symbol.kind is _Kind.LABEL:
         use = foreign_uses.get(f'"{old}"')
-    return Renaming(symbol.kind.noun, old, new, symbol.owner, _is_variable(symbol), process, use)
+    return Renaming(symbol.kind.noun, old, new, symbol.owner, _is_variable(symbol), use)
 
 
 def _list_symbols(algorithm: s.Algorithm) -> list[_Symbol]:
@@ -119,13 +116,15 @@ def _check_declarations(symbols: list[_Symbol], reserved_variables: set[str]) ->
 class _Renamer:
     """Applies the new names that one routine sees, and adds the names that it does not declare to `foreign_uses`.
 
-    It also adds the strings of each expression that reads `pc`.
+    It also adds the strings of each expression that may read `pc`, directly or through the `define` block.
     """
 
     def __init__(
         self, algorithm: s.Algorithm, routine: s.Routine, new_names: dict[_Symbol, str], foreign_uses: dict[str, Span]
     ) -> None:
         self._foreign_uses = foreign_uses
+        defined = {token.text for token in algorithm.definitions.tokens()} if algorithm.definitions else set()
+        self._reads_control = "pc" in defined
         self._declared = {symbol.name: name for symbol, name in new_names.items() if symbol.kind is not _Kind.LABEL}
         self._variables = {binding.name.text: self._declared[binding.name] for binding in routine.declarations}
         self._assignable = {name for symbol, name in new_names.items() if _is_variable(symbol)}
@@ -152,7 +151,7 @@ class _Renamer:
 
     def _rename_expression(self, expression: Expression) -> Expression:
         tokens = [*expression.tokens()]
-        if any(token.text == "pc" for token in tokens):
+        if self._reads_control or any(token.text == "pc" for token in tokens):
             self._foreign_uses.update((token.text, token.span) for token in tokens if token.text.startswith('"'))
         return expression.substitute(self._rename_variable)
 

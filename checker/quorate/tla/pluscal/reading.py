@@ -26,7 +26,6 @@ class UntranslatedAlgorithm(Protocol):
 class Renaming:
     """A name of the algorithm that is `new` in the translation. `kind` is a noun, and `owner` declares it.
 
-    `process` is the number or the string that identifies the owner, if it is a single process with such a literal.
     `foreign_use` is a place where the algorithm uses the `old` name, and does not say whose it is.
     """
 
@@ -35,7 +34,6 @@ class Renaming:
     new: str
     owner: str
     is_variable: bool
-    process: str
     foreign_use: Span | None
 
     @property

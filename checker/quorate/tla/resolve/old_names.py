@@ -1,7 +1,7 @@
 """Finds where a checked formula has the old name of a label or variable that a translation of PlusCal has renamed.
 
-The old name then means something else, so the formula can hold by accident. A conjunct that also spells out the new
-name is taken to mean what it says, and so is a string that is not a value of `pc`.
+The old name then means something else, so the formula can hold by accident. It is allowed only in a set that also lists
+the new name, and as a string in a formula that does not read `pc`.
 """
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 
 from quorate.source import Diagnostic, Span
+from quorate.tla.configuration import Setting
 from quorate.tla.errors import Refusal
 from quorate.tla.pluscal.reading import Renaming
 from quorate.tla.resolve.expressions import Definition, Expr, Op
@@ -36,8 +37,18 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
     words += filter(None, (config.specification, config.init, config.next))
     for word in words:
         with suppress(Refusal):  # the check reports it
-            places.update(_Formula(model.formula_named(word).expr, is_generated).find_mentions(renamings))
+            formula = _Formula(model.formula_named(word).expr, is_generated)
+            places.update(formula.find_mentions(renamings))
+            places.update(_find_in_settings(config.settings if formula.has_labels else (), renamings))
     return [renaming.error_at(span) for span, renaming in places.items()]
+
+
+def _find_in_settings(settings: Iterable[Setting], renamings: Sequence[Renaming]) -> Iterator[tuple[Span, Renaming]]:
+    """Yield the constants whose configured value has an old label."""
+    for setting in settings:
+        for renaming in renamings:
+            if renaming.is_label and renaming.old in setting.words and renaming.new not in setting.words:
+                yield setting.name.span, renaming
 
 
 class _Formula:
@@ -47,52 +58,28 @@ class _Formula:
         self._is_generated = is_generated
         called = (part.data for part in _walk([root], lambda _: False) if isinstance(part.data, Definition))
         self._bodies = [body for x in dict.fromkeys(called) if not is_generated(x) for body in _body_of(x)]
-        self._has_labels = self._reads_control(self._bodies)
+        parts = _walk(self._bodies, is_generated)
+        self.has_labels = any(_is_variable(part) and _name_of(part) in _CONTROL_VARIABLES for part in parts)
 
     def find_mentions(self, renamings: Sequence[Renaming]) -> Iterator[tuple[Span, Renaming]]:
-        for conjunct in (part for body in self._bodies for part in _conjuncts(body)):
-            names = {_name_of(part) for part in _walk([conjunct], lambda _: True)}
-            unknown = [renaming for renaming in renamings if renaming.new not in names]
-            yield from self._mentions_in(conjunct, renamings, unknown)
+        for body in self._bodies:
+            yield from self._mentions_in(body, renamings)
 
-    def _mentions_in(
-        self, expr: Expr, renamings: Sequence[Renaming], suspects: Sequence[Renaming]
-    ) -> Iterator[tuple[Span, Renaming]]:
-        """Yield the old names of the `suspects` in an expression, without the definitions that it calls."""
-        for renaming in suspects:
+    def _mentions_in(self, expr: Expr, renamings: Sequence[Renaming]) -> Iterator[tuple[Span, Renaming]]:
+        """Yield the old names in an expression, without the definitions that it calls."""
+        for renaming in renamings:
             if expr.span and _name_of(expr) == renaming.old and self._may_mean(expr, renaming):
                 yield expr.span, renaming
-        if expr.op in (Op.EQUAL, Op.IN):
-            for side, other in (expr.args, expr.args[::-1]):
-                yield from self._mentions_in(side, renamings, self._suspects_beside(other, renamings, suspects))
-        else:
-            is_field = expr.op is Op.APPLY and expr.args[1].op is Op.LITERAL
-            for part in expr.args[:1] if is_field else expr.args:
-                yield from self._mentions_in(part, renamings, suspects)
+        listed = set(map(_name_of, expr.args)) if expr.op is Op.SET else set()
+        is_field = expr.op is Op.APPLY and expr.args[1].op is Op.LITERAL
+        for part in expr.args[:1] if is_field else expr.args:
+            yield from self._mentions_in(part, [renaming for renaming in renamings if renaming.new not in listed])
 
     def _may_mean(self, expr: Expr, renaming: Renaming) -> bool:
         if expr.op is Op.LITERAL:
-            return renaming.is_label and self._has_labels
+            return renaming.is_label and self.has_labels
         is_action = isinstance(expr.data, Definition) and self._is_generated(expr.data)
         return renaming.is_variable != is_action and (is_action or _is_variable(expr))
-
-    def _suspects_beside(
-        self, other: Expr, renamings: Sequence[Renaming], suspects: Sequence[Renaming]
-    ) -> Sequence[Renaming]:
-        """Return the renamings that can confuse an expression that is compared with the `other` one."""
-        if other.op is Op.APPLY and _is_variable(other.args[0]) and _name_of(other.args[0]) == "pc":
-            key = other.args[1]
-            if key.op is Op.LITERAL:
-                text = f'"{key.data}"' if isinstance(key.data, str) else str(key.data)
-                return [x for x in renamings if (x.process == text if x.is_label and x.process else x in suspects)]
-        while other.op in (Op.APPLY, Op.PRIME):
-            other = other.args[0]
-        is_data = _is_variable(other) and not self._reads_control([other])
-        return [renaming for renaming in suspects if not (is_data and renaming.is_label)]
-
-    def _reads_control(self, roots: Iterable[Expr]) -> bool:
-        parts = _walk(roots, self._is_generated)
-        return any(_is_variable(part) and _name_of(part) in _CONTROL_VARIABLES for part in parts)
 
 
 def _walk(roots: Iterable[Expr], is_skipped: Callable[[Definition], bool]) -> Iterator[Expr]:
@@ -105,10 +92,6 @@ def _walk(roots: Iterable[Expr], is_skipped: Callable[[Definition], bool]) -> It
             todo += part.args
             if isinstance(part.data, Definition) and not is_skipped(part.data):
                 todo += _body_of(part.data)
-
-
-def _conjuncts(expr: Expr) -> list[Expr]:
-    return [part for operand in expr.args for part in _conjuncts(operand)] if expr.op is Op.AND else [expr]
 
 
 def _body_of(definition: Definition) -> list[Expr]:
