@@ -127,7 +127,8 @@ def _edn_records(source: Source) -> Iterator[tuple[Any, int]]:
 _LOGGED = re.compile(
     r'(?:^|\bjepsen\.\w++(?::| -)?\s++)[:"]?([-\w.]++)"?\s++:(invoke|ok|fail|info)(?:\s++|$)(.*)',
 )
-_OPERATION = re.compile(r"(?<![-\w.:])\d++\s++:(?:invoke|ok|fail|info)\s++:\w")
+_OPERATION = re.compile(r"(?:^|\d\s++):(?:invoke|ok|fail|info)\s++:\w")
+_TORN_START = re.compile(rf"{_OPERATION.pattern}|\bjepsen\.ut")
 _START_OF_OPERATION = re.compile(r"(?:^|\bjepsen\.util(?::| -)?\s++)\d++(?:\s++:|$)")
 
 
@@ -138,7 +139,7 @@ def first_damaged_line(source: Source) -> int | None:
         if damaged is not None:
             return damaged
         if found := _LOGGED.search(line):
-            may_hide = _OPERATION.search(found[3]) or _OPERATION.search(line, 0, found.start())  # joined lines
+            may_hide = _OPERATION.search(found[3]) or _TORN_START.search(line, 0, found.start())  # joined lines
         else:
             may_hide = _OPERATION.search(line) or _START_OF_OPERATION.search(line)
         is_plain = line.isascii() and line.replace("\t", " ").isprintable()
