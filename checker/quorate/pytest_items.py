@@ -7,6 +7,7 @@ import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from fnmatch import fnmatch
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -14,7 +15,6 @@ from typing import Any
 import pytest
 
 from quorate.ci.checked import JobVerdict
-from quorate.ci.git_changes import is_affected
 from quorate.ci.job_results import is_failure, job_result
 from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import plan_models
@@ -53,7 +53,8 @@ class SharedResults:
         here = config.invocation_params.dir
         self._start = here if here.is_relative_to(config.rootpath) else config.rootpath
         paths = [shown_path(here / argument.partition("::")[0]) for argument in config.args]
-        self.paths = frozenset(Path(path).resolve() for path in paths)
+        self._paths = [Path(path).resolve() for path in paths]
+        self._unvisited: list[str] = config.getini("norecursedirs")
         self._is_chosen = config.args_source is config.ArgsSource.ARGS and not config.getini("spec_paths")
         self.projects = Projects(self._start, paths, limits={"timeout": config.getoption("--spec-timeout")})
         self.shared = _shared_directory(config)
@@ -71,6 +72,12 @@ class SharedResults:
         """The errors for configurations without a model. Unless the user names paths, those of the settings count."""
         projects = self.projects if self._is_chosen else Projects(self._start, ())
         return {os.path.realpath(error.file): error for error, _ in projects.unlisted()}
+
+    def is_collected(self, file: str) -> bool:
+        """Whether pytest visits a file."""
+        path = Path(file).resolve()
+        ways = (path.relative_to(top).parent.parts for top in self._paths if path.is_relative_to(top))
+        return any(not any(fnmatch(part, pattern) for part in way for pattern in self._unvisited) for way in ways)
 
     def result(self, settings: ProjectSettings, job: Job) -> Result:
         """The result of a job, which runs at the first call. Raises KeyboardInterrupt if it was interrupted."""
@@ -175,9 +182,7 @@ class ConfigurationFile(_File):
             text = "\n".join(diagnostic.render() for diagnostic in error.diagnostics)
             yield LeftOutWarning.from_parent(self, name="listed", text=text, fails=True)
         for model, project in session.projects.models:
-            if os.path.realpath(model.request.config_path) == own and not is_affected(
-                model.request.path, session.paths
-            ):
+            if os.path.realpath(model.request.config_path) == own and not session.is_collected(model.request.path):
                 yield from self._instances(project.settings, plan_models(project.settings, [model], session.cache))
 
     def _instances(self, settings: ProjectSettings, planned: JobPlan) -> Iterator[InstanceTests]:

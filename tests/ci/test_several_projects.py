@@ -222,3 +222,7 @@ def test_a_folder_of_configurations_has_the_checks_of_their_module(root):
     table = '[[module]]\npath = "Dial.tla"\nconfigs = ["models/tight.cfg"]\n'
     write_project(root, {"Dial.tla": DIAL, "quorate.toml": table, "models/tight.cfg": WRONG, "models/a.spec": good(2)})
     assert codes("models") == (1, 1)
+    Path("build").mkdir()
+    Path("Dial.tla").rename("build/Dial.tla")
+    Path("quorate.toml").write_text(table.replace("Dial.tla", "build/Dial.tla"))
+    assert codes() == (1, 1)
