@@ -4,6 +4,8 @@ That process never reads a spec, so no run sees the state of another one.
 
 Files are polled without watchfiles, because the same loop waits for the run, and compares each file with the version
 that the run has read.
+
+The imports are most of a small check's time. It watches the files that a run has passed to `files.open_stored`.
 """
 
 from __future__ import annotations

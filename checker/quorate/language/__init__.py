@@ -22,4 +22,16 @@
   `analyses/ghost_start.py` has the condition that it excludes no initial state.
 * A private proof changes no meaning. Before a proof, `private_proofs.py` compares the typed form with that of an empty
   extension of the file.
+
+**Few kinds of properties reach the engines.** A refinement becomes a step property and invariants. An `assert` is a
+partial operation, or, with a name in an `after` block, a lemma about a ghost variable. A constraint is a bound, like
+`messages <= n`: engines check the steps and states that it cuts off, but do not store them.
+
+**Orders are finite in instances, and the report says so.** A step that needs an element past the end is disabled. If
+users wrote these bounds into guards instead, the proved protocol would have them, too.
+
+**An unbounded type is a range that ends at a hidden constant** in proofs too, so finite states can test them.
+
+**Errors are values.** A stage collects all errors that it finds, with positions and suggestions, and raises them
+together as a `SpecError`. Each code has a page, and a test runs the examples on it.
 """

@@ -22,4 +22,12 @@ These span several:
 * A search starts in code that compiles quickly, and a long one switches to optimised code while it runs.
 
 Engines can differ in which shortest counterexample they show, and in the counts of a search that stopped early.
+
+**A model is one C interface,** `runtime/model.h`: the layout of states, the steps and the properties. A *kernel* is a C
+file that is compiled with a model. `breadth_first.c` checks safety, `liveness/fair_runs.c` liveness, and `walker.c`
+takes walks. `tests/native/depth_first.c` shows how to add one.
+
+**Shared C code is compiled cheaply at first.** A brief search uses an evaluator with little optimisation, and the
+reduced search is optimised once it has run for long (`runtimes`). The wheel has no compiled code, so it fits any
+system.
 """

@@ -12,4 +12,7 @@ Most obligations are easy, so the time goes into preparations and failed attempt
 
 The SAT solver is that of Z3. CryptoMiniSat is no faster for Raft, and lacks wheels for some supported systems. The
 package that has MiniSat bundles a solver whose licence forbids commercial use.
+
+**The solver's limit is counted in its own steps,** so the load does not change which obligations are proved. A solver
+that hangs is stopped after ten times the expected time plus half a minute.
 """

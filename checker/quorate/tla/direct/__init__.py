@@ -10,4 +10,12 @@ The entry point is `check`, which starts the `searches`. The packages are in the
 
 The C code is not trusted. The reference evaluator repeats each counterexample, and tests each "holds" on a sample.
 It also searches an `ordered` model, whose steps have effects.
+
+Types and ranges would have to be guessed, so the evaluator has neither. It is compiled once for all modules.
+
+In `model/`, equal terms are one node, actions become statements in TLC's order, and a test of membership lists no set.
+
+Values are interned, so each is one word, and a memo is keyed by the words that its node reads. A declared symmetry is a
+view, so a stored run is never renamed. A temporal formula becomes queries about the graph of fair runs, which is built
+on the states of the search for safety. One that fits no query gets an automaton, and a search of its own.
 """

@@ -14,4 +14,8 @@ cases: a tail call leaves the caller's parameters as they are, and `self` is not
 
 **A translation in the file gets checked,** as in TLC, and so does its algorithm if the two differ. The `comparison` is
 one of syntax trees. A checksum would miss the many files without one, and needs the internal form of `pcal`.
+
+**An algorithm is translated to text, before its module is parsed.** So no later stage knows it, and the text is the one
+that `quorate pluscal` writes. An algorithm without a translation is translated only if the model lacks one of its names
+(`tla/resolve/algorithms.py`), so a comment changes no complete model.
 """

@@ -9,4 +9,13 @@ model is translated again and again, until no type changes. Only the terms of th
 * `operations/` builds terms for sets, functions, numbers and folds.
 * `expressions/` translates the formulas and actions of a module.
 * `behaviour/` translates the initial predicate, the next-state action, fairness and properties.
+
+**A recursion that is a fold loses its recursion in the translation** (`expressions/recursions.py`). A spec can write
+`sum`, `max` and quantifiers directly, so the prover needs no induction over definitions.
+
+**A type has all values that a term can have,** because formulas are folded by types. So a recursive type is refused. To
+leave out its deep values instead would need a test at each fold. An operand that may have no value at all is put back
+after the fold (`typed/definedness.py`). So `f[k] \\in Int` becomes `isDefined(f[k])`.
+
+No type comes from `TypeOK`, which may be false.
 """

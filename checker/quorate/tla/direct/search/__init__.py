@@ -1,1 +1,6 @@
-"""Searches of all states in memory, for safety and for fair runs, with symmetry and coverage."""
+"""Searches of all states in memory, for safety and for fair runs, with symmetry and coverage.
+
+**A symmetry that nobody declared begins between two levels** (`orbits.py`). The levels so far consist of whole orbits,
+so nothing starts again, and a short check pays nothing. A view would need another kernel from the start. From then on
+the search stores renamed states, and counts their twins. A run is renamed back before it is replayed.
+"""

@@ -8,4 +8,7 @@ its *may-set*, which only says what may be in transit (`network`). Each real run
 
 For example, a lease ends at `expires := now + 2`. The states with (`now`, `expires`) at (5, 7) and at (90, 92) are one
 abstract state: `expires` is 2 above `now`. Fair ticks take it to "1 above" and to "equal", so each lease ends.
+
+The interpreter takes the steps, so most constructs need no rule of their own. A rewriting of the spec could use
+generated code, but needs a case for each use of a counter. The may-set keeps the graph small enough for Python.
 """
