@@ -20,9 +20,6 @@ if TYPE_CHECKING:
     from quorate.verdict import PropertyResult, StateGraph, Verdict
     from quorate.verdict.agenda import Item
 
-PLAIN_ENGINES = ("plain", "native")
-"""The names that choose the plain search alone."""
-
 
 @frozen
 class Method:

@@ -6,7 +6,6 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from quorate.check.checker import PLAIN_ENGINES, Method
 from quorate.check.instance import Invocation, check_instance
 from quorate.hunt.hunt import hunt
 from quorate.hunt.sampled import run_sample_hunt
@@ -17,6 +16,7 @@ from quorate.tla.errors import Refusal
 from quorate.tla.importer import import_as_fallback
 
 if TYPE_CHECKING:
+    from quorate.check.checker import Method
     from quorate.hunt.rounds import Hunt
     from quorate.language.ir import InstanceDecl, Spec
     from quorate.search.engine import Unavailable
@@ -73,7 +73,7 @@ class TranslatedCheck:
             spec = spec if method.liveness else without_liveness(spec)
             invocation = Invocation(None, options.arguments)
             return check_instance(
-                spec, decl, options, progress, invocation=invocation, may_hunt=method.engine not in PLAIN_ENGINES
+                spec, decl, options, progress, invocation=invocation, may_hunt=method.engine != "plain"
             )
 
         return self._search_spec(options, search)
