@@ -97,7 +97,7 @@ def _save(directory: Path, block: Block) -> None:
 def _output_of(directory: Path, block: Block) -> str:
     """Run the commands of a block and return their output."""
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
-    outside = {key: value for key, value in os.environ.items() if not key.startswith("GITHUB_")}
+    outside = {key: value for key, value in os.environ.items() if not key.startswith(("GITHUB_", "QUORATE_LOOK"))}
     env = {**outside, "PATH": path, "COLUMNS": "110", "QUORATE_CACHE": without_results(Path(f"{directory}-cache"))}
     command = ["sh", "-c", block.text]
     ran = subprocess.run(command, cwd=directory, env=env, capture_output=True, text=True, timeout=600)
