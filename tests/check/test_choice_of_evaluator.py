@@ -128,3 +128,29 @@ def test_a_module_that_has_changed_is_not_loaded_again():
     written(Path(), text.replace("x < 4", "x < 5"))
     with pytest.raises(quorate.SpecError, match="has changed since it was loaded"):
         module.check(sizes={"N": 2})
+
+
+def write_module(directory, text, config):
+    (directory / "M.cfg").write_text(f"INIT Init NEXT Next {config}")
+    (directory / "M.tla").write_text(f"---- MODULE M ----\nEXTENDS Naturals, TLC\n{text}\n====\n")
+    return quorate.load(directory / "M.tla")
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_a_long_false_assumption_fails_each_search_of_a_loaded_module(tmp_path):
+    assumption = r"ASSUME \A a, b \in 0..512 : b * 512 + a < 262144"
+    module = write_module(tmp_path, f"VARIABLE x\n{assumption}\nInit == x = 0\nNext == x' = x", "")
+    for _ in range(2):
+        with pytest.raises(quorate.SpecError, match="false"):
+            module.check()
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_search_uses_a_part_of_a_symmetry_with_too_many_permutations(tmp_path, monkeypatch):
+    monkeypatch.setattr("quorate.tla.direct.search.symmetry._MAX_PERMUTATIONS", 2)
+    text = "CONSTANT P\nVARIABLE x\nInit == x \\in P\nNext == x' \\in P\nSym == Permutations(P)"
+    verdict = write_module(tmp_path, text, "CONSTANT P = {a, b, c} SYMMETRY Sym").check()
+    assert (verdict.outcome, verdict.census.states) == (quorate.Outcome.PASSED, 2)

@@ -43,7 +43,7 @@ def _true_assumptions(module: LoadedModule, flagged: FlaggedPlaces, budget: Budg
         for assumption in (assumption for assumption in model.assumptions if assumption.body.span in module.unchecked):
             with suppress(Unsupported, TooLarge, NoValue):
                 if (value := runtime.evaluate_constant(lowering.lower(assumption.body, {}))) is False:
-                    module.unchecked = []  # the error replaces the warnings
+                    module.has_false_assumption = True  # it stays unchecked, so that each search raises this
                     raise false_assumption_error(assumption.body.span)
                 if value is True and assumption.body.span:
                     true_spans.add(assumption.body.span)

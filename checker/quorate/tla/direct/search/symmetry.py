@@ -15,7 +15,7 @@ from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Runtime
 from quorate.tla.direct.evaluator.permutations import Permutation, extend_group, permute_value
 from quorate.tla.direct.model.graph import INFINITE, STATEMENTS, Code, Node, Recursion
 from quorate.tla.direct.model.system import System
-from quorate.tla.errors import BadConfiguration, TooLarge
+from quorate.tla.errors import BadConfiguration
 from quorate.tla.values import Atom, Function, ModelValue, Value, is_same
 
 _MAX_PERMUTATIONS = 50_000
@@ -31,12 +31,14 @@ class Symmetry:
     """The declared permutations that keep all constants. `group` begins with the identity.
 
     With `is_reduced`, constants distinguish some of the values that the configuration calls symmetric.
+    With `is_partial`, there are too many permutations, so the group is a subgroup.
     """
 
     def __init__(self, system: System, runtime: Runtime, roots: Iterable[Node]) -> None:
         self._system, self._runtime = system, runtime
         self._operations: set[Node] = set()  # the nodes of the roots that are not within constants
         self._names_values: dict[Node, bool] = {}
+        self.is_partial = False
         declared = self.group = self._declared_group()
         for constant in self._largest_constants(roots):
             self.group = self._stabiliser(constant)
@@ -62,7 +64,7 @@ class Symmetry:
         return [*compress(self.group, (is_same(permute_value(constant, to), constant) for to in images))]
 
     def _declared_group(self) -> list[Permutation]:
-        """Return the group that the permutations of the configuration generate."""
+        """Return the group that the permutations of the configuration generate, or as many of them as fit."""
         word, values = self._system.model.config.symmetry, self._system.lowering.model_values
         assert word is not None and self._system.symmetry is not None
         given = self._runtime.evaluate_constant(self._system.symmetry)
@@ -75,8 +77,8 @@ class Symmetry:
                 continue
             generators.append(images)
             if (larger := extend_group(group, generators, _MAX_PERMUTATIONS)) is None:
-                message = f"`{word.text}` has more than {_MAX_PERMUTATIONS:,} permutations"
-                raise TooLarge(message, word.span, "permute fewer values")
+                self.is_partial = True
+                break
             group, members = larger, {*larger}
         return group
 
