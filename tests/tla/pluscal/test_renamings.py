@@ -88,13 +88,22 @@ def test_each_kind_of_formula_is_searched_for_old_names(section, arguments, code
     "change",
     [
         ("{ open: skip }\n}", '{ open: assert pc[1] # "open" }\n}'),
+        ("{ open: skip }\n}", '{ open: with (x = "open") { assert pc[1] # x } }\n}'),
         ("Doors {", 'Doors { define { Outside == pc[1] # "open" }'),
     ],
-    ids=["assertion", "definition"],
+    ids=["assertion", "variable", "definition"],
 )
 def test_an_old_name_in_the_algorithm_is_an_error(change, tmp_path, capsys):
     path = write_module(tmp_path, "Outside" if "Outside" in change[1] else "TRUE")
     (tmp_path / "Doors.tla").write_text(replaced((tmp_path / "Doors.tla").read_text(), change))
+    assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
+
+
+@pytest.mark.every_commit
+def test_an_old_name_that_the_algorithm_gets_from_a_definition_is_an_error(tmp_path, capsys):
+    path = write_module(tmp_path, "TRUE")
+    changes = ("(* --", 'Inside == {"open"}\n(* --'), ("{ open: skip }\n}", "{ open: assert pc[1] \\notin Inside }\n}")
+    (tmp_path / "Doors.tla").write_text(replaced((tmp_path / "Doors.tla").read_text(), *changes))
     assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
 
 

@@ -69,17 +69,21 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renamin
         processes=tuple(map(rename_routine, algorithm.processes)),
     )
     changed = ((symbol, name) for symbol, name in new_names.items() if name != symbol.name.text)
-    return renamed, [_describe_renaming(symbol, name, foreign_uses) for symbol, name in changed]
+    defined = (token.text for token in algorithm.definitions.tokens()) if algorithm.definitions else ()
+    is_read = not {"pc", "stack"}.isdisjoint([*foreign_uses, *defined])
+    return renamed, [
+        _describe_renaming(symbol, name, foreign_uses, is_control_read=is_read) for symbol, name in changed
+    ]
 
 
-def _describe_renaming(symbol: _Symbol, new: str, foreign_uses: dict[str, Span]) -> Renaming:
+def _describe_renaming(symbol: _Symbol, new: str, foreign_uses: dict[str, Span], *, is_control_read: bool) -> Renaming:
     old = symbol.name.text
     use = None
     if _is_variable(symbol):
         use = foreign_uses.get(old)
-    elif symbol.kind is _Kind.LABEL:
+    elif symbol.kind is _Kind.LABEL and is_control_read:
         use = foreign_uses.get(f'"{old}"')
-    return Renaming(symbol.kind.noun, old, new, symbol.owner, _is_variable(symbol), use)
+    return Renaming(symbol.kind.noun, old, new, symbol.owner, _is_variable(symbol), use, is_control_read)
 
 
 def _list_symbols(algorithm: s.Algorithm) -> list[_Symbol]:
@@ -116,15 +120,13 @@ def _check_declarations(symbols: list[_Symbol], reserved_variables: set[str]) ->
 class _Renamer:
     """Applies the new names that one routine sees, and adds the names that it does not declare to `foreign_uses`.
 
-    It also adds the strings of each expression that may read `pc`, directly or through the `define` block.
+    It also adds the strings of each expression.
     """
 
     def __init__(
         self, algorithm: s.Algorithm, routine: s.Routine, new_names: dict[_Symbol, str], foreign_uses: dict[str, Span]
     ) -> None:
         self._foreign_uses = foreign_uses
-        defined = {token.text for token in algorithm.definitions.tokens()} if algorithm.definitions else set()
-        self._reads_control = "pc" in defined
         self._declared = {symbol.name: name for symbol, name in new_names.items() if symbol.kind is not _Kind.LABEL}
         self._variables = {binding.name.text: self._declared[binding.name] for binding in routine.declarations}
         self._assignable = {name for symbol, name in new_names.items() if _is_variable(symbol)}
@@ -150,9 +152,7 @@ class _Renamer:
         return name
 
     def _rename_expression(self, expression: Expression) -> Expression:
-        tokens = [*expression.tokens()]
-        if self._reads_control or any(token.text == "pc" for token in tokens):
-            self._foreign_uses.update((token.text, token.span) for token in tokens if token.text.startswith('"'))
+        self._foreign_uses.update((token.text, token.span) for token in expression.tokens() if token.text[0] == '"')
         return expression.substitute(self._rename_variable)
 
     def _rename_bindings(self, bindings: tuple[s.Binding, ...]) -> tuple[s.Binding, ...]:

@@ -27,6 +27,7 @@ class Renaming:
     """A name of the algorithm that is `new` in the translation. `kind` is a noun, and `owner` declares it.
 
     `foreign_use` is a place where the algorithm uses the `old` name, and does not say whose it is.
+    `is_control_read`: the algorithm reads `pc` or `stack`, so each string in the model may be a label.
     """
 
     kind: str
@@ -35,6 +36,7 @@ class Renaming:
     owner: str
     is_variable: bool
     foreign_use: Span | None
+    is_control_read: bool
 
     @property
     def is_label(self) -> bool:

@@ -1,7 +1,7 @@
 """Finds where a checked formula has the old name of a label or variable that a translation of PlusCal has renamed.
 
 The old name then means something else, so the formula can hold by accident. It is allowed only in a set that also lists
-the new name, and as a string in a formula that does not read `pc`.
+the new name, and as a string if neither the formula nor the algorithm reads `pc`.
 """
 
 from __future__ import annotations
@@ -32,12 +32,13 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
         return any(span and x.names and definition.name in x.names.generated and x.contains(span) for x in algorithms)
 
     places = {renaming.foreign_use: renaming for renaming in renamings if renaming.foreign_use}
+    is_control_read = any(renaming.is_control_read for renaming in renamings)
     words = [word for word in (*config.invariants, *config.properties) if word.text not in left_out]
     words += (*config.constraints, *config.action_constraints, *config.postcondition)
     words += filter(None, (config.specification, config.init, config.next))
     for word in words:
         with suppress(Refusal):  # the check reports it
-            formula = _Formula(model.formula_named(word).expr, is_generated)
+            formula = _Formula(model.formula_named(word).expr, is_generated, is_control_read=is_control_read)
             places.update(formula.find_mentions(renamings))
             places.update(_find_in_settings(config.settings if formula.has_labels else (), renamings))
     return [renaming.error_at(span) for span, renaming in places.items()]
@@ -54,12 +55,14 @@ def _find_in_settings(settings: Iterable[Setting], renamings: Sequence[Renaming]
 class _Formula:
     """A formula with all that it calls. Only the definitions that the user has written can have an old name."""
 
-    def __init__(self, root: Expr, is_generated: Callable[[Definition], bool]) -> None:
+    def __init__(self, root: Expr, is_generated: Callable[[Definition], bool], *, is_control_read: bool) -> None:
         self._is_generated = is_generated
         called = (part.data for part in _walk([root], lambda _: False) if isinstance(part.data, Definition))
         self._bodies = [body for x in dict.fromkeys(called) if not is_generated(x) for body in _body_of(x)]
         parts = _walk(self._bodies, is_generated)
-        self.has_labels = any(_is_variable(part) and _name_of(part) in _CONTROL_VARIABLES for part in parts)
+        self.has_labels = is_control_read or any(
+            _is_variable(part) and _name_of(part) in _CONTROL_VARIABLES for part in parts
+        )
 
     def find_mentions(self, renamings: Sequence[Renaming]) -> Iterator[tuple[Span, Renaming]]:
         for body in self._bodies:
