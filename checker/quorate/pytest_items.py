@@ -7,7 +7,6 @@ import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from fnmatch import fnmatch
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -54,7 +53,7 @@ class SharedResults:
         self._start = here if here.is_relative_to(config.rootpath) else config.rootpath
         paths = [shown_path(here / argument.partition("::")[0]) for argument in config.args]
         self._paths = [Path(path).resolve() for path in paths]
-        self._unvisited: list[str] = config.getini("norecursedirs")
+        self._config = config
         self._is_chosen = config.args_source is config.ArgsSource.ARGS and not config.getini("spec_paths")
         self.projects = Projects(self._start, paths, limits={"timeout": config.getoption("--spec-timeout")})
         self.shared = _shared_directory(config)
@@ -76,8 +75,12 @@ class SharedResults:
     def is_collected(self, file: str) -> bool:
         """Whether pytest visits a file."""
         path = Path(file).resolve()
-        ways = (path.relative_to(top).parent.parts for top in self._paths if path.is_relative_to(top))
-        return any(not any(fnmatch(part, pattern) for part in way for pattern in self._unvisited) for way in ways)
+        ignores = self._config.hook.pytest_ignore_collect
+        for top in filter(path.is_relative_to, self._paths):
+            way = (part for part in (path, *path.parents) if top in part.parents)
+            if not any(ignores(collection_path=part, config=self._config) for part in way):
+                return True
+        return False
 
     def result(self, settings: ProjectSettings, job: Job) -> Result:
         """The result of a job, which runs at the first call. Raises KeyboardInterrupt if it was interrupted."""

@@ -16,7 +16,7 @@ PROJECT = {
     "M.tla": MODULE,
     "M.cfg": "INIT Init NEXT Next\n",
     "Base.tla": "---- MODULE Base ----\n====\n",
-    "child.spec": "spec Child extends lib/base\n",
+    "child.spec": "spec Child extends lib/base\ninstance two\n",
     "lib/base.spec": SPEC,
     ".git/config": f"spec {SECRET} {SECRET}\n",
 }

@@ -67,7 +67,7 @@ def test_both_languages_take_the_same_walks(seed: int) -> None:
         return runs, verdict.census.states, verdict.census.transitions, verdict.census.depth
 
     spec = quorate.load("Climb.spec").typed
-    of_spec = simulate(spec, spec.instances[0], Walks(20, 10, seed))
+    of_spec = simulate(spec, spec.instances[0], Walks(20, 10, seed, tests_all_steps=True))
     assert of_spec.violations
     assert findings(quorate.load("Climb.tla").simulate(walks=20, length=10, seed=seed)) == findings(of_spec)
 
