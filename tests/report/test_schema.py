@@ -62,7 +62,7 @@ def test_a_verdict_is_described_with_all_its_parts():
     [
         (list(Exit), SCHEMA["properties"]["exit_code"]),
         ([severity.value for severity in Severity], DEFINED["diagnostic"]["properties"]["severity"]),
-        ([outcome.name.lower() for outcome in Outcome], DEFINED["result"]["properties"]["outcome"]),
+        ([outcome.name.lower() for outcome in Outcome], DEFINED["outcome"]),
         (typing.get_args(typing.get_type_hints(Result)["kind"]), DEFINED["result"]["properties"]["kind"]),
     ],
 )

@@ -99,6 +99,7 @@ def _output_of(directory: Path, block: Block) -> str:
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     outside = {key: value for key, value in os.environ.items() if not key.startswith(("GITHUB_", "QUORATE_LOOK"))}
     env = {**outside, "PATH": path, "COLUMNS": "110", "QUORATE_CACHE": without_results(Path(f"{directory}-cache"))}
+    env["QUORATE_ALLOW"] = f"{ROOT}/"  # the files of the checkout are links
     command = ["sh", "-c", block.text]
     ran = subprocess.run(command, cwd=directory, env=env, capture_output=True, text=True, timeout=600)
     assert ran.returncode == int(block.mark.removeprefix("exit code ") or 0), ran.stdout + ran.stderr

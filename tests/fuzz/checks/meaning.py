@@ -49,7 +49,7 @@ def findings_match_definitions(case: Case, name: str = "interpreter") -> Finding
     violated = (p for p in verdict.violations if p.status is Status.VIOLATED)
     found = {ERROR if p.kind in ("undefined", "range") else p.name: len(p.trace.steps) for p in violated}
     if found == expected:
-        return case.decided(Engine(name), verdict)
+        return case.decided(Engine.NATIVE if name == "plain" else Engine(name), verdict)
     added = "; ".join(each.span.text for each in decl.constraints)
     return Finding("meaning", name, f"with `{added}` for {decl.only}, {name} finds {found}, and not {expected}")
 
