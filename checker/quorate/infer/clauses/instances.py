@@ -116,8 +116,8 @@ def _with_random_numbers(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Ra
         drawn = {name: chance.randint(top // 3, top) for name, top in tops.items()}
         headroom = min(2 * sum(n for name, n in drawn.items() if name not in bounds), LARGE_NUMBER)  # as for two leases
         numbers = {name: least[name] + number + headroom * (name in bounds) for name, number in drawn.items()}
-        if spec.source.is_for_proof:  # such a spec assumes that its bounds are equal
-            ends = [name for name in bounds if name in given]
+        ends = [name for name in bounds if name in given]
+        if ends and spec.source.is_for_proof:  # such a spec assumes that its bounds are equal
             numbers |= dict.fromkeys(ends, numbers[ends[0]])
         new = {name: replace(given[name], value=number) for name, number in numbers.items()}
         yield replace(decl, constants=tuple((name, new.get(name, value)) for name, value in decl.constants))
