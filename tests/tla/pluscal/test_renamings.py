@@ -41,6 +41,7 @@ def test_tlc_keeps_its_answer_and_warns_of_an_old_name(formula, warns, tmp_path,
         (r'pc[1] \in {"open_", "Done"} /\ pc[1] # "open"', True),
         (r'Labels /\ \A p \in {1} : pc[p] # "open"' + '\nLabels == pc[1] \\in {"open_", "Done"}', True),
         ("n = 0", True),
+        (r'[l \in {"open", "open_"} |-> pc[1] = l]["open"] \in BOOLEAN', True),
         (r"ENABLED open \/ TRUE", True),
         (r'pc[2] \in {"open", "Done"}', True),
         (r'\A p \in {1} : pc[p] \in {"open", "open_", "Done"} /\ pc[p] # "open"', True),
@@ -103,6 +104,22 @@ def test_an_old_name_in_the_algorithm_is_an_error(change, tmp_path, capsys):
 def test_an_old_name_that_the_algorithm_gets_from_a_definition_is_an_error(tmp_path, capsys):
     path = write_module(tmp_path, "TRUE")
     changes = ("(* --", 'Inside == {"open"}\n(* --'), ("{ open: skip }\n}", "{ open: assert pc[1] \\notin Inside }\n}")
+    (tmp_path / "Doors.tla").write_text(replaced((tmp_path / "Doors.tla").read_text(), *changes))
+    assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("formula", "changes"),
+    [
+        ("pc[1] # door", [("Doors {", 'Doors { variable door = "open";')]),
+        ("A!Shut", [("Inv ==", 'A == INSTANCE Door WITH pc <- (pc[1] = "open")\nInv ==')]),
+    ],
+    ids=["initial value", "mapping"],
+)
+def test_an_old_name_that_reaches_a_formula_in_another_way_is_an_error(formula, changes, tmp_path, capsys):
+    path = write_module(tmp_path, formula)
+    (tmp_path / "Door.tla").write_text("---- MODULE Door ----\nVARIABLE pc\nShut == ~pc\n====\n")
     (tmp_path / "Doors.tla").write_text(replaced((tmp_path / "Doors.tla").read_text(), *changes))
     assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
 

@@ -142,10 +142,11 @@ class EmbeddedAlgorithm:
 
     def _describe_names(self, options: Options, translated: Iterable[str]) -> AlgorithmNames:
         """Return the renamings, and those names of the translation that the user has not defined."""
-        generated = frozenset(translated)
+        generated = frozenset({*translated, "Terminating"})  # a normal form lacks this one
         if definitions := self._algorithm.definitions:
             generated -= declared_names(_parse_block(definitions.lay_out(), definitions.items[-1].span))
-        return AlgorithmNames(tuple(list_renamings(self._algorithm, options)), generated)
+        words = {token.text: token.span for token in reversed(self.tokens)}
+        return AlgorithmNames(tuple(list_renamings(self._algorithm, options)), generated, words)
 
     def _check_nesting(self, block: Block) -> None:
         try:

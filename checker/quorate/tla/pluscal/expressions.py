@@ -69,10 +69,6 @@ class Expression:
             elif is_name:
                 yield item
 
-    def tokens(self) -> Iterator[Token]:
-        for item in self.items:
-            yield from item.inner.tokens() if isinstance(item, Group) else [item]
-
     def substitute(self, replace_name: Callable[[Token], Token | Group]) -> Expression:
         """Replace each name that is not a field of a record."""
         items = list[Token | Group]()

@@ -69,21 +69,14 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renamin
         processes=tuple(map(rename_routine, algorithm.processes)),
     )
     changed = ((symbol, name) for symbol, name in new_names.items() if name != symbol.name.text)
-    defined = (token.text for token in algorithm.definitions.tokens()) if algorithm.definitions else ()
-    is_read = not {"pc", "stack"}.isdisjoint([*foreign_uses, *defined])
-    return renamed, [
-        _describe_renaming(symbol, name, foreign_uses, is_control_read=is_read) for symbol, name in changed
-    ]
+    return renamed, [_describe_renaming(symbol, name, foreign_uses) for symbol, name in changed]
 
 
-def _describe_renaming(symbol: _Symbol, new: str, foreign_uses: dict[str, Span], *, is_control_read: bool) -> Renaming:
-    old = symbol.name.text
-    use = None
-    if _is_variable(symbol):
-        use = foreign_uses.get(old)
-    elif symbol.kind is _Kind.LABEL and is_control_read:
-        use = foreign_uses.get(f'"{old}"')
-    return Renaming(symbol.kind.noun, old, new, symbol.owner, _is_variable(symbol), use, is_control_read)
+def _describe_renaming(symbol: _Symbol, new: str, foreign_uses: dict[str, Span]) -> Renaming:
+    old, is_variable = symbol.name.text, _is_variable(symbol)
+    return Renaming(
+        symbol.kind.noun, old, new, symbol.owner, is_variable, foreign_uses.get(old) if is_variable else None
+    )
 
 
 def _list_symbols(algorithm: s.Algorithm) -> list[_Symbol]:
@@ -118,10 +111,7 @@ def _check_declarations(symbols: list[_Symbol], reserved_variables: set[str]) ->
 
 
 class _Renamer:
-    """Applies the new names that one routine sees, and adds the names that it does not declare to `foreign_uses`.
-
-    It also adds the strings of each expression.
-    """
+    """Applies the new names that one routine sees, and adds the names that it does not declare to `foreign_uses`."""
 
     def __init__(
         self, algorithm: s.Algorithm, routine: s.Routine, new_names: dict[_Symbol, str], foreign_uses: dict[str, Span]
@@ -152,7 +142,6 @@ class _Renamer:
         return name
 
     def _rename_expression(self, expression: Expression) -> Expression:
-        self._foreign_uses.update((token.text, token.span) for token in expression.tokens() if token.text[0] == '"')
         return expression.substitute(self._rename_variable)
 
     def _rename_bindings(self, bindings: tuple[s.Binding, ...]) -> tuple[s.Binding, ...]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Protocol
 
 from quorate.source import Diagnostic, Span
@@ -26,8 +27,7 @@ class UntranslatedAlgorithm(Protocol):
 class Renaming:
     """A name of the algorithm that is `new` in the translation. `kind` is a noun, and `owner` declares it.
 
-    `foreign_use` is a place where the algorithm uses the `old` name, and does not say whose it is.
-    `is_control_read`: the algorithm reads `pc` or `stack`, so each string in the model may be a label.
+    `foreign_use` is a place where a routine uses the `old` name of a variable without declaring it.
     """
 
     kind: str
@@ -36,7 +36,6 @@ class Renaming:
     owner: str
     is_variable: bool
     foreign_use: Span | None
-    is_control_read: bool
 
     @property
     def is_label(self) -> bool:
@@ -55,10 +54,14 @@ class Renaming:
 
 @frozen
 class AlgorithmNames:
-    """The `renamings` of a translation, and its `generated` names, which are not those of a `define` block."""
+    """The `renamings` of a translation, and its `generated` names, which are not those of a `define` block.
+
+    `words` has a place for each token of the algorithm. A string has its quotes.
+    """
 
     renamings: tuple[Renaming, ...]
     generated: frozenset[str]
+    words: Mapping[str, Span]
 
 
 @frozen

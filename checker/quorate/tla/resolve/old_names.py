@@ -1,7 +1,7 @@
 """Finds where a checked formula has the old name of a label or variable that a translation of PlusCal has renamed.
 
-The old name then means something else, so the formula can hold by accident. It is allowed only in a set that also lists
-the new name, and as a string if neither the formula nor the algorithm reads `pc`.
+The old name then means something else, so the formula can hold by accident. Labels are values only in `pc` and `stack`.
+If the user's text reads either, each string in the model may be compared with one, so no flow of values is analysed.
 """
 
 from __future__ import annotations
@@ -10,79 +10,72 @@ from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 
 from quorate.source import Diagnostic, Span
-from quorate.tla.configuration import Setting
 from quorate.tla.errors import Refusal
 from quorate.tla.pluscal.reading import Renaming
 from quorate.tla.resolve.expressions import Definition, Expr, Op
 from quorate.tla.resolve.model import Model
 
-_CONTROL_VARIABLES = "pc", "stack"
+_CONTROL_VARIABLES = frozenset({"pc", "stack"})
 
 
 def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
     """Return an error at each place where the algorithm, or a formula that the model uses, has an old name."""
-    modules, config = model.modules, model.config
+    modules = model.modules
     algorithms = [module for module in modules.by_name.values() if module.names]
     own = [module for module in algorithms if module in modules.bases(modules.root)] or algorithms
     if not (renamings := [renaming for module in own if module.names for renaming in module.names.renamings]):
         return []
 
     def is_generated(definition: Definition) -> bool:
-        span = definition.span
+        span = None if definition.is_variable else definition.span  # `WITH pc <- …` is the user's text
         return any(span and x.names and definition.name in x.names.generated and x.contains(span) for x in algorithms)
 
-    places = {renaming.foreign_use: renaming for renaming in renamings if renaming.foreign_use}
-    is_control_read = any(renaming.is_control_read for renaming in renamings)
+    called = (part.data for part in _walk(_used_formulas(model, left_out), lambda _: False))
+    written = (x for x in dict.fromkeys(x for x in called if isinstance(x, Definition)) if not is_generated(x))
+    parts = [*_walk((body for definition in written for body in _body_of(definition)), lambda _: True)]
+    words = {text: span for module in own if module.names for text, span in module.names.words.items()}
+    variables = {_name_of(part) for part in parts if _is_variable(part)}
+    has_labels = not _CONTROL_VARIABLES.isdisjoint([*variables, *words])
+    places: dict[Span | None, Renaming] = {}
+    for renaming in renamings:
+        uses = [renaming.foreign_use, *_find_uses(renaming, parts, is_generated)]
+        if renaming.is_label and has_labels:
+            uses += _find_strings(renaming, parts)
+            uses += (setting.name.span for setting in model.config.settings if renaming.old in setting.words)
+            uses.append(words.get(f'"{renaming.old}"'))
+        places.update(dict.fromkeys(uses, renaming))
+    errors = (renaming.error_at(span) for span, renaming in places.items() if span)
+    return sorted(errors, key=lambda error: error.order)
+
+
+def _used_formulas(model: Model, left_out: Container[str]) -> Iterator[Expr]:
+    config = model.config
     words = [word for word in (*config.invariants, *config.properties) if word.text not in left_out]
     words += (*config.constraints, *config.action_constraints, *config.postcondition)
     words += filter(None, (config.specification, config.init, config.next))
     for word in words:
         with suppress(Refusal):  # the check reports it
-            formula = _Formula(model.formula_named(word).expr, is_generated, is_control_read=is_control_read)
-            places.update(formula.find_mentions(renamings))
-            places.update(_find_in_settings(config.settings if formula.has_labels else (), renamings))
-    return [renaming.error_at(span) for span, renaming in places.items()]
+            yield model.formula_named(word).expr
 
 
-def _find_in_settings(settings: Iterable[Setting], renamings: Sequence[Renaming]) -> Iterator[tuple[Span, Renaming]]:
-    """Yield the constants whose configured value has an old label."""
-    for setting in settings:
-        for renaming in renamings:
-            if renaming.is_label and renaming.old in setting.words and renaming.new not in setting.words:
-                yield setting.name.span, renaming
+def _find_uses(
+    renaming: Renaming, parts: Iterable[Expr], is_generated: Callable[[Definition], bool]
+) -> Iterator[Span | None]:
+    """Yield the places of the variable or the action that has the old name."""
+    for part in (part for part in parts if _name_of(part) == renaming.old):
+        is_action = isinstance(part.data, Definition) and is_generated(part.data)
+        if _is_variable(part) if renaming.is_variable else is_action:
+            yield part.span
 
 
-class _Formula:
-    """A formula with all that it calls. Only the definitions that the user has written can have an old name."""
-
-    def __init__(self, root: Expr, is_generated: Callable[[Definition], bool], *, is_control_read: bool) -> None:
-        self._is_generated = is_generated
-        called = (part.data for part in _walk([root], lambda _: False) if isinstance(part.data, Definition))
-        self._bodies = [body for x in dict.fromkeys(called) if not is_generated(x) for body in _body_of(x)]
-        parts = _walk(self._bodies, is_generated)
-        self.has_labels = is_control_read or any(
-            _is_variable(part) and _name_of(part) in _CONTROL_VARIABLES for part in parts
-        )
-
-    def find_mentions(self, renamings: Sequence[Renaming]) -> Iterator[tuple[Span, Renaming]]:
-        for body in self._bodies:
-            yield from self._mentions_in(body, renamings)
-
-    def _mentions_in(self, expr: Expr, renamings: Sequence[Renaming]) -> Iterator[tuple[Span, Renaming]]:
-        """Yield the old names in an expression, without the definitions that it calls."""
-        for renaming in renamings:
-            if expr.span and _name_of(expr) == renaming.old and self._may_mean(expr, renaming):
-                yield expr.span, renaming
-        listed = set(map(_name_of, expr.args)) if expr.op is Op.SET else set()
-        is_field = expr.op is Op.APPLY and expr.args[1].op is Op.LITERAL
-        for part in expr.args[:1] if is_field else expr.args:
-            yield from self._mentions_in(part, [renaming for renaming in renamings if renaming.new not in listed])
-
-    def _may_mean(self, expr: Expr, renaming: Renaming) -> bool:
-        if expr.op is Op.LITERAL:
-            return renaming.is_label and self.has_labels
-        is_action = isinstance(expr.data, Definition) and self._is_generated(expr.data)
-        return renaming.is_variable != is_action and (is_action or _is_variable(expr))
+def _find_strings(renaming: Renaming, parts: Sequence[Expr]) -> Iterator[Span]:
+    """Yield the places of the old label as a string, but not as a field or in a set that also lists the new one."""
+    sets = (part.args for part in parts if part.op is Op.SET and renaming.new in map(_name_of, part.args))
+    listed = {element for elements in sets for element in elements}
+    for part in parts:
+        is_string = part.op is Op.LITERAL and part.data == renaming.old and part not in listed
+        if is_string and part.span and f'"{renaming.old}"' in part.span.text:
+            yield part.span
 
 
 def _walk(roots: Iterable[Expr], is_skipped: Callable[[Definition], bool]) -> Iterator[Expr]:
