@@ -53,7 +53,6 @@ class SharedResults:
         self._start = here if here.is_relative_to(config.rootpath) else config.rootpath
         paths = [shown_path(here / argument.partition("::")[0]) for argument in config.args]
         self._paths = [Path(path).resolve() for path in paths]
-        self._config = config
         self._is_chosen = config.args_source is config.ArgsSource.ARGS and not config.getini("spec_paths")
         self.projects = Projects(self._start, paths, limits={"timeout": config.getoption("--spec-timeout")})
         self.shared = _shared_directory(config)
@@ -72,13 +71,13 @@ class SharedResults:
         projects = self.projects if self._is_chosen else Projects(self._start, ())
         return {os.path.realpath(error.file): error for error, _ in projects.unlisted()}
 
-    def is_collected(self, file: str) -> bool:
+    def is_collected(self, file: str | Path, collector: pytest.Session) -> bool:
         """Whether pytest visits a file."""
         path = Path(file).resolve()
-        ignores = self._config.hook.pytest_ignore_collect
         for top in filter(path.is_relative_to, self._paths):
             way = (part for part in (path, *path.parents) if top in part.parents)
-            if not any(ignores(collection_path=part, config=self._config) for part in way):
+            hooks = ((part, collector.gethookproxy(part.parent).pytest_ignore_collect) for part in way)
+            if not any(ignores(collection_path=part, config=collector.config) for part, ignores in hooks):
                 return True
         return False
 
@@ -181,11 +180,17 @@ class ConfigurationFile(_File):
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
         own = os.path.realpath(self.path)
-        if error := session.unlisted.get(own):
+        default = self.path.with_suffix(".cfg")
+        error = session.unlisted.get(own)
+        if error is None and not session.is_collected(default, self.session):
+            error = session.unlisted.get(os.path.realpath(default))
+        if error is not None:
             text = "\n".join(diagnostic.render() for diagnostic in error.diagnostics)
             yield LeftOutWarning.from_parent(self, name="listed", text=text, fails=True)
         for model, project in session.projects.models:
-            if os.path.realpath(model.request.config_path) == own and not session.is_collected(model.request.path):
+            if os.path.realpath(model.request.config_path) == own and not session.is_collected(
+                model.request.path, self.session
+            ):
                 yield from self._instances(project.settings, plan_models(project.settings, [model], session.cache))
 
     def _instances(self, settings: ProjectSettings, planned: JobPlan) -> Iterator[InstanceTests]:
