@@ -238,7 +238,6 @@ def test_an_extension_cannot_read_a_field_that_the_neighbour_hides():
     [
         ("own, pops", "", 1),
         ("pops, own", "", 1),
-        ("both without tail", "", 1),
         ("both without tail", TAIL, 0),
         ("both", "", 0),
         ("roles", f"role B\n    {TAIL}", 1),
@@ -250,3 +249,8 @@ def test_a_word_that_changes_its_meaning_in_a_base_is_an_error(head, more, count
     roles = f"spec Roles\nsort A\nsort B\nrole A\n    {TAIL}{step}role B\n{step}"
     bases = {"pops": POPS, "own": f"spec Own\n{TAIL}", "both": POPS + TAIL, "roles": roles}
     assert error_codes(loaded, f"spec Main extends {head}\n{more}", **bases) == ["Q0817"] * count
+
+
+def test_a_spec_that_leaves_out_the_definition_of_a_built_in_word_gets_a_warning():
+    found = loaded("spec Main extends both without tail\n", both=POPS + TAIL).warnings
+    assert [each.code for each in found].count("Q0218") == 1

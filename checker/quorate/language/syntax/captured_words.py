@@ -41,7 +41,8 @@ def captured_word_diagnostics(files: Sequence[s.File], visible: VisibleNames) ->
         message = f"the declaration of `{use.text}` changes the meaning of this built-in word"
         if not now:
             message = f"`{use.text}` is not inherited, so a base gets the built-in word"
-            yield Diagnostic("Q0817", message, head or use.span, "inherit it, or declare it again", notes)
+            hint = "inherit it, or declare it again"
+            yield Diagnostic("Q0218", message, head or use.span, hint, notes, severity=Severity.WARNING)
             continue
         place = (words[name].span if words[name].span.source is last.source else head) or use.span
         if name not in private:
