@@ -285,7 +285,7 @@ instance two
 
 
 def test_a_property_without_a_fair_run_is_unknown() -> None:
-    assert answer(verdict_of(VACUOUS))[0].startswith("unknown: no fair run satisfies the assumptions")
+    assert answer(verdict_of(VACUOUS))[0].startswith("unknown: L is not decided: no fair run satisfies")
 
 
 @pytest.mark.every_commit

@@ -59,4 +59,5 @@ def test_a_property_holds_only_within_the_bounds(forget) -> None:
 def test_no_run_beyond_the_bounds_is_reported(forget) -> None:
     forget(bounds, Form(ir.Next))
     verdict = verdict_of(DUEL)
-    assert result(verdict, "L").only_within_bounds and any("does not support `Next`" in note for note in verdict.notes)
+    assert result(verdict, "L").status is Status.UNKNOWN
+    assert any("does not support `Next`" in note for note in verdict.notes)

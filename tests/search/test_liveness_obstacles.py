@@ -178,7 +178,8 @@ def test_an_assumption_that_needs_endless_crashes_names_their_limit() -> None:
             crashes <= 1
             allow deadlock
         """
-    assert note_on(verdict_of(text), "L may") == (
+    assert result(verdict_of(text), "L").message == (
+        "no fair run satisfies the assumptions; "
         "L may be vacuous only because the limit crashes <= 1 disables `Job.crash`; "
         f"to check more, run: {CHECK} --set crashes=none"
     )
@@ -318,7 +319,7 @@ def test_a_diagnosis_that_fails_keeps_the_result(monkeypatch: pytest.MonkeyPatch
         liveness L
             S.boots == 2 leads to S.boots == 0
         instance i
-            crashes <= 1
+            crashes <= 0
             allow deadlock
         """
     meters = []

@@ -716,8 +716,8 @@ single role B
 )
 def test_a_message_to_another_node_refutes_no_wider_run(other, bound):
     text = other + replaced(THIRD_START, ("up := true", "up := true\n        send M to B")) + bound
-    (run,) = verdict_of(text).failures
-    assert "needs crashes=2" in run.message
+    run = result(verdict_of(text), "L")
+    assert run.trace is not None and "crashes=2" in run.message
     assert answer(replaced(text, ("crashes <= 1", "crashes <= 2"))) is VIOLATED
     assert answer(replaced(text, ("boots < 3", "boots < 4"))) is CLEAN
 

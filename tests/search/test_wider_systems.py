@@ -339,8 +339,8 @@ def test_a_step_that_is_not_needed_does_not_prevent_a_confirmation():
 @pytest.mark.every_commit
 def test_a_loop_that_is_not_tried_to_the_end_is_reported(text):
     verdict = verdict_of(text)
-    assert result(verdict, "Ends").only_within_bounds
-    assert any("not tried to the end" in note or "cut short" in note for note in verdict.notes)
+    (doubt,) = verdict.doubts
+    assert any("not tried to the end" in note or "cut short" in note for note in (doubt.message, *verdict.notes))
 
 
 @pytest.mark.parametrize("more", ["state s: Set[Count] = any", "action put(a, b, c in Count)\n    n := max(a, b)"])

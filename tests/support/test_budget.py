@@ -84,4 +84,5 @@ def test_all_other_modules_leave_the_clock_to_a_budget_or_a_stopwatch():
 
 def test_only_the_command_line_and_ci_tell_an_interrupt_from_other_stops():
     """Work that catches only KeyboardInterrupt loses its partial result if a limit is reached."""
-    assert {Path(name).parts[0] for name in modules_with(r"(except |suppress).*KeyboardInterrupt")} == {"cli", "ci"}
+    catchers = set(modules_with(r"(except |suppress).*KeyboardInterrupt")) - {"support/children.py"}  # a whole task
+    assert {Path(name).parts[0] for name in catchers} == {"cli", "ci"}

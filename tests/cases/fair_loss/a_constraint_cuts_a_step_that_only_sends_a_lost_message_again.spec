@@ -1,8 +1,8 @@
 # A repeated message changes what is in transit, so `taken` and the constraint count its step.
 #
 # command: check
-# status Never: holds
-# vacuous Never: yes
+# status Never: unknown
+# says Never: no fair run satisfies the assumptions
 
 spec Retries
 sort Client

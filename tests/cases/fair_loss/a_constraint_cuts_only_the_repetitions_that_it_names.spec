@@ -2,8 +2,8 @@
 #
 # command: check --keep-going
 # status Others: violated
-# status Own: holds
-# vacuous Own: yes
+# status Own: unknown
+# says Own: no fair run satisfies the assumptions
 # status Arrivals: violated
 
 spec Retries
