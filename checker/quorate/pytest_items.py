@@ -71,6 +71,9 @@ class SharedResults:
         projects = self.projects if self._is_chosen else Projects(self._start, ())
         return {os.path.realpath(error.file): error for error, _ in projects.unlisted()}
 
+    def is_in_paths(self, path: Path) -> bool:
+        return any(map(path.is_relative_to, self._paths))
+
     def is_collected(self, file: str | Path, collector: pytest.Session) -> bool:
         """Whether pytest visits a file."""
         path = Path(file).resolve()
@@ -213,6 +216,19 @@ class ModuleFile(ConfigurationFile):
             models = models_of(shown_path(self.path), project.listed or chosen)
             if is_chosen or (chosen and models[0].request.config is not None):  # the latter is a saved proof
                 yield from self._instances(project.settings, plan_models(project.settings, models, session.cache))
+
+
+def collect_unvisited_modules(collector: pytest.Session) -> Iterator[pytest.Item]:
+    """Yield the tests of the listed modules in folders that pytest does not enter, such as `build`."""
+    session = _session(collector.config)
+    requests = (model.request for model, project in session.projects.models if project.settings.file)
+    unvisited = (
+        Path(request.path).resolve()
+        for request in requests
+        if not any(session.is_collected(file, collector) for file in (request.path, request.config_path))
+    )
+    for path in dict.fromkeys(filter(session.is_in_paths, unvisited)):
+        yield from collector.genitems(ModuleFile.from_parent(collector, path=path))
 
 
 class LeftOutWarning(pytest.Item):

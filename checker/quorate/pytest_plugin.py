@@ -73,6 +73,14 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
     return None
 
 
+@pytest.hookimpl(tryfirst=True)  # before `-k` selects
+def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> None:
+    if any(type(item).__module__ == "quorate.pytest_items" for item in items):
+        from quorate.pytest_items import collect_unvisited_modules
+
+        items += collect_unvisited_modules(session)
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, Any, Any]:
     with _distrust_checkout(collector):

@@ -226,6 +226,9 @@ def test_a_folder_of_configurations_has_the_checks_of_their_module(root):
     Path("Dial.tla").rename("build/Dial.tla")
     Path("quorate.toml").write_text(table.replace("Dial.tla", "build/Dial.tla"))
     assert codes() == (1, 1)
+    Path("models/tight.cfg").rename("build/tight.cfg")
+    Path("quorate.toml").write_text(table.replace("Dial.tla", "build/Dial.tla").replace("models/", "build/"))
+    assert codes() == (1, 1)
 
 
 def test_a_named_module_fails_for_its_unlisted_configuration(root):
