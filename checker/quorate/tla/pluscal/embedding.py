@@ -142,7 +142,7 @@ class EmbeddedAlgorithm:
 
     def _describe_names(self, options: Options, translated: Iterable[str]) -> AlgorithmNames:
         """Return the renamings, and those names of the translation that the user has not defined."""
-        generated = frozenset({*translated, "Terminating"})  # a normal form lacks this one
+        generated = frozenset(translated) | (self.names & {"Terminating"})  # a normal form lacks this one
         if definitions := self._algorithm.definitions:
             generated -= declared_names(_parse_block(definitions.lay_out(), definitions.items[-1].span))
         words = {token.text: token.span for token in reversed(self.tokens)}

@@ -38,10 +38,6 @@ class Renaming:
     foreign_use: Span | None
 
     @property
-    def is_label(self) -> bool:
-        return self.kind == "label"
-
-    @property
     def description(self) -> str:
         owner = f" of {self.owner}" if self.owner else ""
         return f"{self.kind} {self.old}{owner} is named {self.new}"

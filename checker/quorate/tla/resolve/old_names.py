@@ -1,7 +1,8 @@
 """Finds where a checked formula has the old name of a label or variable that a translation of PlusCal has renamed.
 
-The old name then means something else, so the formula can hold by accident. Labels are values only in `pc` and `stack`.
-If the user's text reads either, each string in the model may be compared with one, so no flow of values is analysed.
+The old name then means something else, so the formula can hold by accident. The names of labels and procedures are
+values only in `pc` and `stack`. If the user's text reads either, each string and field may be compared with one, so no
+flow of values is analysed.
 """
 
 from __future__ import annotations
@@ -22,8 +23,7 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
     """Return an error at each place where the algorithm, or a formula that the model uses, has an old name."""
     modules = model.modules
     algorithms = [module for module in modules.by_name.values() if module.names]
-    own = [module for module in algorithms if module in modules.bases(modules.root)] or algorithms
-    if not (renamings := [renaming for module in own if module.names for renaming in module.names.renamings]):
+    if not (renamings := [renaming for module in algorithms if module.names for renaming in module.names.renamings]):
         return []
 
     def is_generated(definition: Definition) -> bool:
@@ -33,13 +33,13 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
     called = (part.data for part in _walk(_used_formulas(model, left_out), lambda _: False))
     written = (x for x in dict.fromkeys(x for x in called if isinstance(x, Definition)) if not is_generated(x))
     parts = [*_walk((body for definition in written for body in _body_of(definition)), lambda _: True)]
-    words = {text: span for module in own if module.names for text, span in module.names.words.items()}
+    words = {text: span for module in algorithms if module.names for text, span in module.names.words.items()}
     variables = {_name_of(part) for part in parts if _is_variable(part)}
     has_labels = not _CONTROL_VARIABLES.isdisjoint([*variables, *words])
     places: dict[Span | None, Renaming] = {}
     for renaming in renamings:
         uses = [renaming.foreign_use, *_find_uses(renaming, parts, is_generated)]
-        if renaming.is_label and has_labels:
+        if has_labels and not renaming.is_variable:
             uses += _find_strings(renaming, parts)
             uses += (setting.name.span for setting in model.config.settings if renaming.old in setting.words)
             uses.append(words.get(f'"{renaming.old}"'))
@@ -68,13 +68,13 @@ def _find_uses(
             yield part.span
 
 
-def _find_strings(renaming: Renaming, parts: Sequence[Expr]) -> Iterator[Span]:
-    """Yield the places of the old label as a string, but not as a field or in a set that also lists the new one."""
+def _find_strings(renaming: Renaming, parts: Sequence[Expr]) -> Iterator[Span | None]:
+    """Yield the places of the old name as a string or a field, but not in a set that also lists the new one."""
     sets = (part.args for part in parts if part.op is Op.SET and renaming.new in map(_name_of, part.args))
     listed = {element for elements in sets for element in elements}
     for part in parts:
         is_string = part.op is Op.LITERAL and part.data == renaming.old and part not in listed
-        if is_string and part.span and f'"{renaming.old}"' in part.span.text:
+        if is_string or (part.op is Op.RECORD and renaming.old in part.data):
             yield part.span
 
 
