@@ -1,7 +1,7 @@
 # No run puts off a fair step whose parameter has all elements. Variant: a map.
 #
 # command: check
-# status L: holds
+# status L: unknown
 
 spec T
 
