@@ -16,6 +16,7 @@ from quorate.prove.solver import discharge
 from quorate.prove.solver.instantiation.search import refute_by_instantiation
 from quorate.prove.solver.process import worker
 from quorate.prove.solver.process.worker_pool import SolverProcess
+from quorate.prove.solver.process.z3_answers import total_steps
 from quorate.prove.solver.threads import DaemonThreadPool
 
 prover = worker.Prover()
@@ -29,6 +30,7 @@ def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any
     """The answer that a solver process would give."""
     if not hasattr(child, "sat_solver"):
         child.sat_solver = worker.SatSolver(z3.main_ctx())
+        child.earlier_steps = total_steps(child.sat_solver.solver)  # the context has those of other tests
         prover.shared = None  # or it would collect the formulas of all specs
     finite: worker.SatSolver = child.sat_solver
     arguments = {name: value for name, value in request.items() if name != "op"}
@@ -47,6 +49,8 @@ def ask(child: Any, request: Mapping[str, Any], seconds: float) -> dict[str, Any
             answer = finite.find_small_model(**arguments)
         case other:
             raise ValueError(other)
+    if request["op"] in ("solve", "shrink") and "steps" in answer:
+        answer["steps"] -= child.earlier_steps
     return {**answer, "seconds": 0.0}
 
 
