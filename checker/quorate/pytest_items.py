@@ -71,14 +71,11 @@ class SharedResults:
         projects = self.projects if self._is_chosen else Projects(self._start, ())
         return {os.path.realpath(error.file): error for error, _ in projects.unlisted()}
 
-    def is_in_paths(self, path: Path) -> bool:
-        return any(map(path.is_relative_to, self._paths))
-
-    def is_collected(self, file: str | Path, collector: pytest.Session) -> bool:
-        """Whether pytest visits a file."""
+    def is_collected(self, file: str | Path, collector: pytest.Session, entering: Iterable[str] = ()) -> bool:
+        """Whether pytest visits a file, if it also enters the folders that match a pattern of `entering`."""
         path = Path(file).resolve()
         for top in filter(path.is_relative_to, self._paths):
-            way = (part for part in (path, *path.parents) if top in part.parents)
+            way = (part for part in (path, *path.parents) if top in part.parents and not any(map(part.match, entering)))
             hooks = ((part, collector.gethookproxy(part.parent).pytest_ignore_collect) for part in way)
             if not any(ignores(collection_path=part, config=collector.config) for part, ignores in hooks):
                 return True
@@ -218,16 +215,27 @@ class ModuleFile(ConfigurationFile):
                 yield from self._instances(project.settings, plan_models(project.settings, models, session.cache))
 
 
+class SettingsFile(_File):
+    """Settings, which can list modules even if pytest visits none."""
+
+    def _collect(self, session: SharedResults) -> Iterator[pytest.Item]:
+        session.projects.models  # noqa: B018  # an error in the settings belongs to this file
+        return iter(())
+
+
 def collect_unvisited_modules(collector: pytest.Session) -> Iterator[pytest.Item]:
-    """Yield the tests of the listed modules in folders that pytest does not enter, such as `build`."""
-    session = _session(collector.config)
+    """Yield the tests of the listed modules in folders of `norecursedirs`, such as `build`."""
+    if _SESSION not in collector.config.stash or collector.testsfailed:
+        return
+    session, folders = _session(collector.config), collector.config.getini("norecursedirs")
     requests = (model.request for model, project in session.projects.models if project.settings.file)
     unvisited = (
         Path(request.path).resolve()
         for request in requests
         if not any(session.is_collected(file, collector) for file in (request.path, request.config_path))
+        and session.is_collected(request.path, collector, entering=folders)
     )
-    for path in dict.fromkeys(filter(session.is_in_paths, unvisited)):
+    for path in dict.fromkeys(unvisited):
         yield from collector.genitems(ModuleFile.from_parent(collector, path=path))
 
 

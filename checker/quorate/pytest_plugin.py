@@ -8,6 +8,7 @@ unknown, the test has an error.
 from __future__ import annotations
 
 import os
+import sys
 import tempfile
 from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager, nullcontext
@@ -48,6 +49,11 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
     from quorate.source import has_spec_suffix, is_configuration, is_module
 
+    name = file_path.name
+    if name == "quorate.toml" or (name == "pyproject.toml" and b"tool.quorate" in file_path.read_bytes()):
+        from quorate.pytest_items import SettingsFile
+
+        return SettingsFile.from_parent(parent, path=file_path)
     if is_module(file_path):
         from quorate.pytest_items import ModuleFile
 
@@ -75,7 +81,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
 
 @pytest.hookimpl(tryfirst=True)  # before `-k` selects
 def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> None:
-    if any(type(item).__module__ == "quorate.pytest_items" for item in items):
+    if "quorate.pytest_items" in sys.modules:
         from quorate.pytest_items import collect_unvisited_modules
 
         items += collect_unvisited_modules(session)

@@ -229,6 +229,16 @@ def test_a_folder_of_configurations_has_the_checks_of_their_module(root):
     Path("models/tight.cfg").rename("build/tight.cfg")
     Path("quorate.toml").write_text(table.replace("Dial.tla", "build/Dial.tla").replace("models/", "build/"))
     assert codes() == (1, 1)
+    Path("models/a.spec").unlink()
+    Path("test_other.py").write_text("def test_other(): pass\n")
+    assert codes() == (1, 1)
+
+
+def test_pytest_leaves_out_a_listed_module_that_the_user_ignores(root):
+    table = '[[module]]\npath = "slow/Dial.tla"\n'
+    write_project(root, {"slow/Dial.tla": DIAL, "slow/Dial.cfg": WRONG, "quorate.toml": table, "a.spec": good(2)})
+    assert codes() == (1, 1)
+    assert subprocess.run([sys.executable, "-m", "pytest", "-q", "--ignore=slow"]).returncode == 0
 
 
 def test_a_named_module_fails_for_its_unlisted_configuration(root):
