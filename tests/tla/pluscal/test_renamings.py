@@ -125,6 +125,25 @@ def test_an_old_name_that_reaches_a_formula_in_another_way_is_an_error(formula, 
     assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
 
 
+def test_the_old_name_of_a_process_is_no_label(tmp_path):
+    path = write_module(tmp_path, 'pc[1] # "Front"')
+    (tmp_path / "Doors.tla").write_text(
+        replaced((tmp_path / "Doors.tla").read_text(), ("Doors {", "Doors { variable Front = 0;"))
+    )
+    assert run(["check", path]) == 0
+
+
+@pytest.mark.parametrize(("label", "code"), [("open", 0), ("shut", 2)])
+def test_the_renamings_of_an_instance_spare_the_names_of_the_root(label, code, tmp_path):
+    write_module(tmp_path, "TRUE")
+    (tmp_path / "Door.cfg").write_text("SPECIFICATION Spec INVARIANT Inv")
+    (path := tmp_path / "Door.tla").write_text(
+        f"---- MODULE Door ----\n(* --algorithm Door {{ variable n = 0; {{ {label}: skip }} }} *)\n"
+        'A == INSTANCE Doors WITH n_ <- n\nInv == A!Inv /\\ (pc = "open" => n = 0)\n====\n'
+    )
+    assert run(["check", str(path)]) == code
+
+
 @pytest.mark.every_commit
 @pytest.mark.parametrize("way", WAYS)
 def test_an_old_name_fails_each_way(way, tmp_path):

@@ -12,6 +12,7 @@ from contextlib import suppress
 
 from quorate.source import Diagnostic, Span
 from quorate.tla.errors import Refusal
+from quorate.tla.modules import Modules
 from quorate.tla.pluscal.reading import Renaming
 from quorate.tla.resolve.expressions import Definition, Expr, Op
 from quorate.tla.resolve.model import Model
@@ -23,7 +24,7 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
     """Return an error at each place where the algorithm, or a formula that the model uses, has an old name."""
     modules = model.modules
     algorithms = [module for module in modules.by_name.values() if module.names]
-    if not (renamings := [renaming for module in algorithms if module.names for renaming in module.names.renamings]):
+    if not (renamings := [*_renamings_of(modules)]):
         return []
 
     def is_generated(definition: Definition) -> bool:
@@ -39,13 +40,22 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
     places: dict[Span | None, Renaming] = {}
     for renaming in renamings:
         uses = [renaming.foreign_use, *_find_uses(renaming, parts, is_generated)]
-        if has_labels and not renaming.is_variable:
+        if has_labels and renaming.kind in ("label", "procedure"):
             uses += _find_strings(renaming, parts)
             uses += (setting.name.span for setting in model.config.settings if renaming.old in setting.words)
             uses.append(words.get(f'"{renaming.old}"'))
         places.update(dict.fromkeys(uses, renaming))
     errors = (renaming.error_at(span) for span, renaming in places.items() if span)
     return sorted(errors, key=lambda error: error.order)
+
+
+def _renamings_of(modules: Modules) -> Iterator[Renaming]:
+    """Yield the renamings. Those of an instance do not count for a name that the root's algorithm declares."""
+    bases = modules.bases(modules.root)
+    declared = {name for module in bases if module.names for name in module.names.generated}
+    for module in modules.by_name.values():
+        renamings = module.names.renamings if module.names else ()
+        yield from (renaming for renaming in renamings if module in bases or renaming.old not in declared)
 
 
 def _used_formulas(model: Model, left_out: Container[str]) -> Iterator[Expr]:
