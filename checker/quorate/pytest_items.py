@@ -7,6 +7,7 @@ import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from fnmatch import fnmatch
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -60,6 +61,7 @@ class SharedResults:
         self.cache: VerdictCache = VerdictCache.default() if keep else VerdictCache(self.shared)
         for warning in untrusted_cache_warnings() if keep else ():
             config.issue_config_time_warning(pytest.PytestWarning(warning.render()), stacklevel=2)
+        self.has_collected_settings = False
         self.results: dict[Job, Result] = {}
         self.warnings: dict[str, tuple[Diagnostic, ...]] = {}
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
@@ -75,7 +77,7 @@ class SharedResults:
         """Whether pytest visits a file, if it also enters the folders that match a pattern of `entering`."""
         path = Path(file).resolve()
         for top in filter(path.is_relative_to, self._paths):
-            way = (part for part in (path, *path.parents) if top in part.parents and not any(map(part.match, entering)))
+            way = (part for part in (path, *path.parents) if top in part.parents and not _matches(part, entering))
             hooks = ((part, collector.gethookproxy(part.parent).pytest_ignore_collect) for part in way)
             if not any(ignores(collection_path=part, config=collector.config) for part, ignores in hooks):
                 return True
@@ -99,6 +101,11 @@ class SharedResults:
             raise KeyboardInterrupt
         self.results[job] = result
         return result
+
+
+def _matches(folder: Path, patterns: Iterable[str]) -> bool:
+    """Whether a folder matches one of the patterns, as pytest reads those of `norecursedirs`."""
+    return any(fnmatch(str(folder), f"*{x}") if "/" in x else fnmatch(folder.name, x) for x in patterns)
 
 
 _SESSION = pytest.StashKey[SharedResults]()
@@ -216,27 +223,21 @@ class ModuleFile(ConfigurationFile):
 
 
 class SettingsFile(_File):
-    """Settings, which can list modules even if pytest visits none."""
+    """Settings. The first that pytest collects has the listed modules in folders of `norecursedirs`, like `build`."""
 
-    def _collect(self, session: SharedResults) -> Iterator[pytest.Item]:
-        session.projects.models  # noqa: B018  # an error in the settings belongs to this file
-        return iter(())
-
-
-def collect_unvisited_modules(collector: pytest.Session) -> Iterator[pytest.Item]:
-    """Yield the tests of the listed modules in folders of `norecursedirs`, such as `build`."""
-    if _SESSION not in collector.config.stash or collector.testsfailed:
-        return
-    session, folders = _session(collector.config), collector.config.getini("norecursedirs")
-    requests = (model.request for model, project in session.projects.models if project.settings.file)
-    unvisited = (
-        Path(request.path).resolve()
-        for request in requests
-        if not any(session.is_collected(file, collector) for file in (request.path, request.config_path))
-        and session.is_collected(request.path, collector, entering=folders)
-    )
-    for path in dict.fromkeys(unvisited):
-        yield from collector.genitems(ModuleFile.from_parent(collector, path=path))
+    def _collect(self, session: SharedResults) -> Iterator[ModuleFile]:
+        if session.has_collected_settings:
+            return
+        session.has_collected_settings = True
+        requests = (model.request for model, project in session.projects.models if project.settings.file)
+        unvisited = (
+            Path(request.path).resolve()
+            for request in requests
+            if not any(session.is_collected(file, self.session) for file in (request.path, request.config_path))
+            and session.is_collected(request.path, self.session, entering=self.config.getini("norecursedirs"))
+        )
+        for path in dict.fromkeys(unvisited):
+            yield ModuleFile.from_parent(self.session, path=path)
 
 
 class LeftOutWarning(pytest.Item):

@@ -8,7 +8,6 @@ unknown, the test has an error.
 from __future__ import annotations
 
 import os
-import sys
 import tempfile
 from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager, nullcontext
@@ -19,6 +18,9 @@ import pytest
 
 if TYPE_CHECKING:
     from quorate.api import Spec
+
+_SETTINGS = ("quorate.toml", "pyproject.toml")
+"""The same as `ci.settings.FILES`, which a project without specs should not have to import."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -49,8 +51,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
     from quorate.source import has_spec_suffix, is_configuration, is_module
 
-    name = file_path.name
-    if name == "quorate.toml" or (name == "pyproject.toml" and b"tool.quorate" in file_path.read_bytes()):
+    if _is_settings(file_path):
         from quorate.pytest_items import SettingsFile
 
         return SettingsFile.from_parent(parent, path=file_path)
@@ -81,10 +82,19 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
 
 @pytest.hookimpl(tryfirst=True)  # before `-k` selects
 def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> None:
-    if "quorate.pytest_items" in sys.modules:
-        from quorate.pytest_items import collect_unvisited_modules
+    """Collect the settings above the folders, which pytest does not visit."""
+    paths = (session.config.invocation_params.dir / argument for argument in session.config.args)
+    above = (folder for path in paths if os.path.isdir(path) for folder in path.resolve().parents)
+    if settings := next(filter(_is_settings, (folder / name for folder in above for name in _SETTINGS)), None):
+        from quorate.pytest_items import SettingsFile
 
-        items += collect_unvisited_modules(session)
+        items += session.genitems(SettingsFile.from_parent(session, path=settings))
+
+
+def _is_settings(path: Path) -> bool:
+    if path.name not in _SETTINGS or not os.access(path, os.R_OK):
+        return False
+    return path.name == "quorate.toml" or b"tool.quorate" in path.read_bytes()
 
 
 @pytest.hookimpl(wrapper=True)

@@ -234,6 +234,14 @@ def test_a_folder_of_configurations_has_the_checks_of_their_module(root):
     assert codes() == (1, 1)
 
 
+@pytest.mark.parametrize("pattern", ["gen", "specs/*/gen"])
+def test_pytest_finds_a_listed_module_from_settings_above_its_paths(root, pattern):
+    files = {"specs/a/b/gen/Dial.tla": DIAL, "specs/a/b/gen/Dial.cfg": WRONG, "specs/test_a.py": "def test_a(): pass"}
+    table = '[[module]]\npath = "specs/a/b/gen/Dial.tla"\n'
+    write_project(root, {**files, "quorate.toml": table, "pytest.ini": f"[pytest]\nnorecursedirs = {pattern}\n"})
+    assert codes("specs") == codes() == (1, 1)
+
+
 def test_pytest_leaves_out_a_listed_module_that_the_user_ignores(root):
     table = '[[module]]\npath = "slow/Dial.tla"\n'
     write_project(root, {"slow/Dial.tla": DIAL, "slow/Dial.cfg": WRONG, "quorate.toml": table, "a.spec": good(2)})
