@@ -133,15 +133,15 @@ def test_the_old_name_of_a_process_is_no_label(tmp_path):
     assert run(["check", path]) == 0
 
 
-@pytest.mark.parametrize(("label", "code"), [("open", 0), ("shut", 2)])
-def test_the_renamings_of_an_instance_spare_the_names_of_the_root(label, code, tmp_path):
-    write_module(tmp_path, "TRUE")
+@pytest.mark.parametrize("label", ["open", "shut"])
+def test_the_renamings_of_an_instance_count_whatever_the_root_declares(label, tmp_path, capsys):
+    write_module(tmp_path, 'pc[1] # "open"')
     (tmp_path / "Door.cfg").write_text("SPECIFICATION Spec INVARIANT Inv")
     (path := tmp_path / "Door.tla").write_text(
         f"---- MODULE Door ----\n(* --algorithm Door {{ variable n = 0; {{ {label}: skip }} }} *)\n"
-        'A == INSTANCE Doors WITH n_ <- n\nInv == A!Inv /\\ (pc = "open" => n = 0)\n====\n'
+        'A == INSTANCE Doors WITH n_ <- n, pc <- <<"open_", "Done">>\nInv == A!Inv\n====\n'
     )
-    assert run(["check", str(path)]) == code
+    assert run(["check", str(path)]) == 2 and "Q1132" in capsys.readouterr().err
 
 
 @pytest.mark.every_commit

@@ -12,7 +12,6 @@ from contextlib import suppress
 
 from quorate.source import Diagnostic, Span
 from quorate.tla.errors import Refusal
-from quorate.tla.modules import Modules
 from quorate.tla.pluscal.reading import Renaming
 from quorate.tla.resolve.expressions import Definition, Expr, Op
 from quorate.tla.resolve.model import Model
@@ -24,7 +23,7 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
     """Return an error at each place where the algorithm, or a formula that the model uses, has an old name."""
     modules = model.modules
     algorithms = [module for module in modules.by_name.values() if module.names]
-    if not (renamings := [*_renamings_of(modules)]):
+    if not (renamings := [renaming for module in algorithms if module.names for renaming in module.names.renamings]):
         return []
 
     def is_generated(definition: Definition) -> bool:
@@ -47,15 +46,6 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
         places.update(dict.fromkeys(uses, renaming))
     errors = (renaming.error_at(span) for span, renaming in places.items() if span)
     return sorted(errors, key=lambda error: error.order)
-
-
-def _renamings_of(modules: Modules) -> Iterator[Renaming]:
-    """Yield the renamings. Those of an instance do not count for a name that the root's algorithm declares."""
-    bases = modules.bases(modules.root)
-    declared = {name for module in bases if module.names for name in module.names.generated}
-    for module in modules.by_name.values():
-        renamings = module.names.renamings if module.names else ()
-        yield from (renaming for renaming in renamings if module in bases or renaming.old not in declared)
 
 
 def _used_formulas(model: Model, left_out: Container[str]) -> Iterator[Expr]:
