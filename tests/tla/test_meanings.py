@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 from quorate.check.instance import check_instance
+from quorate.language.load import load_source
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
 from quorate.tla import samples
@@ -463,10 +464,10 @@ def test_only_a_plain_init_is_sampled(init: str, is_plain: bool, tmp_path: Path,
 @pytest.mark.parametrize(("init", "wrong"), [(r"y = 0 \/ y = 1", "x != 25"), (r"y \in BOOLEAN", "x != 30")])
 @pytest.mark.usefixtures("few_listed")
 def test_a_lost_initial_state_is_noticed(init: str, wrong: str, tmp_path: Path, monkeypatch) -> None:
-    def changed(source: Source, _: object) -> Source:
-        return Source(source.name, source.text.replace("initially\n", f"initially\n    {wrong}\n"))
+    def load_changed(source: Source):
+        return load_source(Source(source.name, source.text.replace("initially\n", f"initially\n    {wrong}\n")))
 
-    monkeypatch.setattr("quorate.tla.importer.with_invariants", changed)
+    monkeypatch.setattr("quorate.tla.importer.load_source", load_changed)
     with pytest.raises(Difference, match="only one of them starts"):
         Import(Request(written(tmp_path, CHOICES.format(init))))
 
