@@ -144,6 +144,17 @@ def test_the_renamings_of_an_instance_count_whatever_the_root_declares(label, tm
     assert run(["check", str(path)]) == 2 and "Q1132" in capsys.readouterr().err
 
 
+@pytest.mark.parametrize(("label", "code"), [("open", 2), ("open_", 1)])
+def test_an_old_label_is_an_error_if_pc_has_another_name(label, code, tmp_path):
+    (tmp_path / "Doors.tla").write_text(MODULE.replace("FORMULA", "TRUE").replace("variable n = 0;", ""))
+    (tmp_path / "Hall.cfg").write_text("SPECIFICATION Spec INVARIANT Inv")
+    (path := tmp_path / "Hall.tla").write_text(
+        "---- MODULE Hall ----\nVARIABLE at\nA == INSTANCE Doors WITH pc <- at\n"
+        f'Spec == A!Spec\nInv == at[1] # "{label}"\n====\n'
+    )
+    assert run(["check", str(path)]) == code
+
+
 @pytest.mark.every_commit
 @pytest.mark.parametrize("way", WAYS)
 def test_an_old_name_fails_each_way(way, tmp_path):

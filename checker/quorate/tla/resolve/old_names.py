@@ -35,7 +35,8 @@ def find_old_names(model: Model, left_out: Container[str]) -> list[Diagnostic]:
     parts = [*_walk((body for definition in written for body in _body_of(definition)), lambda _: True)]
     words = {text: span for module in algorithms if module.names for text, span in module.names.words.items()}
     variables = {_name_of(part) for part in parts if _is_variable(part)}
-    has_labels = not _CONTROL_VARIABLES.isdisjoint([*variables, *words])
+    has_instance = not modules.bases(modules.root).issuperset(algorithms)  # its `pc` can have any name
+    has_labels = has_instance or not _CONTROL_VARIABLES.isdisjoint([*variables, *words])
     places: dict[Span | None, Renaming] = {}
     for renaming in renamings:
         uses = [renaming.foreign_use, *_find_uses(renaming, parts, is_generated)]
