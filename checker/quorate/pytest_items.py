@@ -68,10 +68,10 @@ class SharedResults:
         self.threads = max(1, cores() // workers)
 
     @cached_property
-    def unlisted(self) -> dict[str, Result]:
+    def unlisted_errors(self) -> dict[str, Result]:
         """The errors for configurations without a model. Unless the user names paths, those of the settings count."""
         projects = self.projects if self._is_chosen else Projects(self._start, ())
-        return {os.path.realpath(error.file): error for error, _ in projects.unlisted()}
+        return {os.path.realpath(error.file): error for error, _ in projects.find_unlisted_configurations()}
 
     def is_collected(self, file: str | Path, collector: pytest.Session, entering: Iterable[str] = ()) -> bool:
         """Whether pytest visits a file, if it also enters the folders that match a pattern of `entering`."""
@@ -188,9 +188,9 @@ class ConfigurationFile(_File):
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
         own = os.path.realpath(self.path)
         default = self.path.with_suffix(".cfg")
-        error = session.unlisted.get(own)
+        error = session.unlisted_errors.get(own)
         if error is None and not session.is_collected(default, self.session):
-            error = session.unlisted.get(os.path.realpath(default))
+            error = session.unlisted_errors.get(os.path.realpath(default))
         if error is not None:
             text = "\n".join(diagnostic.render() for diagnostic in error.diagnostics)
             yield LeftOutWarning.from_parent(self, name="listed", text=text, fails=True)

@@ -33,7 +33,7 @@ def spec_of(loaded: LoadedSpec) -> Spec:
 
 @frozen
 class Subject:
-    """What a search is about: an instance with other sizes, and where it begins and passes."""
+    """The subject of a search: an instance with other sizes, and where it begins and passes."""
 
     instance: str | None
     sizes: Mapping[str, object] | None

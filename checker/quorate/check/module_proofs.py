@@ -114,7 +114,7 @@ class ModuleProof:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return self._import.warnings
 
-    def for_algorithm(self, request: Request) -> ModuleProof:
+    def make_algorithm_proof(self, request: Request) -> ModuleProof:
         """Return the proof for the `algorithm_request` of its module."""
         return ModuleProof(replace(request, keeps_limits=False), self._watches)
 
@@ -140,7 +140,7 @@ class ModuleProof:
         def decide(proof: ModuleProof, total: Budget) -> Verdict:
             return proof._widen_or_narrow(replace(options, total=total), attempt)
 
-        return decide_with_algorithm(self.module, self, self.for_algorithm, decide, options.total)
+        return decide_with_algorithm(self.module, self, self.make_algorithm_proof, decide, options.total)
 
     def _widen_or_narrow(self, options: ProofOptions, attempt: _Attempt) -> Verdict:
         """Return the verdict with this proof, or else with the configured sets if that proves more and hides no run.

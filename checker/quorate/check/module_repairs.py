@@ -54,7 +54,7 @@ def repair_module(
     def decide(subject: ModuleProof, total: Budget) -> ProofRepair:
         return _find_widest_repair(subject, replace(options, total=total), search, enter)
 
-    return decide_with_algorithm(proof.module, proof, proof.for_algorithm, decide, options.total)
+    return decide_with_algorithm(proof.module, proof, proof.make_algorithm_proof, decide, options.total)
 
 
 def _find_widest_repair(

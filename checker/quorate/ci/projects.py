@@ -47,7 +47,7 @@ _Place = tuple[Path, Project]
 
 
 class Projects:
-    """What a run in the directory `start` checks at these `paths`, or else in the project of that directory.
+    """The projects and files to check: those at `paths`, or else the project of the directory `start`.
 
     The settings in a `named` file apply to all files. `limits` override all settings. Any project can read the
     `edited` files of TLA+, so with them the run has the project of `start` and those around the files too.
@@ -72,13 +72,13 @@ class Projects:
         if edited or not paths:
             self._add_whole(self._home)
         for file in edited:
-            self._add_whole(self.nearest(Path(file)))
+            self._add_whole(self.project_around(Path(file)))
         for path in self._paths:
-            self._add_place(path, self.nearest(path), is_given=True)
+            self._add_place(path, self.project_around(path), is_given=True)
 
     # --- finding the projects -----------------------------------------------------------------------
 
-    def nearest(self, path: Path) -> Project:
+    def project_around(self, path: Path) -> Project:
         """Return the project around a file or directory. Without settings there, it is that of the start."""
         return (
             self._home if self._is_named else self._project_in((path if os.path.isdir(path) else path.parent).resolve())
@@ -86,7 +86,7 @@ class Projects:
 
     def owner(self, file: Path) -> Project:
         """Return the project of a file. One without settings can be in the `paths` of another project."""
-        nearest = self.nearest(file)
+        nearest = self.project_around(file)
         searchers = (
             x for place, x in self.places if x.settings.file and is_affected(file, frozenset([place.resolve()]))
         )
@@ -119,9 +119,9 @@ class Projects:
             self.places.append((path, project))
 
     def _add_inner_projects(self, place: Path, outer: Project) -> None:
-        self.nearest(place)
+        self.project_around(place)
         for file in files_in(place):
-            if file.name in FILES and (inner := self.nearest(file)) is not outer:
+            if file.name in FILES and (inner := self.project_around(file)) is not outer:
                 own = inner.settings.file
                 if own is not None and own.parent == file.parent.resolve():
                     self._add_whole(inner)
@@ -131,7 +131,7 @@ class Projects:
         pairs: dict[tuple[str, Project], None] = {}
         for place, searcher in places:
             for file in find(place):
-                owner = self.nearest(Path(file))
+                owner = self.project_around(Path(file))
                 if owner is searcher or owner.settings.file is None or owner.encloses(searcher):
                     pairs[file, searcher] = None
                 elif owner not in self.whole or not owner.settings.root.is_relative_to(place.resolve()):
@@ -164,7 +164,7 @@ class Projects:
         ]
         for path in filter(is_tla_file, self._paths):
             if not any(_is_in(model, frozenset([path.resolve()])) for model, _ in models):
-                project = self.nearest(path)
+                project = self.project_around(path)
                 module = shown_path(path if is_module(path) else path.with_suffix(".tla"))
                 models += [(x, project) for x in models_of(module, project.listed) if (x, project) not in models]
         used = _used_configurations(model for model, _ in models)
@@ -181,7 +181,7 @@ class Projects:
         beside = [(directory, project) for project in self.whole for directory in _model_directories(project)]
         return self._assign(dict.fromkeys((*self.places, *beside)), _configurations_at)
 
-    def unlisted(self, among: frozenset[Path] | None = None) -> Iterator[tuple[Result, Project]]:
+    def find_unlisted_configurations(self, among: frozenset[Path] | None = None) -> Iterator[tuple[Result, Project]]:
         """Yield an error for each configuration that belongs to no model, unless `skip` has it or its module.
 
         With `among`, only if one of the two is among these paths.
@@ -194,7 +194,7 @@ class Projects:
             if is_wanted and os.path.realpath(config) not in used and not any(map(project.settings.skips, files)):
                 yield invalid_result([_unlisted_error(config, project.settings)], config), project
 
-    def skippable(self, project: Project) -> list[str]:
+    def skippable_files(self, project: Project) -> list[str]:
         """Return the files that the `skip` of a project can be meant for, even if they have no job."""
         specs = [file for file, owner in self.specs if owner is project]
         configs = [config for config, owner in self._configurations if owner is project]

@@ -85,7 +85,7 @@ class ProjectRun:
         self, projects: Projects, changed: frozenset[Path] | None, touched: frozenset[Path] | None
     ) -> dict[Project, JobPlan]:
         specs = [(file, owner) for file, owner in projects.specs if not touched or is_affected(file, touched)]
-        unlisted = list(projects.unlisted(touched))
+        unlisted = list(projects.find_unlisted_configurations(touched))
         plans = {}
         for project in projects.all:
             settings = project.settings
@@ -123,7 +123,7 @@ class ProjectRun:
         The `projects` are given if the plan has all jobs of this one.
         """
         settings, results = project.settings, [*plan.refused, *(found[job] for job in plan.jobs)]
-        others = projects.skippable(project) if projects and settings.skip else ()
+        others = projects.skippable_files(project) if projects and settings.skip else ()
         unused = list(stale_settings(settings, plan.jobs, results, projects is not None, others))
         self.console.diagnose(unused)
         of_searches = {warning.order: warning for job in plan.jobs for warning in self._search_warnings.get(job, ())}
