@@ -115,8 +115,9 @@ def test_an_old_name_that_the_algorithm_gets_from_a_definition_is_an_error(tmp_p
     [
         ("pc[1] # door", [("Doors {", 'Doors { variable door = "open";')]),
         ("A!Shut", [("Inv ==", 'A == INSTANCE Door WITH pc <- (pc[1] = "open")\nInv ==')]),
+        (r"pc[1] \notin DOMAIN door", [("Doors {", "Doors { variable door = [open |-> 0];")]),
     ],
-    ids=["initial value", "mapping"],
+    ids=["initial value", "mapping", "record"],
 )
 def test_an_old_name_that_reaches_a_formula_in_another_way_is_an_error(formula, changes, tmp_path, capsys):
     path = write_module(tmp_path, formula)

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import cached_property
+from itertools import pairwise
 
 from tree_sitter import Node
 
@@ -146,6 +147,7 @@ class EmbeddedAlgorithm:
         if definitions := self._algorithm.definitions:
             generated -= declared_names(_parse_block(definitions.lay_out(), definitions.items[-1].span))
         words = {token.text: token.span for token in reversed(self.tokens)}
+        words |= {f'"{key.text}"': key.span for key, after in pairwise(self.tokens) if after.text == "|->"}
         return AlgorithmNames(tuple(list_renamings(self._algorithm, options)), generated, words)
 
     def _check_nesting(self, block: Block) -> None:

@@ -52,7 +52,7 @@ class Renaming:
 class AlgorithmNames:
     """The `renamings` of a translation, and its `generated` names, which are not those of a `define` block.
 
-    `words` has a place for each token of the algorithm. A string has its quotes.
+    `words` has a place for each token of the algorithm. A string has its quotes, and so has the key of a record.
     """
 
     renamings: tuple[Renaming, ...]
