@@ -77,6 +77,6 @@ def test_an_interrupted_search_says_where_it_was_and_what_helps() -> None:
 
     found = find_lemmas(load_source(Source("jobs.spec", JOBS)).spec, ProofOptions(), None, progress=interrupt)
     text = " ".join(repair.report(found, Style()).split())
-    assert found.last_obligation in {o.name for o in found.verdict.obligations if o.failure}
-    assert f"at the obligation `{found.last_obligation}`" in text and "`define`" in text
+    assert found.blocker and found.blocker.obligation in {o.name for o in found.verdict.obligations if o.failure}
+    assert f"blocked at `{found.blocker.obligation}`" in text and "`define`" in text
     assert "fails: Safe is not preserved by finish" in text and "0 start" not in text

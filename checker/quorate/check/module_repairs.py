@@ -172,7 +172,6 @@ def _translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
         stuck=verdicts.obligation_name(repair.stuck),
         counterexamples=repair.counterexamples,
         seconds=repair.seconds,
-        last_obligation=verdicts.obligation_name(repair.last_obligation),
         undecided=tuple(map(verdicts.obligation_name, repair.undecided)),
     )
 

@@ -18,26 +18,23 @@ from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.next_command import NextCommand, ranking_advice, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
-from quorate.cli.output.progress import ProgressLine
+from quorate.cli.output.repair_progress import STAGES, EarlyAnswers, LemmaSearchProgress
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.cli.output.spec_files import apply_changes, edit_in_place, is_current, require_editable
-from quorate.cli.proof_limits import ProofLimits
 from quorate.cli.proving import proof_options
 from quorate.language import ir
 from quorate.language.load import LoadedSpec, load
 from quorate.report.formats.json import decode, encode, report_to_json
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted_result, invalid_result, out_of_budget_result, verdict_result
-from quorate.report.stored_names import strip_branch
 from quorate.report.text.repair import answer, needs_only_rankings, report
-from quorate.report.text.style import format_seconds, named_answer
+from quorate.report.text.style import named_answer
 from quorate.report.text.trace import View
 from quorate.source import Source, SpecError, digests
-from quorate.support.budget import Budget, Stopped
+from quorate.support.budget import Stopped
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
-from quorate.support.plurals import count
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.store import Store
 from quorate.tla.proofs import saved
@@ -47,20 +44,9 @@ from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
     from quorate.check.module_proofs import ModuleProof
-    from quorate.infer.results import RepairProgress
     from quorate.prove.solver.discharge import ProofOptions
 
 _DEFAULT_TOTAL_SECONDS = 600.0  # seconds
-
-_STAGES = {
-    "guessing": "testing the guesses",
-    "checking": "checking the proof as it is",
-    "exploring": "exploring small instances",
-    "searching": "searching for lemmas",
-    "reducing": "removing needless lemmas",
-    "proving": "proving the result",
-    "weakening": "dropping needless assumptions",
-}
 
 
 @frozen
@@ -143,7 +129,7 @@ class _FileSearch:
 
     def __init__(self, path: str, loaded: LoadedSpec, request: RepairRequest, console: Console) -> None:
         self.path, self.loaded, self.request, self.console = path, loaded, request, console
-        self.store = Store(directory("repairs"))
+        self.store, self.early = Store(directory("repairs")), EarlyAnswers()
         self.candidates_key = digest("candidates", os.path.realpath(path))
         sources = (*loaded.sources, *loaded.spec.source.invariants)
         inputs = digests(sources), request.solver["seed"], request.solver["timeout"], request.solver["hunt"]
@@ -152,11 +138,11 @@ class _FileSearch:
 
     def find_repair(self) -> ProofRepair:
         cached = self.request.solver["cache"]
-        if cached and (stored := self.store.get(self.repair_key)) is not None:
+        if cached and not self.request.resume and (stored := self.store.get(self.repair_key)) is not None:
             self.console.note("this repair was already found and proved for the same inputs", "soft")
             return decode(ProofRepair, json.loads(stored))
         found = self._search(self._options())
-        if cached and found.repaired is not None and not found.repaired.cut:
+        if cached and found.repaired is not None and not (found.repaired.cut or found.has_diverged):
             self.store.put(self.repair_key, json.dumps(encode(found)).encode())
         return found
 
@@ -174,15 +160,25 @@ class _FileSearch:
             self.console.note(f"{self.path} has no unfinished search, so a new one starts", "soft")
         total = self.request.total or _DEFAULT_TOTAL_SECONDS
         with (
-            _LemmaSearchProgress(self.console, spec.name, self.request.memory) as line,
+            LemmaSearchProgress(self.console, spec.name, self.request.memory) as line,
             ResourceGuard(total, tick=line.refresh),
         ):
             candidates = (stored or b"").decode().splitlines()
             hunt, guesses = self.request.solver["hunt"], self.request.guesses
-            found = find_lemmas(spec, options, total, candidates, line, hunt=hunt, guesses=guesses)
-        if found.candidates:
-            self.store.put(self.candidates_key, "\n".join(found.candidates).encode())
+
+            def on_checkpoint(so_far: ProofRepair) -> None:
+                self._store_candidates(so_far)
+                self.early.print_news(so_far, line)
+
+            found = find_lemmas(
+                spec, options, total, candidates, line, hunt=hunt, guesses=guesses, on_checkpoint=on_checkpoint
+            )
+        self._store_candidates(found)
         return found
+
+    def _store_candidates(self, found: ProofRepair) -> None:
+        if clauses := (*found.proved_clauses, *found.candidates):
+            self.store.put(self.candidates_key, "\n".join(clauses).encode())
 
     def write_and_print(self, found: ProofRepair, settled: set[str], printed: bool) -> Result:
         """Writes the repair if that is requested, and prints it. The result is about the file as it is then.
@@ -216,6 +212,10 @@ class _FileSearch:
 
     def advice(self, found: ProofRepair) -> NextCommand | None:
         """The next command, if the file is not proved afterwards."""
+        if found.can_resume and self.store.place is not None:
+            wanted = {"--resume": not self.request.resume, "--write": bool(found.repaired) and not self.request.write}
+            options = (option for option, is_missing in wanted.items() if is_missing)
+            return NextCommand("go on from these candidates", command_line.arguments_with(*options))
         if found.repaired is not None and self.request.write and found.repaired.unprovable:
             return None
         if found.repaired is not None and self.request.write:
@@ -227,10 +227,6 @@ class _FileSearch:
             )
         if found.repaired is not None:
             return NextCommand("put this into the file, which is unchanged", command_line.arguments_with("--write"))
-        if found.verdict.cut in ("time", "interrupted") and found.candidates and self.store.place is not None:
-            return NextCommand(
-                "go on from these candidates", command_line.arguments_with(*[] if self.request.resume else ["--resume"])
-            )
         if needs_only_rankings(found) and not found.verdict.cut:
             return ranking_advice()
         return None
@@ -252,8 +248,8 @@ class _ModuleSearch(_FileSearch):
 
     @contextmanager
     def _run_stage(self, name: str) -> Iterator[Callable[[], None]]:
-        line = _LemmaSearchProgress(self.console, self.proof.spec.name, self.request.memory)
-        line.text = _STAGES[name]
+        line = LemmaSearchProgress(self.console, self.proof.spec.name, self.request.memory)
+        line.text = STAGES[name]
         with line.start_early(), ResourceGuard(self.request.total or _DEFAULT_TOTAL_SECONDS, tick=line.refresh):
             yield line.limits.check
 
@@ -325,23 +321,3 @@ def _require_savable(request: Request) -> None:
         raise usage_error("Q0715", f"`{path}` is not replaced: it has changed since it was first saved", hint)
     if not os.access(path.parent, os.W_OK):
         raise usage_error("Q0715", f"`{path}` cannot be written", "check that its directory is writable")
-
-
-class _LemmaSearchProgress(ProgressLine):
-    """The progress callback of a search for lemmas."""
-
-    def __init__(self, console: Console, label: str, memory: int | None) -> None:
-        super().__init__(console, label)
-        self.text, self.limits = "starting", ProofLimits(Budget(memory=memory))
-
-    def __call__(self, now: RepairProgress) -> None:
-        self.limits.check()
-        counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
-        self.text = ", ".join([_STAGES[now.stage], *(counts if now.counterexamples else [])])
-        self.text += f", to prove {strip_branch(now.subject)}" if now.subject else ""
-
-    def refresh(self) -> None:
-        self.limits.tick()
-        elapsed = self.clock.seconds
-        if self.is_due(elapsed):
-            self.show(f"{format_seconds(elapsed)}, {self.text}", elapsed)

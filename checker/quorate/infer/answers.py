@@ -38,10 +38,13 @@ def find_lemmas(
     *,
     hunt: bool = False,
     guesses: Source | None = None,
+    repeats_proof: bool = True,
+    on_checkpoint: Callable[[ProofRepair], None] = lambda _: None,
 ) -> ProofRepair:
     """Search for at most `total` seconds, starting from the `candidates` of an earlier search, and from `guesses`.
 
-    An interrupt ends the search with what it has found. For `hunt`, see `RepairOptions`. Raises SpecError like `prove`.
+    `on_checkpoint` gets the result so far, now and then. An interrupt ends the search with the last of these. For
+    `hunt` and `repeats_proof`, see `RepairOptions`. Raises SpecError like `prove`.
     """
     known, in_transit = _parse_candidates(spec, candidates)
     budget, left_out = Budget(total), Guesses()
@@ -50,18 +53,30 @@ def find_lemmas(
         whole, clauses = file.clauses(file.screen_guesses(options.seed, budget.sub_budget(_SCREENING_SECONDS), tick))
         known, left_out = (*known, *_clauses_without_new_state(spec, whole, clauses)), file.found
         in_transit |= bool(transit_variables(whole))
-    search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt)
-    found = repair(spec, search, progress)
+    search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt, repeats_proof)
+
+    def to_answer(found: Repair) -> ProofRepair:
+        return replace(_repair_as_text(spec, found), seconds=budget.clock.seconds, guesses=left_out)
+
+    result = to_answer(repair(spec, search, progress, lambda found: on_checkpoint(to_answer(found))))
+    if result.repaired is None:
+        return replace(result, verdict=add_intersection_advice(spec, result.verdict))
+    if result.is_unfinished:
+        return replace(result, repaired=add_intersection_advice(spec, result.repaired))
+    return result
+
+
+def _repair_as_text(spec: ir.Spec, found: Repair) -> ProofRepair:
     verdict = _with_false_lemmas(_verdict_without_patch(spec, found), found.false)
     result = ProofRepair(
-        verdict if found.patch else add_intersection_advice(spec, verdict),
+        verdict,
         spec.source.text,
         candidates=tuple(dict.fromkeys(clause_texts(spec, found.unproved))),
         stuck=found.stuck,
-        last_obligation=found.last_obligation,
+        blocker=found.blocker,
+        has_diverged=found.has_diverged,
+        proved_clauses=clause_texts(spec, found.proved_clauses),
         counterexamples=found.counterexamples,
-        seconds=budget.clock.seconds,
-        guesses=left_out,
         undecided=found.undecided,
         invariants=tuple(each.text for each in spec.source.invariants),
     )

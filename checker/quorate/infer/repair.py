@@ -13,22 +13,25 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.failed_proofs.growing import ROUNDS
+from quorate.infer.checkpoints import Checkpoints
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.hunting import HEAD_START
+from quorate.infer.partial_proofs import PartialProof
 from quorate.infer.results import Repair, RepairOptions, RepairProgress, Stage
 from quorate.infer.search.fallbacks import Additions, Fallbacks
 from quorate.infer.search.goals import Goals, InductionGoal
 from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearch
+from quorate.infer.search.unfinished import find_blocker
 from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
-from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol
+from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol, holding_properties
 from quorate.language import ir
 from quorate.prove.prove import spec_for_every_size
 from quorate.search.engine import Unavailable
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
-from quorate.verdict import Assurance, Cut, ObligationResult, Status
+from quorate.verdict import Assurance, Cut, ObligationResult, Status, Verdict
 
 _ATTEMPTS = (
     AttemptLimits(effort=0, counterexamples=60, max_failures=7),
@@ -48,13 +51,17 @@ _Failing = Sequence[ObligationResult]
 
 
 def repair(
-    spec: ir.Spec, options: RepairOptions, progress: Callable[[RepairProgress], None] = lambda _: None
+    spec: ir.Spec,
+    options: RepairOptions,
+    progress: Callable[[RepairProgress], None] = lambda _: None,
+    on_checkpoint: Callable[[Repair], None] = lambda _: None,
 ) -> Repair:
     """Prove a spec as its file declares it, with the lemmas that it has and those that a search finds.
 
-    An interrupt ends the search like its time limit. Raises SpecError like `prove`, and without a C compiler (Q0714).
+    `on_checkpoint` gets the result so far, now and then. An interrupt ends the search like its time limit.
+    Raises SpecError like `prove`, and without a C compiler (Q0714).
     """
-    session = _Session(spec, options, progress)
+    session = _Session(spec, options, progress, on_checkpoint)
     try:
         with suppress(WrongProtocol):
             session.run()
@@ -63,39 +70,81 @@ def repair(
     return session.result("")
 
 
+def _without_untested_results(verdict: Verdict) -> Verdict:
+    """A quick proof is not validated, so it proves no property."""
+    untested = (p for p in verdict.properties if p.status is Status.HOLDS and verdict.validation is None)
+    rows = {p.name: replace(p, status=Status.UNKNOWN, message="its proof is not tested yet") for p in untested}
+    return replace(verdict, properties=tuple(rows.get(p.name, p) for p in verdict.properties))
+
+
 class _AttemptsExhausted(Exception):
-    """All attempts have failed."""
+    """All attempts have failed, or the search diverges."""
 
 
 class _Session:
-    def __init__(self, spec: ir.Spec, options: RepairOptions, progress: Callable[[RepairProgress], None]) -> None:
+    def __init__(
+        self,
+        spec: ir.Spec,
+        options: RepairOptions,
+        progress: Callable[[RepairProgress], None],
+        on_checkpoint: Callable[[Repair], None],
+    ) -> None:
         self.spec, self.options, self.clock = spec, options.proof, Stopwatch()
+        self.repeats_proof, self.on_checkpoint = options.repeats_proof, on_checkpoint
         self.now = RepairProgress("checking")
         self.verifier = Verifier(spec, options, lambda: progress(self.now))
+        self.checkpoints, self.partial = Checkpoints(self.verifier.options.total), PartialProof(self.verifier)
+        self.search: StrengtheningSearch | None = None
         self.known = [Conjecture(clause_text(spec, formula), formula, _KNOWN_COST) for formula in options.known]
         self.clauses: ClauseSource | None = None
         self.failing: _Failing = ()
         self.stuck = self.obligation = ""
-        self.has_failed = False
+        self.has_failed = self.has_diverged = False
         self.undecided: tuple[str, ...] = ()
 
     def result(self, cut: Cut) -> Repair:
-        verdict, patch = self.verifier.verdict, self.verifier.patch
-        false, seconds = tuple(self.verifier.false.values()), self.clock.seconds
-        found = Repair(verdict, patch, false, counterexamples=self.now.counterexamples, seconds=seconds)
-        found = replace(found, proved_as_it_is=self.verifier.proved_as_it_is)
-        if found.proved or any(p.kind != "lemma" for p in verdict.violations):
+        verifier, partial = self.verifier, self.partial
+        found = Repair(verifier.verdict, verifier.patch, tuple(verifier.false.values()))
+        found = replace(found, counterexamples=self.now.counterexamples, seconds=self.clock.seconds)
+        found = replace(found, proved_as_it_is=verifier.proved_as_it_is)
+        if found.proved or any(p.kind != "lemma" for p in found.verdict.violations):
             return found
-        if patch is None and self.clauses is not None:
-            verdict = replace(verdict, notes=(*verdict.notes, *self.clauses.notes))
-        last = self.obligation if cut else ""
-        unproved = () if patch else tuple(clause.formula for clause in self.known)
-        found = replace(found, verdict=verdict, unproved=unproved, stuck=self.stuck, cut=cut, last_obligation=last)
-        return replace(found, undecided=self.undecided) if unproved else found
+        if found.patch is not None:
+            return replace(found, stuck=self.stuck, cut=cut)
+        if partial.verdict is not None and not verifier.is_safe:
+            found = replace(found, verdict=partial.verdict, patch=partial.patch)
+        if found.proved:
+            return found
+        found = replace(found, verdict=_without_untested_results(found.verdict))
+        proved = partial.clauses if found.patch else ()
+        unproved = tuple(clause.formula for clause in self.known if clause not in proved)
+        return replace(
+            found,
+            verdict=replace(found.verdict, notes=(*found.verdict.notes, *(self.clauses.notes if self.clauses else ()))),
+            unproved=unproved,
+            proved_clauses=tuple(clause.formula for clause in proved),
+            undecided=self.undecided if unproved else (),
+            blocker=self.search and find_blocker(self.search),
+            stuck=self.stuck,
+            has_diverged=self.has_diverged,
+            cut=cut,
+        )
+
+    def take_checkpoint(self) -> None:
+        """Prove the part of the search that is done, and report it."""
+        with self.checkpoints.take() as budget:
+            if not self.verifier.is_safe:
+                self.partial.update(self.search, budget)
+            self.on_checkpoint(self.result(""))
+
+    def tick(self) -> None:
+        self.verifier.tick()
+        if self.failing and self.checkpoints.is_due:
+            self.take_checkpoint()
 
     def enter_stage(self, stage: Stage) -> None:
         self.now = replace(self.now, stage=stage, subject="")
-        self.verifier.tick()
+        self.tick()
 
     def report_goal(self, search: StrengtheningSearch, goal: InductionGoal) -> None:
         if (needed := search.needed_clauses() or self.known) != self.known:
@@ -104,7 +153,10 @@ class _Session:
         if stage == "searching":
             self.obligation = search.obligation_served(goal) or self.obligation
         self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation)
-        self.verifier.tick()
+        self.tick()
+        if stage == "searching" and self.partial.has_diverged:
+            self.has_diverged = True
+            raise _AttemptsExhausted
         if stage == "searching" and (self.has_failed or self.clock.seconds > HEAD_START):
             self.verifier.hunt()
 
@@ -152,9 +204,18 @@ class _Session:
                 self.strengthen()
                 self.verifier.resume_ranges()
                 if self.verifier.verdict.assurance is not Assurance.PROVED and self.verifier.patch is None:
-                    self.enter_stage("proving")
-                    self.verifier.prove_unpatched()
+                    self.explain_failures()
                 return
+            self.failing, self.search, self.partial = (), None, PartialProof(self.verifier)
+
+    def explain_failures(self) -> None:
+        self.now = replace(self.now, stage="proving", subject="")
+        patch = self.partial.patch
+        verdict = self.verifier.explain_failures(patch)
+        if patch is None:
+            self.verifier.verdict = verdict
+        if holding_properties(verdict).issuperset(patch.names if patch else ()):
+            self.partial.verdict = verdict
 
     def strengthen(self) -> None:
         """Search until the prover has nothing to object, or nothing is left to try."""
@@ -173,11 +234,13 @@ class _Session:
         search: StrengtheningSearch = StrengtheningSearch(
             goals, self.clause_source, lambda goal: self.report_goal(search, goal)
         )
+        self.search = search
         with closing(search):
             fallbacks = Fallbacks(search, [str(line.name) for line in self.verifier.dropped])
             search.offer([*self.known, *self.false_lemma_clauses()])
             self.run_rounds(fallbacks, base, failing)
         if not self.verifier.is_safe:
+            self.take_checkpoint()
             self.enter_stage("exploring")
             self.verifier.hunt(at_end=True)
 
@@ -222,18 +285,19 @@ class _Session:
                     if number > 0:
                         break
                 self.enter_stage("proving")
-                if not (
-                    failing := self.verifier.failing_obligations(patch, ProofEffort.BRIEF)
-                    or self.verifier.fragile_obligations()
-                ):
+                if not (failing := self.prove_patch(patch, ProofEffort.BRIEF)):
                     self.stuck = ""
                     return
         if undecided:
             self.enter_stage("proving")
-            if not self.verifier.failing_obligations(
-                min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL
-            ):
-                self.verifier.fragile_obligations()
+            self.prove_patch(min(reversed(undecided), key=lambda each: each[0])[1], ProofEffort.FULL)
+
+    def prove_patch(self, patch: Patch | None, effort: ProofEffort) -> _Failing:
+        """The obligations that fail. If none does, the answer is reported before another seed tests the proof."""
+        if failing := self.verifier.failing_obligations(patch, effort):
+            return failing
+        self.on_checkpoint(self.result(""))
+        return self.verifier.fragile_obligations() if self.repeats_proof else ()
 
     def original_labels(self, failing: _Failing) -> set[tuple[str, str]]:
         """The subjects and actions of the obligations, unless they belong to new lemmas."""

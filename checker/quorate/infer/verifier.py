@@ -32,7 +32,8 @@ from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status,
 
 _BRIEF_SECONDS = 1.5  # seconds of work for an obligation, while a better lemma may still make it easy
 _SPURIOUS_SECONDS = 10.0  # the most seconds of a search for a spurious run
-_OTHER_SEEDS = 2
+_EXPLAINING_SECONDS = 5.0  # the most seconds for one counterexample of a search that goes on
+_REPEAT_SECONDS = 5.0  # the seconds for the proof with another seed, or a third of the time so far if that is more
 _UNCONFIRMED = "this proof was not repeated from an empty cache; another seed may need a larger `--solver-limit`"
 
 
@@ -115,9 +116,9 @@ class Verifier:
         safety = [o for o in failing if all(p.name != o.property for p in self.spec.liveness)]
         if not safety and effort is ProofEffort.QUICK and verdict.assurance is not Assurance.PROVED:
             return self.failing_obligations(patch, ProofEffort.BRIEF)  # its properties are not tested yet
-        holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
+        holding = holding_properties(verdict)
         if patch is None and effort is not ProofEffort.QUICK:
-            self.proved_as_it_is = tuple(p for p in verdict.properties if p.name in holding)
+            self._note_proved_as_it_is(verdict)
         is_better = not failing or not (safety or (self.is_safe and not self.ranges.was_resumed))
         if patch is None or (is_better and holding.issuperset(patch.names)):
             self.verdict, self.patch, self.is_safe = verdict, patch, not safety
@@ -133,18 +134,35 @@ class Verifier:
             return []
         changed = {*patch.names, *self.opened} - {o.property for o in _open_obligations(verdict)}
         only = tuple(dict.fromkeys(o.property for o in verdict.obligations if o.property in changed))
+        total = self.options.total
+        budget = total.sub_budget(max(_REPEAT_SECONDS, total.clock.seconds / 3))
+        options = replace(self._plain, seed=self.options.seed + 1, only=only, total=budget)
         self.verdict = replace(verdict, notes=(*verdict.notes, _UNCONFIRMED))
-        for seed in range(self.options.seed + 1, self.options.seed + 1 + _OTHER_SEEDS) if only else ():
-            options = replace(self._plain, seed=seed, only=only)
-            found = self._run_prover(patch.spec, options, ProofEffort.FULL, HintCache(None))
-            if failing := self.ranges.remaining_obligations(_open_obligations(found)):
-                return failing
-        self.verdict = verdict
-        return []
+        found = self._try_prover(patch, options, ProofEffort.FULL, HintCache(None)) if only else verdict
+        failing = self.ranges.remaining_obligations(_open_obligations(found)) if found and only else []
+        if found and not failing:
+            self.verdict = verdict
+        return failing
 
-    def prove_unpatched(self) -> None:
-        """Take the verdict about the spec as it is, with counterexamples that are small and classified."""
-        self.verdict = self._run_prover(self.spec, self.options, ProofEffort.BRIEF, self.hints)
+    def prove_inductive_part(self, patch: Patch | None, budget: limits.Budget) -> Verdict | None:
+        """A brief proof that shows as many properties as it can, although others fail; None if the budget ends."""
+        options = replace(self._plain, hasty=True, finds_inductive_part=True, total=budget)
+        verdict = self._try_prover(patch, options, ProofEffort.BRIEF, self.hints)
+        if verdict is not None and patch is None:
+            self._note_proved_as_it_is(verdict)
+        return verdict
+
+    def explain_failure(self, patch: Patch | None, failed: ObligationResult) -> ObligationResult | None:
+        """The result of an obligation with a small counterexample; None if that takes long."""
+        budget = self.options.total.sub_budget(_EXPLAINING_SECONDS)
+        options = replace(self._plain, only=(failed.name,), budget=Budget(explore=0.0), total=budget)
+        verdict = self._try_prover(patch, options, ProofEffort.BRIEF, self.hints)
+        return next((o for o in verdict.obligations if o.name == failed.name and o.failure), None) if verdict else None
+
+    def explain_failures(self, patch: Patch | None) -> Verdict:
+        """The verdict for the report of a failed search, with counterexamples that are small and classified."""
+        options = replace(self.options, finds_inductive_part=True)
+        return self._run_prover(patch.spec if patch else self.spec, options, ProofEffort.BRIEF, self.hints)
 
     def look_for_violations(self, failing: Sequence[ObligationResult], states: int) -> None:
         if (found := self.runs.find_violation({o.property for o in failing}, self.false, states)) is not None:
@@ -205,7 +223,7 @@ class Verifier:
 
     def check_liveness(self) -> None:
         """Check liveness on the instances if it is not proved, and the options ask for a hunt. Only once."""
-        holding = {p.name for p in self.verdict.properties if p.status is Status.HOLDS}
+        holding = holding_properties(self.verdict)
         if self.may_hunt and (names := {p.name for p in self.spec.liveness} - holding - self.hunted):
             self.hunted.update(names)
             # A quick proof is not validated, so its results are not reported.
@@ -222,6 +240,21 @@ class Verifier:
         """Give up the `proof` that derives a property from others."""
         self.dropped.append(Premises(name, ()))
         raise ObligationsChanged
+
+    def _note_proved_as_it_is(self, verdict: Verdict) -> None:
+        self.proved_as_it_is = tuple(p for p in verdict.properties if p.status is Status.HOLDS)
+
+    def _try_prover(
+        self, patch: Patch | None, options: ProofOptions, effort: ProofEffort, hints: HintCache
+    ) -> Verdict | None:
+        """The verdict of a proof whose options have a budget of their own; None if this ends before the search's."""
+        try:
+            return self._run_prover(patch.spec if patch else self.spec, options, effort, hints)
+        except limits.Stopped as stop:
+            if stop.limit != "time" or not options.total.is_late:
+                raise
+            self.tick()
+            return None
 
     def _run_prover(self, spec: ir.Spec, options: ProofOptions, effort: ProofEffort, hints: HintCache) -> Verdict:
         timeout = options.timeout if effort is ProofEffort.FULL else min(options.timeout, _BRIEF_SECONDS)
@@ -252,6 +285,10 @@ class Verifier:
             *requested_invariants(self.spec),
             *(p.name for p in self.spec.properties if p.asserted),
         )
+
+
+def holding_properties(verdict: Verdict) -> set[str]:
+    return {p.name for p in verdict.properties if p.status is Status.HOLDS}
 
 
 def _open_obligations(verdict: Verdict) -> list[ObligationResult]:

@@ -22,6 +22,7 @@ from quorate.language.private_proofs import check_private_proofs
 from quorate.prove.counting.finite_sets import add_finiteness_facts
 from quorate.prove.counting.plan import add_counting_facts, counting_notes
 from quorate.prove.failures.from_lists import retry_with_all_properties
+from quorate.prove.failures.inductive_part import retry_without_failed_properties
 from quorate.prove.inherited import Inheritance, inherit_invariants
 from quorate.prove.kernel import AcceptedProof, MissingWitness, accept_proof
 from quorate.prove.liveness.orders import mark_orders_unbounded
@@ -459,15 +460,15 @@ def _discharge_plan(
         options = replace(discharger.options, timeout=min(discharger.options.timeout, _RETRY_SECONDS))
         second = Discharger(plan, options, discharger.cache.hints)
         retried = second.run(obligations, waiting=report)
-        discharger.cut = second.cut
+        discharger.cut = discharger.cut or second.cut
         return retried
 
     results = discharger.run(stated, report, report, on_suspected_failure, before_scopes)
-    return (
-        retry_with_all_properties(plan, results, retry)
-        if discharger.options.portfolio and not discharger.cut
-        else results
-    )
+    if discharger.options.portfolio and not discharger.cut:
+        results = retry_with_all_properties(plan, results, retry)
+    if discharger.options.finds_inductive_part and not discharger.cut:
+        results = retry_without_failed_properties(results, retry)
+    return results
 
 
 def _write_smtlib_files(target: Path, results: tuple[DischargeResult, ...]) -> None:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import field
 
 from quorate.support.frozen import frozen
-from quorate.verdict.check import PropertyResult, Verdict
-from quorate.verdict.outcome import Assurance
+from quorate.verdict.check import PropertyResult, Verdict, scope_of_holding
+from quorate.verdict.outcome import Assurance, Status
 from quorate.verdict.trace import Place
 
 
@@ -46,12 +46,25 @@ class Guesses:
 
 
 @frozen
+class Blocker:
+    """The `clause` and the `step` that have had the most counterexamples to induction, of those that are still open.
+
+    `obligation` is that of the spec for which the clause is needed. `clause` is empty if it is that of the obligation.
+    """
+
+    obligation: str
+    clause: str
+    step: str
+    counterexamples: int
+
+
+@frozen
 class ProofRepair:
     """What a search for lemmas found. `verdict` is about the spec as it is, and `repaired` about `text`.
 
     `text` is the spec after the `edits`. These add the `lemmas`, add or change the `proofs`, and turn the false lemmas
     and the `dropped` proofs into comments. There are edits only if all new lemmas are proved.
-    Properties that no lemma can help, such as those that need a ranking, may still be open.
+    Properties may still be open: those that need a ranking, and those for which the search has failed or was cut short.
 
     If the search fails, `candidates` has formulas that are true in all explored states but not proved, and `stuck` may
     name an obligation with a counterexample that no formula excludes.
@@ -73,8 +86,11 @@ class ProofRepair:
     invariants: tuple[str, ...] = field(default=(), repr=False)
     new_proofs: int = field(default=0, repr=False)
     """How many of the `proofs` the spec did not have."""
-    last_obligation: str = field(default="", repr=False)
-    """The obligation for which lemmas were sought when a limit or an interrupt ended the search."""
+    blocker: Blocker | None = field(default=None, repr=False)
+    has_diverged: bool = field(default=False, repr=False)
+    """Whether the search was given up because it needed more and more candidates."""
+    proved_clauses: tuple[str, ...] = field(default=(), repr=False)
+    """If the search has failed: the clauses of the `lemmas`, in the form of `candidates`."""
     guesses: Guesses = field(default=Guesses(), repr=False)
     undecided: tuple[str, ...] = field(default=(), repr=False)
     """If the `candidates` complete the proof for a few elements of each sort: the obligations that are still open."""
@@ -87,6 +103,24 @@ class ProofRepair:
     def proved(self) -> bool:
         """Whether `text` is proved for every size."""
         return (self.repaired or self.verdict).assurance is Assurance.PROVED
+
+    @property
+    def proved_properties(self) -> tuple[PropertyResult, ...]:
+        """The properties of `text` that are proved, also if others are not. Lemmas are left out."""
+        verdict = self.repaired or self.verdict
+        properties = verdict.properties if scope_of_holding(verdict) is Assurance.PROVED else ()
+        return tuple(p for p in properties if p.status is Status.HOLDS and p.kind != "lemma")
+
+    @property
+    def is_unfinished(self) -> bool:
+        """Whether the search has ended although lemmas are missing."""
+        return self.repaired is None or (not self.proved and bool(self.proved_clauses))
+
+    @property
+    def can_resume(self) -> bool:
+        """Whether the search has ended early, and has candidates from which another one can go on."""
+        is_early = self.has_diverged or self.verdict.cut in ("time", "interrupted")
+        return is_early and self.is_unfinished and bool(self.candidates or self.proved_clauses)
 
     @property
     def false_lemmas(self) -> tuple[PropertyResult, ...]:

@@ -10,7 +10,7 @@ No choice is final: a support comes from an unsatisfiable core, and a clause tha
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
 from functools import cache
@@ -61,6 +61,8 @@ class StrengtheningSearch:
         self.supports = Supports()
         self.askers: dict[Premise, GoalInScope] = {}
         """For each premise, the goal that has made it needed."""
+        self.refutations: Counter[InductionGoal] = Counter()
+        """The number of counterexamples to each goal."""
         self._runs: ShortRuns | None = None
         self.counterexamples = self._effort = 0
         self._dropped: set[Conjecture] | None = None
@@ -180,6 +182,7 @@ class StrengtheningSearch:
             if (model := self._find_support(goal, solver, needed)) is None:
                 continue
             self.counterexamples += 1
+            self.refutations[goal] += 1
             observed = self._state_to_exclude(goal, solver, model)
             if observed and (
                 self.pools.add_derived(solver, observed, needed)

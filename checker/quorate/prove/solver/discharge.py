@@ -63,6 +63,7 @@ class ProofOptions:
     `hasty`: leave hard obligations undecided once one of a safety property fails, because another proof will follow.
     `is_abstract`: the proof is only for a refinement, which inherits nothing if a step can fail. So it ends there.
     `in_vain`: recalls and keeps the queries that fail, for a series of proofs.
+    `finds_inductive_part`: a proof that rests on a failed property is tried again without it.
     Without `uses_scopes`, only a few short queries are tried, and no obligation gets a counterexample.
     """
 
@@ -87,6 +88,7 @@ class ProofOptions:
     is_abstract: bool = field(default=False, repr=False)
     in_vain: FailedQueries | None = field(default=None, repr=False, compare=False)
     uses_scopes: bool = field(default=True, repr=False)
+    finds_inductive_part: bool = field(default=False, repr=False)
 
 
 class Discharger:

@@ -15,6 +15,7 @@ _COPIED_FIELDS = (
     "edits",
     "candidates",
     "stuck",
+    "blocker",
     "counterexamples",
     "seconds",
 )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from quorate.report.shared_runs import SharedRun
 from quorate.report.text import proof
@@ -12,7 +12,7 @@ from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.report.text.translations import name_stale_translations
 from quorate.support.plurals import count
 from quorate.verdict import Status, Verdict
-from quorate.verdict.repair import ProofRepair
+from quorate.verdict.repair import Blocker, ProofRepair
 from quorate.verdict.translations import UNCHECKED_ALGORITHM
 from quorate.verdict.words import Word, word_of_verdict
 
@@ -22,37 +22,64 @@ _MAX_CANDIDATES = 12  # in a short report
 def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written: str = "") -> str:
     """The report. `written` is the file that has received the edits, if any."""
     blocks = [*_guess_blocks(found, style, view)]
-    if found.undecided or found.unreadable:
-        blocks += _failed_search_blocks(found, style, view)
-    elif found.repaired is None:
-        blocks += [_proof_report(found.verdict, style, view), *_failed_search_blocks(found, style, view)]
-    else:
-        blocks += _false_lemma_blocks(found, style, view)
-        blocks += _declaration_blocks(found, style)
-        blocks.append(_proof_report(found.repaired, style, view) if view.full or not found.proved else "")
+    if found.repaired is not None:
+        blocks += [*_false_lemma_blocks(found, style, view), *_declaration_blocks(found, style)]
+    if not (found.undecided or found.unreadable) and (view.full or found.repaired is None or not found.proved):
+        blocks.append(_proof_report(found.repaired or found.verdict, style, view))
+    blocks += _failed_search_blocks(found, style, view) if found.is_unfinished else ()
     blocks.append(paint_answer(answer(found, written), style))
     blocks.append("\n".join(line for text in advice(found) for line in style.indent_lines(printable(text), 2)))
-    if found.repaired is not None:
+    if not found.is_unfinished:
         blocks.append("\n".join(_note_lines(found, style, view)))
     return "\n\n".join(block for block in blocks if block)
 
 
 def _proof_report(verdict: Verdict, style: Style, view: View) -> str:
-    """A search that is cut short has not worked out the states in which its counterexamples start."""
+    """A search that is cut short has worked out the state of at most one counterexample."""
     lacks_state = any(o.failure and not o.failure.relevant for o in verdict.obligations)
-    return proof.report(verdict, style, view, names_only=bool(verdict.cut) and lacks_state and not verdict.violations)
+    if not (verdict.cut and lacks_state) or verdict.violations:
+        return proof.report(verdict, style, view)
+    blocks = first_counterexample(verdict, style, view), proof.report(verdict, style, view, names_only=True)
+    return "\n\n".join(filter(None, blocks))
+
+
+def first_counterexample(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW) -> str:
+    """The first counterexample to induction whose state is worked out, if there is one."""
+    explained = (o for o in verdict.obligations if o.failure and o.failure.relevant)
+    return next((proof.render_failure(o, style, view) for o in explained), "")
+
+
+def proved_property_lines(found: ProofRepair, known: Collection[str]) -> Iterator[str]:
+    """The proved properties other than the `known` ones, with their scope and the changes that they may need."""
+    verdict, by_scope = found.repaired or found.verdict, dict[str, list[str]]()
+    for p in found.proved_properties:
+        if p.name not in known:
+            by_scope.setdefault(proof.status_cell(p, verdict)[0], []).append(p.name)
+    changes = f", with {summarise_changes(found)}" if found.repaired else ""
+    limit = f"; {verdict.size_limit}" if verdict.size_limit else ""
+    yield from (f"{', '.join(names)}: {scope}{changes}{limit}" for scope, names in by_scope.items())
 
 
 def advice(found: ProofRepair) -> Iterator[str]:
     """Where an unfinished search was, and how to help it."""
     if found.undecided:
         yield "to see why, add the candidates as a `lemma`, and run `quorate prove`: it names the likely cause"
-    elif found.last_obligation:
-        yield f"the search was at the obligation `{found.last_obligation}`"
+    elif found.blocker:
+        yield _blocker_sentence(found.blocker)
         yield (
             "to help it, write the main reason why this holds as a `lemma`, or name a condition that matters "
             "with `define`: the search builds on both"
         )
+
+
+def _blocker_sentence(blocker: Blocker) -> str:
+    work = count(blocker.counterexamples, "counterexample")
+    if not blocker.clause:
+        return f"the search is blocked at `{blocker.obligation}`, which has had {work}"
+    return (
+        f"the search is blocked at the step {blocker.step}, which has had {work} to the candidate `{blocker.clause}`; "
+        f"it wants this for `{blocker.obligation}`"
+    )
 
 
 def answer(found: ProofRepair, written: str = "") -> Cell:
@@ -70,7 +97,9 @@ def _answer(found: ProofRepair, written: str) -> Cell:
         violation = f"a run violates {', '.join(wrong)}{proof.settings_phrase(verdict.unconfigured)}"
         return printable(f"{word}: not repaired: {violation}, so no lemma can help"), "bad"
     if found.repaired is None:
-        return printable(f"{word}: not repaired: {_failure_reason(found)}"), "warn"
+        proved = ", ".join(p.name for p in found.proved_properties)
+        state = f"partly proved: {proved}; for the rest," if proved else "not repaired:"
+        return printable(f"{word}: {state} {_failure_reason(found)}"), "warn"
     if found.proved:
         proved, _ = proof.proved_cell(found.repaired)
         return printable(f"{word}: repair found: with {summarise_changes(found)}, the spec is {proved}"), "warn"
@@ -80,7 +109,8 @@ def _answer(found: ProofRepair, written: str) -> Cell:
         open_.append("the absence of errors")
     names = ", ".join(open_) or "the spec"
     done = f"{written} now has" if written else "even with"
-    return printable(f"{word}: partly repaired: {done} {summarise_changes(found)}; still not proved: {names}"), "warn"
+    text = f"{word}: partly repaired: {done} {summarise_changes(found)}; still not proved: {names}"
+    return printable(f"{text}; {_failure_reason(found)}" if found.is_unfinished else text), "warn"
 
 
 def summarise_changes(found: ProofRepair) -> str:
@@ -107,7 +137,8 @@ def needs_only_rankings(found: ProofRepair) -> bool:
 
 
 def _failure_reason(found: ProofRepair) -> str:
-    match found.verdict.cut:
+    verdict = found.repaired or found.verdict
+    match verdict.cut:
         case "interrupted":
             return "the search was interrupted"
         case _ if found.unreadable:
@@ -118,19 +149,21 @@ def _failure_reason(found: ProofRepair) -> str:
                 f"the candidates are enough for small sizes, but the solver did not decide `{found.undecided[0]}`{more}"
             )
         case "time" | "memory":
-            return f"the search ran out of {found.verdict.cut}"
-        case _ if names := found.verdict.unprovable:
+            return f"the search ran out of {verdict.cut}"
+        case _ if found.has_diverged:
+            return "the search has stopped, because it needs more and more candidates"
+        case _ if not found.stuck and (names := verdict.unprovable):
             return f"no lemma or ranking can prove {', '.join(names)}"
-        case _ if found.verdict.reason.startswith(UNCHECKED_ALGORITHM):
-            return found.verdict.reason
-        case _ if found.verdict.is_safe_without_ranges:
-            return f"the properties of safety are proved, but not the {' and the '.join(found.verdict.open_ranges)}"
+        case _ if verdict.reason.startswith(UNCHECKED_ALGORITHM):
+            return verdict.reason
+        case _ if verdict.is_safe_without_ranges:
+            return f"the properties of safety are proved, but not the {' and the '.join(verdict.open_ranges)}"
         case _ if needs_only_rankings(found):
             return "a liveness property needs a ranking; its proof may then need more lemmas"
-        case _ if any(o.name == found.stuck and o.status is Status.UNKNOWN for o in found.verdict.obligations):
+        case _ if any(o.name == found.stuck and o.status is Status.UNKNOWN for o in verdict.obligations):
             return f"the solver did not decide `{found.stuck}`, and no candidate helped"
         case _ if found.stuck:
-            return f"no candidate excludes a counterexample to `{found.stuck}`"
+            return f"the search found no lemmas that prove `{found.stuck}`"
         case _ if false := found.verdict.violations:
             return f"a run violates {', '.join(p.name for p in false)}; correct or delete what is false"
         case _:
@@ -181,7 +214,7 @@ def _failed_search_blocks(found: ProofRepair, style: Style, view: View) -> Itera
     verdict = found.verdict
     if found.proved or any(p.kind != "lemma" for p in verdict.violations):
         return
-    if verdict.obligations or found.undecided:  # otherwise the report of the proof has shown them
+    if found.repaired is None and (verdict.obligations or found.undecided):  # otherwise they are shown already
         yield from _false_lemma_blocks(found, style, view)
     shown = found.candidates if view.full or found.undecided or found.unreadable else found.candidates[:_MAX_CANDIDATES]
     if shown:

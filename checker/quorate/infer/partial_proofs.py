@@ -1,0 +1,83 @@
+"""The proof of an unfinished search: the properties and the new lemmas that are proved so far."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import pairwise
+
+from quorate.infer.clauses.conjectures import Conjecture
+from quorate.infer.search.strengthening import StrengtheningSearch
+from quorate.infer.search.unfinished import inductive_clauses
+from quorate.infer.text.patch import Patch, make_patch
+from quorate.infer.verifier import Verifier, holding_properties
+from quorate.support.budget import Budget
+from quorate.verdict import Verdict
+
+_PATIENCE_SECONDS = 120.0  # of processor time, before which no search counts as diverging
+_GROWING_UPDATES = 4
+
+
+class PartialProof:
+    """The `verdict` is about the spec with the `patch`, which adds the `clauses`. These are proved, and only grow."""
+
+    def __init__(self, verifier: Verifier) -> None:
+        self._verifier = verifier
+        self.verdict: Verdict | None = None
+        self.patch: Patch | None = None
+        self.clauses: Sequence[Conjecture] = ()
+        self._last_offer: set[Conjecture] = set()
+        self._open_clauses: list[int] = []
+        """The number of needed clauses that were not inductive, at each update."""
+
+    @property
+    def has_diverged(self) -> bool:
+        """Whether a long search has had more open clauses at each of the last updates."""
+        last, clock = self._open_clauses[-_GROWING_UPDATES:], self._verifier.options.total.clock
+        is_long = len(last) == _GROWING_UPDATES and clock.processor_seconds >= _PATIENCE_SECONDS
+        return is_long and all(before < after for before, after in pairwise(last))
+
+    def update(self, search: StrengtheningSearch | None, budget: Budget) -> None:
+        """Prove as much as the budget allows: first the spec as it is, and then with the clauses of a search."""
+        if self.verdict is None and not self._verifier.false:
+            self.verdict = self._verifier.prove_inductive_part(None, budget)
+        if search is not None and (offer := self._find_offer(search, budget)) and set(offer) != self._last_offer:
+            self._add_lemmas(offer, budget)
+        self._explain_one_failure()
+
+    def _find_offer(self, search: StrengtheningSearch, budget: Budget) -> Sequence[Conjecture]:
+        """The clauses that are worth a proof; none if half of the budget is not enough to find them."""
+        half = budget.sub_budget((budget.seconds_left or 0.0) / 2)
+
+        def tick() -> None:
+            self._verifier.tick()
+            half.check_time()
+
+        with half.suppress_own_stop():
+            clauses = inductive_clauses(search, tick)
+            self._open_clauses.append(len(search.needed_clauses()) - len(clauses))
+            return clauses
+        return ()
+
+    def _add_lemmas(self, offer: Sequence[Conjecture], budget: Budget) -> None:
+        new = [clause for clause in offer if clause not in self.clauses]
+        while new:
+            clauses = [*new, *self.clauses]
+            patch = make_patch(self._verifier.spec, [c.formula for c in clauses], (), list(self._verifier.false))
+            if (verdict := self._verifier.prove_inductive_part(patch, budget)) is None:
+                return
+            holding = holding_properties(verdict)
+            if holding.issuperset(patch.names):
+                self.verdict, self.patch, self.clauses = verdict, patch, clauses
+            proved = [clause for clause, name in zip(new, patch.names, strict=False) if name in holding]
+            new = proved if proved != new else []
+        self._last_offer = set(offer)
+
+    def _explain_one_failure(self) -> None:
+        """Give the verdict a counterexample that is small, and has the facts that matter."""
+        failed = [o for o in self.verdict.obligations if o.failure] if self.verdict else []
+        if not self.verdict or not failed or any(o.failure and o.failure.relevant for o in failed):
+            return
+        if found := self._verifier.explain_failure(self.patch, failed[0]):
+            obligations = tuple(found if o is failed[0] else o for o in self.verdict.obligations)
+            self.verdict = replace(self.verdict, obligations=obligations)

@@ -1,0 +1,175 @@
+"""A search reports and keeps what it has proved, also if it fails or is ended."""
+
+import json
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import quorate
+from quorate.cli import run
+from quorate.cli.output import repair_progress
+from quorate.infer import partial_proofs
+from quorate.infer.answers import find_lemmas
+from quorate.infer.checkpoints import Checkpoints
+from quorate.prove.failures.inductive_part import retry_without_failed_properties
+from quorate.prove.prove import build_full_plan, prove
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.solver.results import DischargeResult
+from quorate.support.budget import Budget, Stopwatch
+from quorate.verdict import Status
+
+from tests.edits import replaced
+from tests.infer.test_repair_commands import LIGHTS
+from tests.prove.proving import spec
+
+OPTIONS = ProofOptions(explore=0.0, cache=False, jobs=1)
+SQUARES = """
+type Count = 0..
+state side: Count = 0
+state area: Count = 0
+action grow
+    area := area + 2 * side + 1
+    side := side + 1
+invariant NotFifty
+    area != 50
+invariant Asked
+    gone subset Car
+"""
+"""No lemma of the search proves `NotFifty`: it needs a product."""
+MIXED = replaced(
+    LIGHTS, ("reachable Moving", SQUARES + "reachable Moving"), ("    Car = 2\n", "    Car = 2\n    Count <= 30\n")
+)
+CHAIN = """
+spec Chain
+state a: Bool = true
+state b: Bool = true
+state c: Bool = true
+state d: Bool = true
+action shift
+    a := d
+    b := a
+    c := c or b
+invariant A
+    a
+invariant B
+    b
+invariant C
+    c
+"""
+
+
+@pytest.fixture
+def checkpoints_at_once(monkeypatch):
+    monkeypatch.setattr(Checkpoints, "is_due", True)
+    monkeypatch.setattr(repair_progress, "FIRST_PLAIN_SECONDS", 0.0)
+
+
+@pytest.fixture
+def folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    return tmp_path
+
+
+def holding(verdict):
+    return {p.name for p in verdict.properties if p.status is Status.HOLDS}
+
+
+@pytest.mark.every_commit
+def test_the_inductive_part_has_no_property_that_needs_a_failed_one():
+    assert holding(prove(spec(CHAIN), replace(OPTIONS, finds_inductive_part=True))) == {"C"}
+
+
+def test_a_needless_premise_is_given_up():
+    obligations = [o for o in build_full_plan(spec(CHAIN)).obligations if o.kind == "kept"]
+    results = [
+        DischargeResult(o, "refuted" if o.about == "A" else "proved", used=tuple(f.name for f in o.hypotheses))
+        for o in obligations
+    ]
+
+    def discharge(again):
+        assert all(f.source != "A" for o in again for f in o.hypotheses)
+        return [DischargeResult(o, "proved" if o.about == "C" else "unknown") for o in again]
+
+    final = retry_without_failed_properties(results, discharge)
+    assert [r.obligation for r in final] == obligations
+    assert {r.obligation.about: bool(r.used) for r in final} == {"A": True, "B": True, "C": False}
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_failed_search_saves_its_lemmas_and_names_the_blocker(folder, capsys):
+    Path("mixed.spec").write_text(MIXED)
+    assert run(["infer", "mixed.spec", "--jobs=1", "--no-hunt", "--write", "--json=out.json"]) == 4
+    report = " ".join(capsys.readouterr().out.split())
+    assert "partly repaired: mixed.spec now has" in report and "still not proved: NotFifty;" in report
+    (found,) = json.loads(Path("out.json").read_text())["repairs"]
+    assert found["written"] and not found["proved"] and found["blocker"]["step"] == "grow"
+    saved = quorate.load("mixed.spec").prove(hunt=False)
+    assert holding(saved) == {"Safe", "Asked", *(lemma["name"] for lemma in found["lemmas"])}
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_an_interrupt_saves_what_was_shown_and_a_killed_run_is_resumed(
+    folder, capsys, monkeypatch, checkpoints_at_once
+):
+    print_news = repair_progress.EarlyAnswers.print_news
+
+    def end_after_safe(self, found, line):
+        print_news(self, found, line)
+        if "Safe" in {p.name for p in found.proved_properties}:
+            raise ending
+
+    monkeypatch.setattr(repair_progress.EarlyAnswers, "print_news", end_after_safe)
+    Path("mixed.spec").write_text(MIXED)
+    ending = SystemExit
+    with pytest.raises(SystemExit):
+        run(["infer", "mixed.spec", "--jobs=1", "--no-hunt", "--no-cache"])
+    shown = capsys.readouterr().err
+    assert shown.index("Asked: proved for every size") < shown.index("a new lemma is inductive: forall")
+    assert "Safe: proved for every size, with" in shown and "NotFifty: proved" not in shown
+    assert "In a state that satisfies all assumptions" in shown
+    ending = KeyboardInterrupt
+    assert run(["infer", "mixed.spec", "--jobs=1", "--no-hunt", "--resume", "--write"]) == 130
+    assert "no unfinished search" not in capsys.readouterr().err
+    assert holding(quorate.load("mixed.spec").prove(hunt=False)) >= {"Safe", "Asked"}
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_no_checkpoint_proves_a_property_that_a_long_run_violates(checkpoints_at_once):
+    reported = []
+    wrong = replaced(MIXED, ("area != 50", "area != 2500"))
+    reported.append(find_lemmas(spec(wrong), OPTIONS, 20.0, on_checkpoint=reported.append))
+    assert len(reported) > 2
+    assert {p.name for found in reported for p in found.proved_properties} == {"Safe", "Asked"}
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_search_stops_if_its_clauses_only_grow(monkeypatch):
+    monkeypatch.setattr(partial_proofs.PartialProof, "has_diverged", True)
+    found = find_lemmas(spec(LIGHTS), OPTIONS, None)
+    assert found.has_diverged and not found.proved and not found.verdict.cut
+
+
+@pytest.mark.parametrize(
+    ("counts", "seconds", "expected"),
+    [([9, 3, 5, 8, 13], 200, True), ([3, 5, 8, 13], 60, False), ([3, 9, 8, 13], 200, False), ([5, 8, 13], 200, False)],
+)
+def test_only_long_and_steady_growth_is_divergence(monkeypatch, counts, seconds, expected):
+    monkeypatch.setattr(Stopwatch, "processor_seconds", seconds)
+    partial = partial_proofs.PartialProof(type("Verifier", (), {"options": replace(OPTIONS, total=Budget())}))
+    partial._open_clauses = counts
+    assert partial.has_diverged is expected
+
+
+def test_checkpoints_get_rarer_and_one_is_shortly_before_the_limit(monkeypatch):
+    checkpoints, times = Checkpoints(Budget(300.0)), []
+    for second in range(300):
+        monkeypatch.setattr(Stopwatch, "seconds", float(second))
+        if checkpoints.is_due:
+            with checkpoints.take():
+                times.append(second)
+    assert times == [5, 10, 20, 40, 80, 140, 200, 260, 280]
