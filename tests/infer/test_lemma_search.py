@@ -171,7 +171,7 @@ def test_an_invariant_that_the_lemmas_imply_is_derived_from_them():
     assert "proof InOrder\n    from BMeansA, ThirdIsLate" in proved_text(found)
 
 
-def test_new_lemmas_are_proved_again_from_an_empty_cache_with_other_seeds(monkeypatch):
+def test_new_lemmas_are_proved_again_from_an_empty_cache_with_another_seed(monkeypatch):
     calls = []
 
     def recorded(spec, options, progress, hints):
@@ -181,8 +181,8 @@ def test_new_lemmas_are_proved_again_from_an_empty_cache_with_other_seeds(monkey
     monkeypatch.setattr(verifier, "prove", recorded)
     found = repaired(LOCK)
     names = {"Exclusive", *found.patch.names}
-    assert [call[:2] for call in calls[-3:]] == [(0, set()), (1, names), (2, names)]
-    assert len({id(hints) for *_, hints in calls[-3:]}) == 3
+    assert [call[:2] for call in calls[-2:]] == [(0, set()), (1, names)]
+    assert len({id(hints) for *_, hints in calls[-2:]}) == 2
     assert not any("not repeated" in note for note in found.verdict.notes)
 
 
