@@ -1,14 +1,13 @@
-"""The tests that pytest collects from a spec. `pytest_plugin` imports this module only if it finds a spec."""
+"""The tests that pytest collects from specs and modules. `pytest_plugin` imports this only if a project has any."""
 
 from __future__ import annotations
 
 import fcntl
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from fnmatch import fnmatch
-from functools import cached_property
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -18,12 +17,12 @@ from quorate.ci.checked import JobVerdict
 from quorate.ci.job_results import is_failure, job_result
 from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import plan_models
-from quorate.ci.models import models_of
-from quorate.ci.plan import JobPlan, plan_specs
-from quorate.ci.projects import Projects
+from quorate.ci.models import ProjectModel
+from quorate.ci.plan import plan_specs
+from quorate.ci.projects import Project, Projects
 from quorate.ci.run_job import job_agenda, open_checker, perform_job
-from quorate.ci.settings import ProjectSettings
-from quorate.ci.spec_files import shown_path
+from quorate.ci.settings import ProjectSettings, has_settings
+from quorate.ci.spec_files import is_tla_file, shown_path
 from quorate.language import ir
 from quorate.language.load import load
 from quorate.report.cases import NOT_DECIDED, Case, cases_of_result, overall_case, result_statistics
@@ -31,7 +30,7 @@ from quorate.report.formats.cache import VerdictCache, untrusted_cache_warnings
 from quorate.report.results import Result
 from quorate.report.text.style import sanitize
 from quorate.report.text.unchecked import unchecked_warning
-from quorate.source import Diagnostic, SpecError
+from quorate.source import Diagnostic, SpecError, has_spec_suffix
 from quorate.support.machine import cores
 from quorate.verdict import Assurance, Outcome
 from quorate.verdict.agenda import REPEATED_LIES, Standing
@@ -50,38 +49,21 @@ class SharedResults:
     """State shared by all tests of this process: the projects, and the results so far."""
 
     def __init__(self, config: pytest.Config) -> None:
-        here = config.invocation_params.dir
-        self._start = here if here.is_relative_to(config.rootpath) else config.rootpath
-        paths = [shown_path(here / argument.partition("::")[0]) for argument in config.args]
-        self._paths = [Path(path).resolve() for path in paths]
-        self._is_chosen = config.args_source is config.ArgsSource.ARGS and not config.getini("spec_paths")
-        self.projects = Projects(self._start, paths, limits={"timeout": config.getoption("--spec-timeout")})
+        here, limits = config.invocation_params.dir, {"timeout": config.getoption("--spec-timeout")}
+        is_whole = config.args_source is config.ArgsSource.INVOCATION_DIR and has_settings(here)
+        self.projects_at = cache(
+            lambda *paths: Projects(here, () if is_whole else [*map(shown_path, paths)], limits=limits)
+        )
+        self.collected_specs: set[Path] = set()
         self.shared = _shared_directory(config)
         keep = config.getini("spec_cache") and not config.getoption("--no-spec-cache")
         self.cache: VerdictCache = VerdictCache.default() if keep else VerdictCache(self.shared)
         for warning in untrusted_cache_warnings() if keep else ():
             config.issue_config_time_warning(pytest.PytestWarning(warning.render()), stacklevel=2)
-        self.has_collected_settings = False
         self.results: dict[Job, Result] = {}
         self.warnings: dict[str, tuple[Diagnostic, ...]] = {}
         workers = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
         self.threads = max(1, cores() // workers)
-
-    @cached_property
-    def unlisted_errors(self) -> dict[str, Result]:
-        """The errors for configurations without a model. Unless the user names paths, those of the settings count."""
-        projects = self.projects if self._is_chosen else Projects(self._start, ())
-        return {os.path.realpath(error.file): error for error, _ in projects.find_unlisted_configurations()}
-
-    def is_collected(self, file: str | Path, collector: pytest.Session, entering: Iterable[str] = ()) -> bool:
-        """Whether pytest visits a file, if it also enters the folders that match a pattern of `entering`."""
-        path = Path(file).resolve()
-        for top in filter(path.is_relative_to, self._paths):
-            way = (part for part in (path, *path.parents) if top in part.parents and not _matches(part, entering))
-            hooks = ((part, collector.gethookproxy(part.parent).pytest_ignore_collect) for part in way)
-            if not any(ignores(collection_path=part, config=collector.config) for part, ignores in hooks):
-                return True
-        return False
 
     def result(self, settings: ProjectSettings, job: Job) -> Result:
         """The result of a job, which runs at the first call. Raises KeyboardInterrupt if it was interrupted."""
@@ -101,11 +83,6 @@ class SharedResults:
             raise KeyboardInterrupt
         self.results[job] = result
         return result
-
-
-def _matches(folder: Path, patterns: Iterable[str]) -> bool:
-    """Whether a folder matches one of the patterns, as pytest reads those of `norecursedirs`."""
-    return any(fnmatch(str(folder), f"*{x}") if "/" in x else fnmatch(folder.name, x) for x in patterns)
 
 
 _SESSION = pytest.StashKey[SharedResults]()
@@ -145,8 +122,12 @@ def _hold_file_lock(place: Path | None, key: str) -> Iterator[None]:
 # --- collection -------------------------------------------------------------------------------------
 
 
-class _File(pytest.File):
-    """A file of a project. An error in it, or in the settings, is an error of the collection."""
+def _absolute_paths(config: pytest.Config, arguments: Iterable[str]) -> list[Path]:
+    return [Path(os.path.abspath(config.invocation_params.dir / text.partition("::")[0])) for text in arguments]
+
+
+class _Collector(pytest.Collector):
+    """A part of a project. An error in it, or in the settings, is an error of the collection."""
 
     def collect(self) -> Iterable[pytest.Item | pytest.Collector]:
         try:
@@ -158,12 +139,59 @@ class _File(pytest.File):
         raise NotImplementedError
 
 
-class SpecFile(_File):
+class ProjectTests(_Collector):
+    """The files that `quorate ci` checks in the paths of pytest, except for the specs that pytest has collected.
+
+    It is not a `pytest.File`, because `--lf` skips a file that has no failed test of its own.
+    """
+
+    def _collect(self, session: SharedResults) -> Iterator[pytest.Collector]:
+        given = _absolute_paths(self.config, (text for text in self.config.args if "::" not in text))
+        paths = [x for x in given if x.is_dir() or (x.is_file() and (is_tla_file(x) or has_spec_suffix(x)))]
+        if not paths:
+            return
+        projects, places = session.projects_at(*paths), self.config.getini("spec_paths")
+        among = frozenset(x.resolve() for x in (*places, *filter(os.path.isfile, paths))) if places else None
+        specs = (Path(os.path.abspath(file)) for file, project in projects.specs if project.settings.file)
+        files: dict[Path, Sequence[_Check]] = {
+            spec: ()
+            for spec in specs
+            if spec not in session.collected_specs and (not places or any(map(spec.is_relative_to, places)))
+        }
+        files |= _checks_by_file(projects, among)
+        ignored = _absolute_paths(self.config, self.config.getoption("ignore") or ())
+        ignored = [place for place in ignored if not any(path.is_relative_to(place) for path in paths)]
+        for file, checks in files.items():
+            if not any(map(file.is_relative_to, ignored)):
+                path = self.config.rootpath / os.path.relpath(file, self.config.rootpath)  # has an id, also with `..`
+                yield (
+                    TlaFile.from_parent(self.session, path=path, checks=checks)
+                    if checks
+                    else SpecFile.from_parent(self.session, path=path)
+                )
+
+
+_Check = tuple[ProjectModel | Result, Project]
+"""A model, or the error for a configuration that is neither listed nor skipped."""
+
+
+def _checks_by_file(projects: Projects, among: frozenset[Path] | None = None) -> dict[Path, list[_Check]]:
+    """Group the models by their modules, and the errors by their configurations. `among` limits only the errors."""
+    files: dict[Path, list[_Check]] = {}
+    for check, project in (*projects.find_unlisted_configurations(among), *projects.models):
+        file = check.file if isinstance(check, Result) else check.request.path
+        files.setdefault(Path(os.path.abspath(file)), []).append((check, project))
+    return files
+
+
+class SpecFile(_Collector, pytest.File):
     """A spec file, which contains an `InstanceTests` for each of its instances, and one for its proof."""
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
         path = os.path.relpath(self.path, Path.cwd())
-        spec, settings = load(path).spec, session.projects.owner(self.path).settings
+        session.collected_specs.add(self.path)
+        projects = session.projects_at(*_absolute_paths(self.config, self.config.args))
+        spec, settings = load(path).spec, projects.owner(Path(path)).settings
         planned = plan_specs(settings, [path], session.cache)
         for refused in planned.refused:
             raise self.CollectError(sanitize(refused.message))
@@ -179,65 +207,36 @@ class SpecFile(_File):
             yield LeftOutWarning.from_parent(self, name=gap.name, text=text, fails=is_failure(gap))
 
 
-class ConfigurationFile(_File):
-    """A configuration of TLC, which has a failing test if it is neither listed nor skipped.
+class TlaFile(_Collector, pytest.File):
+    """A module with an `InstanceTests` for each of its models, or an unlisted configuration with a failing test."""
 
-    It has the tests of its models if their modules are not in the paths that pytest collects.
-    """
-
-    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
-        own = os.path.realpath(self.path)
-        default = self.path.with_suffix(".cfg")
-        error = session.unlisted_errors.get(own)
-        if error is None and not session.is_collected(default, self.session):
-            error = session.unlisted_errors.get(os.path.realpath(default))
-        if error is not None:
-            text = "\n".join(diagnostic.render() for diagnostic in error.diagnostics)
-            yield LeftOutWarning.from_parent(self, name="listed", text=text, fails=True)
-        for model, project in session.projects.models:
-            if os.path.realpath(model.request.config_path) == own and not session.is_collected(
-                model.request.path, self.session
-            ):
-                yield from self._instances(project.settings, plan_models(project.settings, [model], session.cache))
-
-    def _instances(self, settings: ProjectSettings, planned: JobPlan) -> Iterator[InstanceTests]:
-        for refused in planned.refused:
-            raise SpecError(refused.diagnostics)
-        for job in planned.jobs:
-            items = open_checker(job).agenda() if job.kind == "instance" and not job.skipped else ()
-            lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
-            yield InstanceTests.from_parent(self, name=job.name, settings=settings, job=job, cases=lines)
-
-
-class ModuleFile(ConfigurationFile):
-    """A module of TLA+, which contains an `InstanceTests` for each of its models. It can have a configuration too."""
+    def __init__(self, *, checks: Sequence[_Check] = (), **given: Any) -> None:
+        super().__init__(**given)
+        self.checks = checks
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
-        yield from super()._collect(session)
-        for project in session.projects.all:
-            chosen = [model for model, owner in session.projects.models if owner is project]
-            is_chosen = any(os.path.realpath(model.request.path) == os.path.realpath(self.path) for model in chosen)
-            models = models_of(shown_path(self.path), project.listed or chosen)
-            if is_chosen or (chosen and models[0].request.config is not None):  # the latter is a saved proof
-                yield from self._instances(project.settings, plan_models(project.settings, models, session.cache))
+        for check, project in self.checks:
+            if isinstance(check, Result):
+                text = "\n".join(diagnostic.render() for diagnostic in check.diagnostics)
+                yield LeftOutWarning.from_parent(self, name="listed", text=text, fails=True)
+                continue
+            planned = plan_models(project.settings, [check], session.cache)
+            for refused in planned.refused:
+                raise SpecError(refused.diagnostics)
+            for job in planned.jobs:
+                items = open_checker(job).agenda() if job.kind == "instance" and not job.skipped else ()
+                lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
+                yield InstanceTests.from_parent(self, name=job.name, settings=project.settings, job=job, cases=lines)
 
 
-class SettingsFile(_File):
-    """Settings. The first that pytest collects has the listed modules in folders of `norecursedirs`, like `build`."""
+class NamedTlaFile(TlaFile):
+    """A file that an argument names. It has tests only for `::` to select from; `ProjectTests` has all others."""
 
-    def _collect(self, session: SharedResults) -> Iterator[ModuleFile]:
-        if session.has_collected_settings:
-            return
-        session.has_collected_settings = True
-        requests = (model.request for model, project in session.projects.models if project.settings.file)
-        unvisited = (
-            Path(request.path).resolve()
-            for request in requests
-            if not any(session.is_collected(file, self.session) for file in (request.path, request.config_path))
-            and session.is_collected(request.path, self.session, entering=self.config.getini("norecursedirs"))
-        )
-        for path in dict.fromkeys(unvisited):
-            yield ModuleFile.from_parent(self.session, path=path)
+    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
+        if self.path in _absolute_paths(self.config, (text for text in self.config.args if "::" in text)):
+            files = _checks_by_file(session.projects_at(self.path))
+            self.checks = [check for file in files if file.resolve() == self.path.resolve() for check in files[file]]
+        return super()._collect(session)
 
 
 class LeftOutWarning(pytest.Item):

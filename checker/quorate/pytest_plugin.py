@@ -16,11 +16,17 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from quorate.ci.settings import FILES, has_settings
+from quorate.ci.spec_files import is_tla_file, looks_like_configuration, looks_like_spec
+from quorate.source import has_spec_suffix, is_configuration, is_module
+from quorate.support.checkout import distrust
+from quorate.support.units import seconds_of
+
 if TYPE_CHECKING:
     from quorate.api import Spec
 
-_SETTINGS = ("quorate.toml", "pyproject.toml")
-"""The same as `ci.settings.FILES`, which a project without specs should not have to import."""
+_HAS_PROJECT = pytest.StashKey[bool]()
+"""Whether pytest has come across settings or a file of TLA+. Other projects need no second walk of their tree."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -36,8 +42,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def _seconds(text: str) -> float:
     from argparse import ArgumentTypeError
 
-    from quorate.support.units import seconds_of
-
     try:
         return seconds_of(text)
     except ValueError as error:
@@ -48,29 +52,27 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "xdist_group(name): tests that one worker runs, with --dist loadgroup")
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> None:
+    """Ignore nothing. This hook gets each entry of the folders that pytest visits, even one that it leaves out."""
+    if _HAS_PROJECT not in config.stash and _indicates_project(collection_path):
+        config.stash[_HAS_PROJECT] = True
+
+
+def _indicates_project(path: Path) -> bool:
+    if path.name in FILES:
+        return has_settings(path.parent)
+    return is_module(path) or (is_configuration(path) and path.name != "setup.cfg" and looks_like_configuration(path))
+
+
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
-    from quorate.source import has_spec_suffix, is_configuration, is_module
+    if is_tla_file(file_path) and parent.session.isinitpath(file_path):
+        from quorate.pytest_items import NamedTlaFile
 
-    if _is_settings(file_path):
-        from quorate.pytest_items import SettingsFile
-
-        return SettingsFile.from_parent(parent, path=file_path)
-    if is_module(file_path):
-        from quorate.pytest_items import ModuleFile
-
-        return ModuleFile.from_parent(parent, path=file_path)
-    if is_configuration(file_path):
-        from quorate.ci.spec_files import looks_like_configuration
-
-        if not looks_like_configuration(file_path):
-            return None
-        from quorate.pytest_items import ConfigurationFile
-
-        return ConfigurationFile.from_parent(parent, path=file_path)
+        parent.config.stash[_HAS_PROJECT] = True
+        return NamedTlaFile.from_parent(parent, path=file_path)
     if not has_spec_suffix(file_path):
         return None
-    from quorate.ci.spec_files import looks_like_spec
-
     places = parent.config.getini("spec_paths")
     wanted = any(file_path.is_relative_to(place) for place in places) if places else looks_like_spec(file_path)
     if wanted or parent.session.isinitpath(file_path):
@@ -80,21 +82,19 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
     return None
 
 
-@pytest.hookimpl(tryfirst=True)  # before `-k` selects
-def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> None:
-    """Collect the settings above the folders, which pytest does not visit."""
-    paths = (session.config.invocation_params.dir / argument for argument in session.config.args)
-    above = (folder for path in paths if os.path.isdir(path) for folder in path.resolve().parents)
-    if settings := next(filter(_is_settings, (folder / name for folder in above for name in _SETTINGS)), None):
-        from quorate.pytest_items import SettingsFile
+@pytest.hookimpl(wrapper=True)  # before any other plugin selects or marks tests
+def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> Generator[None, Any, Any]:
+    """Add the tests for what `quorate ci` checks in the same paths."""
+    here = session.config.invocation_params.dir
+    folders = [path.resolve() for argument in session.config.args if os.path.isdir(path := here / argument)]
+    around = {outer for folder in folders for outer in (folder, *folder.parents, here, *here.parents)}
+    if _HAS_PROJECT in session.config.stash or any(map(has_settings, around)):
+        from quorate.pytest_items import ProjectTests
 
-        items += session.genitems(SettingsFile.from_parent(session, path=settings))
-
-
-def _is_settings(path: Path) -> bool:
-    if path.name not in _SETTINGS or not os.access(path, os.R_OK):
-        return False
-    return path.name == "quorate.toml" or b"tool.quorate" in path.read_bytes()
+        present = {(item.path, item.nodeid) for item in items}
+        added = session.genitems(ProjectTests.from_parent(session, name="quorate"))
+        items += (item for item in added if (item.path, item.nodeid) not in present)
+    return (yield)
 
 
 @pytest.hookimpl(wrapper=True)
@@ -113,8 +113,6 @@ def _distrust_checkout(node: pytest.Collector | pytest.Item) -> AbstractContextM
     """A block for the work of one node. Tests in Python keep the rules of the API."""
     if type(node).__module__ != "quorate.pytest_items":
         return nullcontext()
-    from quorate.support.checkout import distrust
-
     here = node.config.invocation_params.dir
     return distrust([here, *(here / argument.partition("::")[0] for argument in node.config.args)])
 

@@ -208,7 +208,9 @@ def _model_directories(project: Project) -> list[Path]:
 
 
 def _is_in(model: ProjectModel, places: frozenset[Path]) -> bool:
-    return is_affected(model.request.path, places) or is_affected(model.request.config_path, places)
+    """Return whether the path of the module or the configuration enters a place, even if a link leads out again."""
+    files = (Path(os.path.abspath(file)) for file in (model.request.path, model.request.config_path))
+    return any(is_affected(part, places) for file in files for part in (file, *file.parents))
 
 
 def _used_configurations(models: Iterable[ProjectModel]) -> set[str]:

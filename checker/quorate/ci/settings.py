@@ -165,6 +165,14 @@ def inner_settings(directory: Path, outer: ProjectSettings) -> ProjectSettings |
     return None
 
 
+def has_settings(directory: Path) -> bool:
+    """Return whether a directory has settings of its own, even invalid ones."""
+    try:
+        return inner_settings(directory, ProjectSettings(directory)) is not None
+    except SpecError:
+        return True
+
+
 def _load_table(path: Path) -> dict[str, Any] | None:
     """Return the table of settings in a file, or None if the file has none."""
     try:

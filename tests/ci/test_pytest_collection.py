@@ -1,0 +1,118 @@
+"""pytest takes the modules from the same place as `quorate ci`, whichever files it visits or skips."""
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+
+from tests.ci.projects import Project
+from tests.ci.test_several_projects import BUG, DIAL, SAFE, WRONG
+from tests.entry_points import write_project
+
+pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+
+PASSING = {"test_a.py": "def test_a(): pass\n"}
+TWO_MODELS = {
+    "Dial.tla": DIAL,
+    "Small.cfg": SAFE,
+    "Big.cfg": WRONG,
+    "quorate.toml": '[[module]]\npath = "Dial.tla"\nconfigs = ["Small.cfg", "Big.cfg"]\n',
+}
+
+
+@pytest.fixture(autouse=True)
+def root(tmp_path, monkeypatch):
+    (root := tmp_path / "project").mkdir()
+    monkeypatch.chdir(root)
+    monkeypatch.delenv("GITHUB_ACTIONS", raising=False)
+    Project(root).git("init", "-q")
+    return root
+
+
+def listed_in(folder):
+    table = f'[[module]]\npath = "{folder}/Dial.tla"\n'
+    return {f"{folder}/Dial.tla": DIAL, f"{folder}/Dial.cfg": WRONG, "quorate.toml": table}
+
+
+def run_pytest(*arguments):
+    command = [sys.executable, "-m", "pytest", "-q", "-pno:hypothesispytest", *arguments]
+    return subprocess.run(command, capture_output=True, text=True)
+
+
+def collect(*arguments):
+    """Return the ids of the instances, and of the tests that belong to none."""
+    ran = run_pytest("--collect-only", *arguments)
+    assert ran.returncode == 0, ran.stdout + ran.stderr
+    ids = [line for line in ran.stdout.splitlines() if "::" in line]
+    assert len(ids) == len(set(ids))
+    return {"::".join(line.split("::")[:2]) for line in ids}
+
+
+@pytest.mark.parametrize("folder", ["build", "../beside"])
+def test_a_failed_module_runs_again_beside_a_failed_python_test(folder, root):
+    write_project(root, listed_in(folder) | {"test_a.py": "def test_a(): assert False\n"})
+    assert run_pytest().returncode == 1
+    write_project(root, PASSING)
+    ran = run_pytest("--lf")
+    assert ran.returncode == 1 and f"FAILED {folder}/Dial.tla::model::Low" in ran.stdout
+
+
+@pytest.mark.parametrize("folder", [".", "inner"])
+def test_ignored_settings_keep_their_modules(folder, root):
+    write_project(root / folder, listed_in("build"))
+    assert collect(f"--ignore={folder}/quorate.toml") == {f"{Path(folder, 'build/Dial.tla')}::model"}
+
+
+def test_a_named_folder_is_not_ignored(root):
+    write_project(root, listed_in("slow") | PASSING)
+    assert collect("--ignore=slow/Dial.tla") == {"test_a.py::test_a"}
+    assert collect("--ignore=slow", "slow") == {"slow/Dial.tla::model"}
+
+
+def test_a_folder_has_the_listed_modules_behind_its_links(root):
+    write_project(root, {"shared/Dial.tla": DIAL, "shared/Dial.cfg": WRONG, "specs/notes.txt": ""})
+    write_project(root, {"quorate.toml": listed_in("specs/m")["quorate.toml"]})
+    Path("specs/m").symlink_to("../shared")
+    Path("other").symlink_to("specs")
+    assert run(["ci", "--jobs=1", "specs"]) == run(["ci", "--jobs=1", "other"]) == 1
+    assert collect("specs") == {"specs/m/Dial.tla::model"}
+
+
+def test_a_listed_module_behind_a_link_out_of_the_project_is_refused(root):
+    write_project(root.parent, {"outside/Dial.tla": DIAL, "outside/Dial.cfg": SAFE})
+    write_project(root, {"quorate.toml": listed_in("build")["quorate.toml"]} | PASSING)
+    Path("build").symlink_to("../outside")
+    ran = run_pytest()
+    assert ran.returncode == run(["ci", "--jobs=1"]) == 2 and "Q0726" in ran.stdout
+
+
+@pytest.mark.parametrize(
+    ("arguments", "instances"),
+    [
+        ("Dial.tla::Small::Sane", ["Small"]),
+        ("Dial.tla::Small Big.cfg", ["Small", "Big"]),
+        ("Dial.tla::Small Dial.tla", ["Small", "Big"]),
+        ("Big.cfg", ["Big"]),
+        ("-k Big", ["Big"]),
+        ("--deselect Dial.tla::Big", ["Small"]),
+    ],
+)
+def test_arguments_select_the_models_of_a_module(arguments, instances, root):
+    write_project(root, TWO_MODELS)
+    assert collect(*arguments.split()) == {f"Dial.tla::{name}" for name in instances}
+
+
+def test_folders_that_pytest_does_not_enter_hide_no_configuration_or_spec(root):
+    write_project(root, {"quorate.toml": "", "build/tight.cfg": WRONG, "build/bug.spec": BUG, "bug.spec": BUG})
+    assert collect() == {"build/tight.cfg::listed", "build/bug.spec::only", "bug.spec::only"}
+    write_project(root, {"pytest.ini": "[pytest]\nspec_paths = specs\n", "specs/build/bug.spec": BUG})
+    assert collect() == {"specs/build/bug.spec::only"}
+
+
+def test_a_project_without_specs_does_not_import_the_checker(root):
+    test = "import sys\ndef test_a(): assert not {'quorate.ci.projects', 'quorate.tla'} & sys.modules.keys()\n"
+    settings = '[project]\ndependencies = ["quorate-checker"]\n'
+    write_project(root, {"test_a.py": test, "pyproject.toml": settings, "setup.cfg": "[metadata]\n"})
+    assert run_pytest().returncode == 0
