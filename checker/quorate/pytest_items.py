@@ -7,13 +7,14 @@ import os
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from quorate.ci.checked import JobVerdict
+from quorate.ci.git_changes import is_affected
 from quorate.ci.job_results import is_failure, job_result
 from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import plan_models
@@ -150,25 +151,18 @@ class ProjectTests(_Collector):
         paths = [x for x in given if x.is_dir() or (x.is_file() and (is_tla_file(x) or has_spec_suffix(x)))]
         if not paths:
             return
-        projects, places = session.projects_at(*paths), self.config.getini("spec_paths")
+        root, projects, places = self.config.rootpath, session.projects_at(*paths), self.config.getini("spec_paths")
         among = frozenset(x.resolve() for x in (*places, *filter(os.path.isfile, paths))) if places else None
-        specs = (Path(os.path.abspath(file)) for file, project in projects.specs if project.settings.file)
-        files: dict[Path, Sequence[_Check]] = {
-            spec: ()
-            for spec in specs
-            if spec not in session.collected_specs and (not places or any(map(spec.is_relative_to, places)))
-        }
-        files |= _checks_by_file(projects, among)
+        checks = _checks_by_file(projects, among)
+        covered = (x for x, owner in projects.specs if owner.settings.file or Path(x).absolute() in paths)
+        specs = {Path(os.path.abspath(x)) for x in covered if among is None or is_affected(x, among)}
         ignored = _absolute_paths(self.config, self.config.getoption("ignore") or ())
         ignored = [place for place in ignored if not any(path.is_relative_to(place) for path in paths)]
-        for file, checks in files.items():
+        for file in sorted((specs - session.collected_specs) | checks.keys()):
             if not any(map(file.is_relative_to, ignored)):
-                path = self.config.rootpath / os.path.relpath(file, self.config.rootpath)  # has an id, also with `..`
-                yield (
-                    TlaFile.from_parent(self.session, path=path, checks=checks)
-                    if checks
-                    else SpecFile.from_parent(self.session, path=path)
-                )
+                create = partial(TlaFile.from_parent, checks=checks[file]) if file in checks else SpecFile.from_parent
+                path = root / os.path.relpath(file, root)  # outside of the root, `--lf` needs an id with `..`
+                yield create(self.session, path=path)
 
 
 _Check = tuple[ProjectModel | Result, Project]
@@ -208,13 +202,19 @@ class SpecFile(_Collector, pytest.File):
 
 
 class TlaFile(_Collector, pytest.File):
-    """A module with an `InstanceTests` for each of its models, or an unlisted configuration with a failing test."""
+    """A module with an `InstanceTests` for each of its models, or an unlisted configuration with a failing test.
+
+    The `checks` come from `ProjectTests`. pytest creates a node without them for an argument, so that `::` can select.
+    """
 
     def __init__(self, *, checks: Sequence[_Check] = (), **given: Any) -> None:
         super().__init__(**given)
         self.checks = checks
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
+        if not self.checks and self.path in _absolute_paths(self.config, (x for x in self.config.args if "::" in x)):
+            files = _checks_by_file(session.projects_at(self.path))
+            self.checks = [check for file in files if file.resolve() == self.path.resolve() for check in files[file]]
         for check, project in self.checks:
             if isinstance(check, Result):
                 text = "\n".join(diagnostic.render() for diagnostic in check.diagnostics)
@@ -227,16 +227,6 @@ class TlaFile(_Collector, pytest.File):
                 items = open_checker(job).agenda() if job.kind == "instance" and not job.skipped else ()
                 lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
                 yield InstanceTests.from_parent(self, name=job.name, settings=project.settings, job=job, cases=lines)
-
-
-class NamedTlaFile(TlaFile):
-    """A file that an argument names. It has tests only for `::` to select from; `ProjectTests` has all others."""
-
-    def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
-        if self.path in _absolute_paths(self.config, (text for text in self.config.args if "::" in text)):
-            files = _checks_by_file(session.projects_at(self.path))
-            self.checks = [check for file in files if file.resolve() == self.path.resolve() for check in files[file]]
-        return super()._collect(session)
 
 
 class LeftOutWarning(pytest.Item):

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from quorate.api import Spec
 
 _HAS_PROJECT = pytest.StashKey[bool]()
-"""Whether pytest has come across settings or a file of TLA+. Other projects need no second walk of their tree."""
+"""Whether pytest has come across settings, a spec or a file of TLA+. Only then is the tree walked again."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -62,15 +62,16 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> None:
 def _indicates_project(path: Path) -> bool:
     if path.name in FILES:
         return has_settings(path.parent)
-    return is_module(path) or (is_configuration(path) and path.name != "setup.cfg" and looks_like_configuration(path))
+    if is_configuration(path):
+        return path.name != "setup.cfg" and looks_like_configuration(path)
+    return is_module(path) or (has_spec_suffix(path) and looks_like_spec(path))
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
     if is_tla_file(file_path) and parent.session.isinitpath(file_path):
-        from quorate.pytest_items import NamedTlaFile
+        from quorate.pytest_items import TlaFile
 
-        parent.config.stash[_HAS_PROJECT] = True
-        return NamedTlaFile.from_parent(parent, path=file_path)
+        return TlaFile.from_parent(parent, path=file_path)
     if not has_spec_suffix(file_path):
         return None
     places = parent.config.getini("spec_paths")
@@ -86,9 +87,12 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
 def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> Generator[None, Any, Any]:
     """Add the tests for what `quorate ci` checks in the same paths."""
     here = session.config.invocation_params.dir
-    folders = [path.resolve() for argument in session.config.args if os.path.isdir(path := here / argument)]
+    paths = [Path(os.path.abspath(here / text)) for text in session.config.args if os.path.exists(here / text)]
+    folders = [path.resolve() for path in paths if path.is_dir()]
     around = {outer for folder in folders for outer in (folder, *folder.parents, here, *here.parents)}
-    if _HAS_PROJECT in session.config.stash or any(map(has_settings, around)):
+    # pytest drops an argument that is below another one, even if it does not enter that folder.
+    is_named = any(is_tla_file(path) or not session.isinitpath(path) for path in paths)
+    if is_named or _HAS_PROJECT in session.config.stash or any(map(has_settings, around)):
         from quorate.pytest_items import ProjectTests
 
         present = {(item.path, item.nodeid) for item in items}

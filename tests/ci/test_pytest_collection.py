@@ -111,6 +111,13 @@ def test_folders_that_pytest_does_not_enter_hide_no_configuration_or_spec(root):
     assert collect() == {"specs/build/bug.spec::only"}
 
 
+def test_without_settings_an_argument_or_a_spec_reveals_the_modules_in_such_a_folder(root):
+    write_project(root, {"build/Dial.tla": DIAL, "build/Dial.cfg": WRONG})
+    assert collect(".", "build") == collect(".", "build/Dial.tla") == {"build/Dial.tla::model"}
+    write_project(root, {"bug.spec": BUG})
+    assert collect() == {"build/Dial.tla::model", "bug.spec::only"}
+
+
 def test_a_project_without_specs_does_not_import_the_checker(root):
     test = "import sys\ndef test_a(): assert not {'quorate.ci.projects', 'quorate.tla'} & sys.modules.keys()\n"
     settings = '[project]\ndependencies = ["quorate-checker"]\n'
