@@ -172,7 +172,8 @@ _Check = tuple[ProjectModel | Result, Project]
 def _checks_by_file(projects: Projects, among: frozenset[Path] | None = None) -> dict[Path, list[_Check]]:
     """Group the models by their modules, and the errors by their configurations. `among` limits only the errors."""
     files: dict[Path, list[_Check]] = {}
-    for check, project in (*projects.find_unlisted_configurations(among), *projects.models):
+    checks: list[_Check] = [*projects.find_unlisted_configurations(among), *projects.models]
+    for check, project in checks:
         file = check.file if isinstance(check, Result) else check.request.path
         files.setdefault(Path(os.path.abspath(file)), []).append((check, project))
     return files
