@@ -149,12 +149,15 @@ class ProjectTests(_Collector):
     def _collect(self, session: SharedResults) -> Iterator[pytest.Collector]:
         given = _absolute_paths(self.config, (text for text in self.config.args if "::" not in text))
         paths = [x for x in given if x.is_dir() or (x.is_file() and (is_tla_file(x) or has_spec_suffix(x)))]
+        places = self.config.getini("spec_paths")
+        paths += () if self.config.args_source is self.config.ArgsSource.ARGS else places
         if not paths:
             return
-        root, projects, places = self.config.rootpath, session.projects_at(*paths), self.config.getini("spec_paths")
+        root, projects = self.config.rootpath, session.projects_at(*paths)
         among = frozenset(x.resolve() for x in (*places, *filter(os.path.isfile, paths))) if places else None
         checks = _checks_by_file(projects, among)
-        covered = (x for x, owner in projects.specs if owner.settings.file or Path(x).absolute() in paths)
+        unvisited = frozenset(x.resolve() for x in paths if not self.session.isinitpath(x))
+        covered = (x for x, owner in projects.specs if owner.settings.file or is_affected(x, unvisited))
         specs = {Path(os.path.abspath(x)) for x in covered if among is None or is_affected(x, among)}
         ignored = _absolute_paths(self.config, self.config.getoption("ignore") or ())
         ignored = [place for place in ignored if not any(path.is_relative_to(place) for path in paths)]

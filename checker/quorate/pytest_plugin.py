@@ -17,8 +17,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from quorate.ci.settings import FILES, has_settings
-from quorate.ci.spec_files import is_tla_file, looks_like_configuration, looks_like_spec
-from quorate.source import has_spec_suffix, is_configuration, is_module
+from quorate.ci.spec_files import is_tla_file, looks_like_spec
+from quorate.source import has_spec_suffix, is_module
 from quorate.support.checkout import distrust
 from quorate.support.units import seconds_of
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from quorate.api import Spec
 
 _HAS_PROJECT = pytest.StashKey[bool]()
-"""Whether pytest has come across settings, a spec or a file of TLA+. Only then is the tree walked again."""
+"""Whether pytest has come across settings, a spec or a module. Only then is the tree walked again."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -62,8 +62,6 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> None:
 def _indicates_project(path: Path) -> bool:
     if path.name in FILES:
         return has_settings(path.parent)
-    if is_configuration(path):
-        return path.name != "setup.cfg" and looks_like_configuration(path)
     return is_module(path) or (has_spec_suffix(path) and looks_like_spec(path))
 
 
@@ -92,7 +90,8 @@ def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.It
     around = {outer for folder in folders for outer in (folder, *folder.parents, here, *here.parents)}
     # pytest drops an argument that is below another one, even if it does not enter that folder.
     is_named = any(is_tla_file(path) or not session.isinitpath(path) for path in paths)
-    if is_named or _HAS_PROJECT in session.config.stash or any(map(has_settings, around)):
+    is_expected = _HAS_PROJECT in session.config.stash or session.config.getini("spec_paths")
+    if is_named or is_expected or any(map(has_settings, around)):
         from quorate.pytest_items import ProjectTests
 
         present = {(item.path, item.nodeid) for item in items}

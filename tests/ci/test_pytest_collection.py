@@ -123,3 +123,28 @@ def test_a_project_without_specs_does_not_import_the_checker(root):
     settings = '[project]\ndependencies = ["quorate-checker"]\n'
     write_project(root, {"test_a.py": test, "pyproject.toml": settings, "setup.cfg": "[metadata]\n"})
     assert run_pytest().returncode == 0
+
+
+@pytest.mark.parametrize(
+    ("options", "arguments"),
+    [
+        ("", [".", "specs/dist"]),
+        ("testpaths = tests specs specs/dist", []),
+        ("testpaths = tests\nspec_paths = specs", []),
+        ("spec_paths = specs/dist", []),
+    ],
+)
+def test_a_spec_in_a_named_folder_is_checked_without_settings(options, arguments, root):
+    files = {
+        "specs/dist/bug.spec": BUG,
+        "tests/test_a.py": PASSING["test_a.py"],
+        "pytest.ini": f"[pytest]\n{options}\n",
+    }
+    write_project(root, files)
+    assert {each.partition("::")[0] for each in collect(*arguments)} == {"specs/dist/bug.spec", "tests/test_a.py"}
+
+
+def test_a_binary_file_of_another_tool_is_no_configuration(root):
+    write_project(root, PASSING)
+    (root / "fixture.cfg").write_bytes("[section]\n".encode("utf-16"))
+    assert collect() == {"test_a.py::test_a"}
