@@ -26,6 +26,7 @@ from quorate.ci.settings import ProjectSettings, has_settings
 from quorate.ci.spec_files import is_tla_file, shown_path
 from quorate.language import ir
 from quorate.language.load import load
+from quorate.pytest_paths import argument_paths
 from quorate.report.cases import NOT_DECIDED, Case, cases_of_result, overall_case, result_statistics
 from quorate.report.formats.cache import VerdictCache, untrusted_cache_warnings
 from quorate.report.results import Result
@@ -52,8 +53,17 @@ class SharedResults:
     def __init__(self, config: pytest.Config) -> None:
         here, limits = config.invocation_params.dir, {"timeout": config.getoption("--spec-timeout")}
         is_whole = config.args_source is config.ArgsSource.INVOCATION_DIR and has_settings(here)
+        self.spec_paths: list[Path] = (
+            [] if config.args_source is config.ArgsSource.ARGS else config.getini("spec_paths")
+        )
+        """The folders that are searched besides the paths of pytest."""
         self.projects_at = cache(
-            lambda *paths: Projects(here, () if is_whole else [*map(shown_path, paths)], limits=limits)
+            lambda *paths: Projects(
+                here,
+                [*map(shown_path, (*(() if is_whole else paths), *self.spec_paths))],
+                limits=limits,
+                with_start=is_whole,
+            )
         )
         self.collected_specs: set[Path] = set()
         self.shared = _shared_directory(config)
@@ -123,10 +133,6 @@ def _hold_file_lock(place: Path | None, key: str) -> Iterator[None]:
 # --- collection -------------------------------------------------------------------------------------
 
 
-def _absolute_paths(config: pytest.Config, arguments: Iterable[str]) -> list[Path]:
-    return [Path(os.path.abspath(config.invocation_params.dir / text.partition("::")[0])) for text in arguments]
-
-
 class _Collector(pytest.Collector):
     """A part of a project. An error in it, or in the settings, is an error of the collection."""
 
@@ -147,19 +153,18 @@ class ProjectTests(_Collector):
     """
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Collector]:
-        given = _absolute_paths(self.config, (text for text in self.config.args if "::" not in text))
+        given = argument_paths(self.config, (text for text in self.config.args if "::" not in text))
         paths = [x for x in given if x.is_dir() or (x.is_file() and (is_tla_file(x) or has_spec_suffix(x)))]
-        places = self.config.getini("spec_paths")
-        paths += () if self.config.args_source is self.config.ArgsSource.ARGS else places
-        if not paths:
+        if not (paths or session.spec_paths):
             return
-        root, projects = self.config.rootpath, session.projects_at(*paths)
+        root, projects, places = self.config.rootpath, session.projects_at(*paths), self.config.getini("spec_paths")
+        paths += session.spec_paths
         among = frozenset(x.resolve() for x in (*places, *filter(os.path.isfile, paths))) if places else None
         checks = _checks_by_file(projects, among)
         unvisited = frozenset(x.resolve() for x in paths if not self.session.isinitpath(x))
         covered = (x for x, owner in projects.specs if owner.settings.file or is_affected(x, unvisited))
         specs = {Path(os.path.abspath(x)) for x in covered if among is None or is_affected(x, among)}
-        ignored = _absolute_paths(self.config, self.config.getoption("ignore") or ())
+        ignored = argument_paths(self.config, self.config.getoption("ignore") or ())
         ignored = [place for place in ignored if not any(path.is_relative_to(place) for path in paths)]
         for file in sorted((specs - session.collected_specs) | checks.keys()):
             if not any(map(file.is_relative_to, ignored)):
@@ -188,8 +193,14 @@ class SpecFile(_Collector, pytest.File):
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
         path = os.path.relpath(self.path, Path.cwd())
         session.collected_specs.add(self.path)
-        projects = session.projects_at(*_absolute_paths(self.config, self.config.args))
-        spec, settings = load(path).spec, projects.owner(Path(path)).settings
+        projects = session.projects_at(*argument_paths(self.config, self.config.args))
+        spec = load(path).spec
+        for project in projects.owners(Path(path)):
+            yield from self._plan_tests(spec, path, project.settings, session)
+
+    def _plan_tests(
+        self, spec: ir.Spec, path: str, settings: ProjectSettings, session: SharedResults
+    ) -> Iterator[pytest.Item | pytest.Collector]:
         planned = plan_specs(settings, [path], session.cache)
         for refused in planned.refused:
             raise self.CollectError(sanitize(refused.message))
@@ -216,7 +227,7 @@ class TlaFile(_Collector, pytest.File):
         self.checks = checks
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
-        if not self.checks and self.path in _absolute_paths(self.config, (x for x in self.config.args if "::" in x)):
+        if not self.checks and self.path in argument_paths(self.config, (x for x in self.config.args if "::" in x)):
             files = _checks_by_file(session.projects_at(self.path))
             self.checks = [check for file in files if file.resolve() == self.path.resolve() for check in files[file]]
         for check, project in self.checks:

@@ -18,6 +18,7 @@ import pytest
 
 from quorate.ci.settings import FILES, has_settings
 from quorate.ci.spec_files import is_tla_file, looks_like_spec
+from quorate.pytest_paths import argument_paths
 from quorate.source import has_spec_suffix, is_module
 from quorate.support.checkout import distrust
 from quorate.support.units import seconds_of
@@ -85,7 +86,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
 def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> Generator[None, Any, Any]:
     """Add the tests for what `quorate ci` checks in the same paths."""
     here = session.config.invocation_params.dir
-    paths = [Path(os.path.abspath(here / text)) for text in session.config.args if os.path.exists(here / text)]
+    paths = [*filter(os.path.exists, argument_paths(session.config, (x for x in session.config.args if "::" not in x)))]
     folders = [path.resolve() for path in paths if path.is_dir()]
     around = {outer for folder in folders for outer in (folder, *folder.parents, here, *here.parents)}
     # pytest drops an argument that is below another one, even if it does not enter that folder.
@@ -116,8 +117,7 @@ def _distrust_checkout(node: pytest.Collector | pytest.Item) -> AbstractContextM
     """A block for the work of one node. Tests in Python keep the rules of the API."""
     if type(node).__module__ != "quorate.pytest_items":
         return nullcontext()
-    here = node.config.invocation_params.dir
-    return distrust([here, *(here / argument.partition("::")[0] for argument in node.config.args)])
+    return distrust([node.config.invocation_params.dir, *argument_paths(node.config, node.config.args)])
 
 
 @pytest.fixture(scope="session")

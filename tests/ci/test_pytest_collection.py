@@ -148,3 +148,30 @@ def test_a_binary_file_of_another_tool_is_no_configuration(root):
     write_project(root, PASSING)
     (root / "fixture.cfg").write_bytes("[section]\n".encode("utf-16"))
     assert collect() == {"test_a.py::test_a"}
+
+
+def test_settings_do_not_hide_the_spec_paths(root):
+    settings = '[tool.pytest.ini_options]\nspec_paths = [".design"]\n[tool.quorate]\ntime-limit = "1m"\n'
+    write_project(root, {"pyproject.toml": settings, ".design/bug.spec": BUG})
+    assert ".design/bug.spec::only" in collect()
+
+
+def test_each_project_that_shares_a_spec_checks_it(root):
+    paths = 'paths = ["../shared"]\n'
+    skip = 'skip = ["../shared/bug.spec:only"]\n'
+    write_project(root, {"a/quorate.toml": paths + skip, "b/quorate.toml": paths, "shared/bug.spec": BUG})
+    assert run_pytest("a", "b").returncode == 1
+
+
+def test_a_package_has_its_modules(root):
+    write_project(root, listed_in("src/pkg") | {"src/pkg/__init__.py": ""})
+    assert {each.partition("::")[2] for each in collect("-opythonpath=src", "--pyargs", "pkg")} == {"model"}
+
+
+def test_a_link_to_a_listed_configuration_does_not_list_its_own_module(root, capsys):
+    files = {"tla/Dial.cfg": SAFE, "tla/Other.tla": DIAL.replace("Dial", "Other")}
+    write_project(root, listed_in("tla") | files)
+    (root / "tla/Alias.cfg").symlink_to("Dial.cfg")
+    assert run(["ci"]) == 0
+    (root / "tla/Other.cfg").symlink_to("Dial.cfg")
+    assert run(["ci"]) != 0 and "Q0745" in "".join(capsys.readouterr())

@@ -50,7 +50,8 @@ class Projects:
     """The projects and files to check: those at `paths`, or else the project of the directory `start`.
 
     The settings in a `named` file apply to all files. `limits` override all settings. Any project can read the
-    `edited` files of TLA+, so with them the run has the project of `start` and those around the files too.
+    `edited` files of TLA+, so with them the run has the projects around these files too. With
+    them or `with_start`, it has the project of `start` besides the `paths`.
     Raises SpecError (Q0731).
     """
 
@@ -61,6 +62,8 @@ class Projects:
         named: Path | None = None,
         limits: Mapping[str, object] | None = None,
         edited: Sequence[str] = (),
+        *,
+        with_start: bool = False,
     ) -> None:
         self._paths, self._limits, self._is_named = [*map(Path, paths)], limits or {}, named is not None
         self.all: list[Project] = []
@@ -69,7 +72,7 @@ class Projects:
         self.places: list[_Place] = []
         self._home = self._add_project(find_settings(start, named))
         self._by_directory = {start.resolve(): self._home, self._home.settings.root.resolve(): self._home}
-        if edited or not paths:
+        if edited or with_start or not paths:
             self._add_whole(self._home)
         for file in edited:
             self._add_whole(self.project_around(Path(file)))
@@ -84,13 +87,13 @@ class Projects:
             self._home if self._is_named else self._project_in((path if os.path.isdir(path) else path.parent).resolve())
         )
 
-    def owner(self, file: Path) -> Project:
-        """Return the project of a file. One without settings can be in the `paths` of another project."""
+    def owners(self, file: Path) -> list[Project]:
+        """Return the projects of a file. One without settings can be in the `paths` of several other projects."""
         nearest = self.project_around(file)
         searchers = (
             x for place, x in self.places if x.settings.file and is_affected(file, frozenset([place.resolve()]))
         )
-        return nearest if nearest.settings.file else next(searchers, nearest)
+        return [nearest] if nearest.settings.file else [*dict.fromkeys(searchers)] or [nearest]
 
     def _project_in(self, directory: Path) -> Project:
         if directory not in self._by_directory:
@@ -167,11 +170,11 @@ class Projects:
                 project = self.project_around(path)
                 module = shown_path(path if is_module(path) else path.with_suffix(".tla"))
                 models += [(x, project) for x in models_of(module, project.listed) if (x, project) not in models]
-        used = _used_configurations(model for model, _ in models)
+        used = _UsedConfigurations([model for model, _ in models])
         for config, project in self._configurations:
             request = Request(_module_of(config))
             is_default = request.config_path == Path(config) and os.path.isfile(request.path)
-            if project.settings.file is None and is_default and os.path.realpath(config) not in used:
+            if project.settings.file is None and is_default and config not in used:
                 models.append((ProjectModel(request), project))
         return models
 
@@ -187,11 +190,11 @@ class Projects:
         With `among`, only if one of the two is among these paths.
         """
         listed = (model for project in self.all for model in project.listed)
-        used = _used_configurations((*listed, *(model for model, _ in self.models)))
+        used = _UsedConfigurations([*listed, *(model for model, _ in self.models)])
         for config, project in self._configurations:
             files = config, _module_of(config)
             is_wanted = among is None or any(is_affected(file, among) for file in files)
-            if is_wanted and os.path.realpath(config) not in used and not any(map(project.settings.skips, files)):
+            if is_wanted and config not in used and not any(map(project.settings.skips, files)):
                 yield invalid_result([_unlisted_error(config, project.settings)], config), project
 
     def skippable_files(self, project: Project) -> list[str]:
@@ -213,8 +216,22 @@ def _is_in(model: ProjectModel, places: frozenset[Path]) -> bool:
     return any(is_affected(part, places) for file in files for part in (file, *file.parents))
 
 
-def _used_configurations(models: Iterable[ProjectModel]) -> set[str]:
-    return {os.path.realpath(model.request.config_path) for model in models}
+class _UsedConfigurations:
+    """The configurations of some models. Another name for one of them counts, unless it has a module of its own."""
+
+    def __init__(self, models: Sequence[ProjectModel]) -> None:
+        self._names = {_resolve_directory(model.request.config_path) for model in models}
+        self._configs = {os.path.realpath(model.request.config_path) for model in models}
+        self._modules = {os.path.realpath(model.request.path) for model in models}
+
+    def __contains__(self, config: str) -> bool:
+        module = os.path.realpath(_module_of(config))
+        is_alias = os.path.realpath(config) in self._configs and (module in self._modules or not os.path.isfile(module))
+        return is_alias or _resolve_directory(Path(config)) in self._names
+
+
+def _resolve_directory(file: Path) -> Path:
+    return file.parent.resolve() / file.name
 
 
 def _module_of(config: str) -> str:

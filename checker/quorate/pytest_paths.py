@@ -1,0 +1,25 @@
+"""The paths that the arguments of pytest name."""
+
+from __future__ import annotations
+
+import importlib.util
+import os
+from collections.abc import Iterable
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+
+def argument_paths(config: pytest.Config, arguments: Iterable[str]) -> list[Path]:
+    """Return the absolute paths of some arguments. With `--pyargs`, an argument can be a package."""
+    names = (text.partition("::")[0] for text in arguments)
+    places = (place for name in names for place in (config.option.pyargs and _package_folders(name)) or [name])
+    return [Path(os.path.abspath(config.invocation_params.dir / place)) for place in places]
+
+
+def _package_folders(name: str) -> list[str]:
+    with suppress(ImportError, ValueError):
+        if package := importlib.util.find_spec(name):
+            return [*(package.submodule_search_locations or ())]
+    return []
