@@ -31,21 +31,24 @@ def number_if(condition: Term, number: Term = ONE) -> Term:
 
 @frozen_by_identity
 class BagV(Generic[M]):
-    """A bag. `times` multiplies a number by the copies of a message."""
+    """A bag. `times` multiplies a number by the copies of a message. `added`: the sets that a step may have sent."""
 
     contains: Callable[[M], Term]
     times: Callable[[M, Term], Term]
+    added: tuple[M, ...] = ()
 
-    def with_one_of_each(self, is_new: Callable[[M], Term]) -> BagV[M]:
+    def with_one_of_each(self, messages: M, is_new: Callable[[M], Term]) -> BagV[M]:
         return BagV(
             lambda m: t.or_(self.contains(m), is_new(m)),
             lambda m, n: t.arithmetic("add", self.times(m, n), number_if(is_new(m), n)),
+            (*self.added, messages),
         )
 
     def without_one_of_each(self, is_taken: Callable[[M], Term]) -> BagV[M]:
         return BagV(
             lambda m: t.and_(self.contains(m), t.implies(is_taken(m), t.lt(ONE, self.times(m, ONE)))),
             lambda m, n: t.arithmetic("sub", self.times(m, n), number_if(t.and_(is_taken(m), self.contains(m)), n)),
+            self.added,
         )
 
 

@@ -69,17 +69,22 @@ class TransitTranslator:
             case ir.Empty():
                 return BagV(lambda _: t.FALSE, lambda _, __: ZERO)
             case ir.BagWith(bag, message):
-                return self._bag_value(bag).with_one_of_each(self._equality_test(message))
+                one = SetV(
+                    self._equality_test(message), members=lambda: iter([ValuePattern((), self._operand(message))])
+                )
+                return self._bag_value(bag).with_one_of_each(one, one.contains)
             case ir.BagWithAll(bag, messages):
                 new = self._operand(messages)
                 assert isinstance(new, SetV)
-                return self._bag_value(bag).with_one_of_each(new.contains)
+                return self._bag_value(bag).with_one_of_each(new, new.contains)
             case ir.BagWithout(bag, message):
                 return self._bag_value(bag).without_one_of_each(self._equality_test(message))
             case ir.BagItems(ir.InTransit() as pattern):
-                return SetV(partial(self._contains, pattern))
+                sources = _added_sets(self._operand(pattern.store))
+                return SetV(partial(self._contains, pattern), sources=sources)
             case ir.BagItems(bag):
-                return SetV(self._bag_value(bag).contains)
+                stored = self._bag_value(bag)
+                return SetV(stored.contains, sources=_added_sets(stored))
             case ir.Enqueue(queue, message):
                 return self._queue_value(queue).with_message_appended(ty.show(message.type), self._operand(message))
             case ir.Dequeue(queue):
@@ -265,6 +270,10 @@ def _field_of_bound_name(signature: Signature, loop: ir.Fold) -> str:
                         return field
     needed = "a field of the same type" if is_bag else "the sender or the receiver"
     raise NotInLogic(f"proofs on the declared network need each name of this `forall` to be from a set, and {needed}")
+
+
+def _added_sets(store: SymbolicValue) -> tuple[SetV, ...]:
+    return tuple(each for each in store.added if isinstance(each, SetV)) if isinstance(store, BagV) else ()
 
 
 def _as_bag(value: SymbolicValue) -> BagV[SymbolicValue]:

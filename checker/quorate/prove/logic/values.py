@@ -69,12 +69,21 @@ class SetV:
 
     `members`: patterns with new variables for all its members, if these are known. They may overlap.
     `parts`: the sets whose union it is, if it is written as one.
+    `sources`: the sets that another operation computes it from.
     """
 
     contains: Callable[[SymbolicValue], Term]
     object: Term | None = None
     members: Callable[[], Iterator[ValuePattern]] | None = None
     parts: tuple[SetV, ...] = ()
+    sources: tuple[SetV, ...] = ()
+
+    def likely_members(self) -> Iterator[ValuePattern]:
+        """Patterns for the known members of this set, and of all those that it is computed from."""
+        sets = [self]
+        for each in sets:
+            yield from each.members() if each.members else ()
+            sets += [source for source in dict.fromkeys((*each.parts, *each.sources)) if source not in sets]
 
 
 @frozen_by_identity
@@ -183,6 +192,9 @@ class Signature:
         if isinstance(type_, ty.Entry):
             raise NotInLogic("bounded model checking does not support sparse maps")
         return self.records[type_.name] if isinstance(type_, ty.Record) else self.messages[type_.name]
+
+    def has_collection(self, type_: ty.Type) -> bool:
+        return any(isinstance(part, ty.Set | ty.Map | ty.Seq) for part in ty.types_in(type_, self.spec))
 
     def is_wide(self, type_: ty.Type) -> bool:
         most, total = self._counts(type_)
@@ -647,14 +659,18 @@ def ite_value(condition: Term, a: SymbolicValue, b: SymbolicValue) -> SymbolicVa
             known = item_b if some_a.op == "false" else item_a
             return OptionV(t.ite(condition, some_a, some_b), known if absent else ite_value(condition, item_a, item_b))
         case SetV(in_a), SetV(in_b):
-            return SetV(lambda v: t.ite(condition, in_a(v), in_b(v)))
+            return SetV(lambda v: t.ite(condition, in_a(v), in_b(v)), sources=(a, b))
         case MapV(a_at), MapV(b_at):
             return MapV(lambda k: ite_value(condition, a_at(k), b_at(k)))
         case SeqV(n, a_item), SeqV(m, b_item):
             return SeqV(t.ite(condition, n, m), lambda i: ite_value(condition, a_item(i), b_item(i)))
         case BagV(in_a, x_times), BagV(in_b, y_times):
             either = partial(t.ite, condition)
-            return BagV(lambda m: either(in_a(m), in_b(m)), lambda m, n: either(x_times(m, n), y_times(m, n)))
+            return BagV(
+                lambda m: either(in_a(m), in_b(m)),
+                lambda m, n: either(x_times(m, n), y_times(m, n)),
+                (*a.added, *b.added),
+            )
         case QueueV(), QueueV():
             return ite_queue(condition, a, b, ite_value)
         case _:
