@@ -27,6 +27,16 @@ def sent_sets_covering(spec: ir.Spec, store: ir.VariableDecl) -> list[ir.Variabl
     return [v for v in spec.variables if v.kind == "sent" and v.message in kinds] if kinds else []
 
 
+def waiting_bags_covering(spec: ir.Spec, store: ir.VariableDecl) -> dict[str, ir.VariableDecl]:
+    """For the queues of an outbox: by kind, the variable whose bag for each sender has the same messages."""
+    match store:
+        case ir.VariableDecl(kind="queued", role=str(), type=ty.Map(node, ty.Map(_, ty.Queue(kinds)))):
+            own = {v.type: v for v in spec.variables if v.kind == "queued" and v.role == store.role}
+            return {kind: own[ty.Map(node, ty.Bag(ty.Message(kind)))] for kind in kinds}
+        case _:
+            return {}
+
+
 def in_transit_set(spec: ir.Spec, store: ir.VariableDecl, kind: str) -> ir.BagItems:
     """The set of the messages of a kind in a bag or in channels."""
     message, read = ty.Message(kind), ir.Read(store.name, type=store.type, span=store.span)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import in_transit_set, sent_sets_covering
+from quorate.language.analyses.transit import in_transit_set, sent_sets_covering, waiting_bags_covering
 from quorate.language.ir import build
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.environment import Environment
@@ -24,6 +24,22 @@ def messages_were_sent_formula(e: SymbolicEvaluator, v: ir.VariableDecl, env: En
         m = ir.Binder("m", ty.Message(sent.message), in_transit_set(e.spec, v, sent.message), v.span)
         is_sent = build.compare(build.use(m), "in", ir.Read(sent.name, type=sent.type, span=v.span))
         formulas.append(e.truth(build.quantified("forall", [m], is_sent), env))
+    return t.and_(*formulas)
+
+
+def law_of_outbox(e: SymbolicEvaluator, v: ir.VariableDecl, env: Environment) -> Term:
+    """Return the formula stating that each message in the queues of an outbox is in the `queued` bag of its sender.
+
+    It needs no proof, because the generated steps add and remove each copy in both.
+    """
+    formulas = []
+    for kind, bags in waiting_bags_covering(e.spec, v).items():
+        assert isinstance(bags.type, ty.Map)
+        m = ir.Binder("m", ty.Message(kind), in_transit_set(e.spec, v, kind), v.span)
+        sender = ir.FieldOf(build.use(m), "from", type=bags.type.key, span=v.span)
+        bag = build.at(ir.Read(bags.name, type=bags.type, span=v.span), sender)
+        waits = build.compare(build.use(m), "in", ir.BagItems(bag, type=ty.Set(m.type), span=v.span))
+        formulas.append(e.truth(build.quantified("forall", [m], waits), env))
     return t.and_(*formulas)
 
 

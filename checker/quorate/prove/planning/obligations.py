@@ -32,7 +32,7 @@ from quorate.prove.logic.values import NotInLogic, RangeEnds, SymbolicValue, has
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.constraints import Constraints
 from quorate.prove.planning.known_start import is_step_known
-from quorate.prove.planning.network import laws_of_queues, messages_were_sent_formula
+from quorate.prove.planning.network import law_of_outbox, laws_of_queues, messages_were_sent_formula
 from quorate.prove.planning.proof_hints import ClauseGoal, HintApplier
 from quorate.prove.planning.quorums import compared_quorums, quorum_extensionality_axiom, quorum_intersection_axioms
 from quorate.prove.planning.refusals import (
@@ -361,6 +361,7 @@ class _Planner:
                     signature, value = self.e.signature, self.state[v.name]
                     network = (
                         laws_of_queues(signature, v.type, value),
+                        law_of_outbox(self.e, v, self.pre_state_env),
                         messages_were_sent_formula(self.e, v, self.pre_state_env),
                     )
                     formula = t.and_(self.e.in_range_formula(v, value), *network)

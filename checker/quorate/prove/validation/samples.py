@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import cache
@@ -16,7 +17,7 @@ from quorate.interpret.instance import Instance, Valuation, default_instance
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.transit import sent_sets_covering
+from quorate.language.analyses.transit import sent_sets_covering, waiting_bags_covering
 from quorate.language.traverse import walk_parts
 from quorate.prove.logic.evaluate import counted_type
 from quorate.source import SpecError
@@ -50,6 +51,11 @@ class Sampler:
         self._ranges = [*dict.fromkeys(part for part in parts if isinstance(part, ty.Range))]
         self._recorded = [
             (i, spec.variables.index(x)) for i, v in enumerate(spec.variables) for x in sent_sets_covering(spec, v)
+        ]
+        self._waiting = [
+            (i, kind, spec.variables.index(bags))
+            for i, v in enumerate(spec.variables)
+            for kind, bags in waiting_bags_covering(spec, v).items()
         ]
         self._density = 2
 
@@ -193,7 +199,7 @@ class Sampler:
     def random_state(self, domains: Domains) -> State:
         """A state of the only valuation of an instance. Raises NoValue."""
         self._density = self.rng.choice((1, 2, 4, 8))
-        return self._mark_in_transit_as_sent([*(self.random_value(domains, v.type) for v in self.spec.variables), 0])
+        return self._record_messages(domains, [*(self.random_value(domains, v.type) for v in self.spec.variables), 0])
 
     def mutate_state(self, domains: Domains, state: State) -> State:
         """A state that differs from this one in one to three places."""
@@ -201,14 +207,18 @@ class Sampler:
         for _ in range(self.rng.randint(1, 3) if variables else 0):
             i = self.rng.randrange(len(variables))
             values[i] = self.mutate_value(domains, variables[i].type, values[i])
-        return self._mark_in_transit_as_sent(values)
+        return self._record_messages(domains, values)
 
-    def _mark_in_transit_as_sent(self, values: list[Value]) -> State:
-        """The state in which each message in transit was sent."""
+    def _record_messages(self, domains: Domains, values: list[Value]) -> State:
+        """The state in which each message in transit was sent, and each node's bags have those of its outbox."""
         variables = self.spec.variables
         for store, sent in self._recorded:
             messages = messages_in(variables[store].type, values[store])
             values[sent] |= {message for kind, message in messages if kind == variables[sent].message}
+        for outbox, kind, bags in self._waiting:
+            order = domains.optional_sort_key(ty.Message(kind))
+            copies = (Counter(m for queue in row for each, m in queue if each == kind) for row in values[outbox])
+            values[bags] = tuple(tuple((m, own[m]) for m in sorted(own, key=order)) for own in copies)
         return tuple(values)
 
 
