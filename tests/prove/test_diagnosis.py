@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from itertools import combinations
+
 import pytest
 from quorate.prove.failures.advice import Adviser
 from quorate.prove.prove import build_full_plan
+from quorate.prove.solver.profile import Profile
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
+from quorate.report.text.trace import View
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced
@@ -140,3 +144,100 @@ proof Goal from First(n)
     failed, _ = failure(SETS + text, only=("Goal",), timeout=1000)
     assert (failed.failure, failed.diagnosis.cause, failed.diagnosis.plausible) == (None, "hints", True)
     assert "`unfolding` with some of covers" in failed.diagnosis.advice and "`First(n)`" in failed.diagnosis.advice
+
+
+# --- scopes of unusual sizes ------------------------------------------------------------------------
+
+GATE = """spec Gate
+sort Zone
+order Rank
+DECLARED
+state open: Bool = false
+state passed: Bool = false
+action cross
+    require open
+    passed := true
+invariant Closed
+    not passed
+"""
+
+
+def distinct_constants(count: int) -> str:
+    names = [f"z{i}" for i in range(count)]
+    unequal = "".join(f"\n    {a} != {b}" for a, b in combinations(names, 2))
+    return "".join(f"constant {name}: Zone\n" for name in names) + f"assume Apart{unequal}"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("declared", "sizes"),
+    [
+        (distinct_constants(6), ("Zone", "6")),
+        ("enum Site = a, b, c, d, e\nconstant at: Map[Site, Zone]\nassume Apart\n"
+         "    forall x, y in Site: at[x] == at[y] => x == y", ("Zone", "5")),
+        ("".join(f"constant r{i}: Rank\n" for i in range(6)) + "assume Rising\n    "
+         + " and ".join(f"r{i} < r{i + 1}" for i in range(5)), ("Rank", "6")),
+    ],
+    ids=["constants", "injection", "order"],
+)  # fmt: skip
+def test_a_counterexample_has_as_many_elements_as_the_assumptions_need(declared, sizes):
+    failed, _ = failure(replaced(GATE, ("DECLARED", declared)), timeout=0.5)
+    assert sizes in failed.failure.sizes
+
+
+@pytest.mark.slow
+@pytest.mark.every_commit
+def test_scopes_without_a_state_are_no_evidence():
+    failed, words = failure(
+        replaced(GATE, ("DECLARED", distinct_constants(17))), timeout=0.1, only=("Closed by cross",)
+    )
+    assert not failed.diagnosis.plausible
+    assert "a search of some small states was inconclusive" in words
+
+
+@pytest.mark.parametrize(
+    ("claim", "sizes"),
+    [
+        ("zero.next > now or now != zero", {"Tick": "1"}),
+        ("exists x in Tick: x != now", {"Tick": "1"}),
+        ("(exists x in Tick: x != now) or (forall a, b in Node: a == b)", {"Tick": "1", "Node": "2"}),
+        ("(exists x in Tick: x != now) or (exists a, b in Node: a != b)", {"Tick": "1", "Node": "1"}),
+    ],
+)
+def test_a_counterexample_can_have_an_order_of_one_element(claim, sizes):
+    text = f"spec Clock\nsort Node\norder Tick from zero\nstate now: Tick = zero\ninvariant Claim\n    {claim}\n"
+    found = verdict(text + "action wait\n    skip\n", timeout=0.1)
+    assert any(sizes.items() <= dict(o.failure.sizes).items() for o in found.obligations if o.failure)
+
+
+@pytest.mark.parametrize(
+    ("start", "claim", "said"),
+    [
+        ("0", "zero.next > now", "this fails before any step, so no lemma can help"),
+        ("n", "true", "small states was inconclusive"),
+    ],
+)
+def test_an_error_before_any_step_does_not_ask_for_a_lemma(start, claim, said):
+    order = "order Tick from zero\nstate now: Tick = zero\n" if "now" in claim else ""
+    text = f"spec Start\nconstant n: Int\n{order}state x: 0..3 = {start}\naction wait\n    skip\n"
+    found = verdict(f"{text}invariant Claim\n    {claim}\n", timeout=0.1)
+    assert said in report(found, Style(500), View(full=True))
+
+
+def test_the_solver_goes_before_an_expensive_scope(monkeypatch):
+    text = (
+        SETS
+        + """lemma Known
+    forall a in Node: exists b in blue: b in knows[a]
+lemma Goal
+    forall a in red: knows[a] != {}
+action paint(n in Node)
+    red := red union {n}
+    blue := blue minus {n}
+"""
+    )
+    monkeypatch.setattr("quorate.prove.solver.finite_scope._QUICK_GROUNDING_SECONDS", 0)
+    profile = Profile()
+    (proved,) = verdict(text, profile=profile, only=("Goal by paint",)).obligations
+    assert proved.status is Status.HOLDS and "finite scopes" not in profile.phases
+    assert verdict(text, only=("Known by paint",)).obligations[0].failure is not None

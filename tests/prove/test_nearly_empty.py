@@ -12,7 +12,6 @@ from quorate.cli import run
 from quorate.language.load import load
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.reporting import size_limits
-from quorate.prove.reporting.proof_warnings import find_proof_warnings
 from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
@@ -142,7 +141,8 @@ def test_an_incomplete_proof_also_names_an_image_that_never_changes(portfolio: b
     Path("seats.spec").write_text(SEATS % "refinement Grows of growing\n    known = {}" + unproved)
     verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False, portfolio=portfolio), stop)
     assert bool(verdict.cut) == portfolio
-    assert {p.name: p.message for p in verdict.properties}["Grows"] == "no step changes its image in any small state"
+    remark = "it was not decided whether any step" if verdict.cut else "no step changes its image in any small state"
+    assert {p.name: p.message for p in verdict.properties}["Grows"].startswith(remark)
 
 
 def test_remarks_end_at_their_limit_of_work_and_say_so(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -161,13 +161,24 @@ def test_the_answer_names_a_refinement_whose_image_was_not_tested(monkeypatch: p
 
 
 @pytest.mark.every_commit
-def test_a_proof_that_is_cut_short_before_its_remarks_still_has_them(monkeypatch: pytest.MonkeyPatch) -> None:
-    calls = iter([mock.Mock(side_effect=KeyboardInterrupt), find_proof_warnings])
-    monkeypatch.setattr("quorate.prove.prove.find_proof_warnings", lambda *given: next(calls)(*given))
-    Path("seats.spec").write_text(SEATS % "refinement Grows of growing\n    known = {}")
+def test_a_proof_that_is_cut_short_in_its_remarks_keeps_its_limits(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("quorate.prove.prove.add_vacuity_warnings", mock.Mock(side_effect=KeyboardInterrupt))
+    Path("seats.spec").write_text(SEATS % f"{SLIP}\nrefinement Grows of growing\n    known = {{}}")
     verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False))
     assert verdict.cut == "interrupted"
-    assert {p.name: p.message for p in verdict.properties}["Grows"] == "no step changes its image in any small state"
+    assert verdict.size_limit == "the assumptions allow at most one element of Guest"
+    assert {p.name: p.message for p in verdict.properties}["Grows"].startswith("it was not decided whether any step")
+
+
+@pytest.mark.parametrize(
+    ("is_hasty", "claim", "has_remark"),
+    [(False, "not lit", True), (True, "not lit", False), (True, "lit or not lit", True)],
+)
+def test_only_a_proof_that_another_one_follows_lacks_the_remarks(is_hasty: bool, claim: str, has_remark: bool) -> None:
+    steps = "action flip\n    lit := true\naction never\n    require lit and not lit\n    lit := false\n"
+    Path("flag.spec").write_text(f"spec Flag\nstate lit: Bool = false\n{steps}invariant Claim\n    {claim}\n")
+    verdict = prove(load("flag.spec").spec, ProofOptions(jobs=1, cache=False, explore=0.0, hasty=is_hasty))
+    assert any(note.startswith("never is not enabled") for note in verdict.notes) == has_remark
 
 
 def test_no_line_says_proved_for_every_size_even_in_a_second_run(capsys: pytest.CaptureFixture[str]) -> None:

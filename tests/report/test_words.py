@@ -196,6 +196,7 @@ def test_a_proof_that_stops_at_a_satisfiable_query_does_not_blame_the_limit(
 ) -> None:
     """Without the finite scopes, it is as if each counterexample needed many elements."""
     monkeypatch.setattr(Refuter, "find_falsifying_model", lambda *_: None)
+    monkeypatch.setattr(Refuter, "search_smallest_scopes", lambda *_: ())
     monkeypatch.setattr(Refuter, "search_other_scopes", lambda *_: ())
     assert run(["prove", "door.spec", "--jobs", "1", "--no-hunt", "--no-cache"]) == 4
     out = " ".join(capsys.readouterr().out.split())

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import closing
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import cast
@@ -36,7 +36,7 @@ from quorate.prove.planning.reach import add_reach_laws
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import may_select, select_obligations, verdict_for_selection
 from quorate.prove.planning.transitions import Untranslatable
-from quorate.prove.reporting.proof_warnings import ProofWarnings, find_proof_warnings
+from quorate.prove.reporting.proof_warnings import ProofWarnings, add_vacuity_warnings, find_scope_warnings
 from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.reporting.verdicts import build_verdict
 from quorate.prove.solver.cache import HintCache
@@ -132,19 +132,18 @@ def _run_proof(
     try:
         with options.profile.phase("witness"):
             has_start = starts.has_witness({})
-        warning_search = _WarningSearch(discharger, starts, has_start)
-        results = _discharge_plan(
-            discharger, proof_plan, progress, partial(_explore_instances, spec, options), warning_search.run
-        )
+        results = _discharge_plan(discharger, proof_plan, progress, partial(_explore_instances, spec, options))
+        results, rechecks = _export_and_recheck(results, discharger)
+        with options.profile.phase("kernel"):
+            accepted = accept_proof(proof_plan, results, inherited_proofs.proofs, _Witnesses(starts, has_start))
+        with options.profile.phase("witness"):
+            warnings = _find_warnings(discharger, starts, accepted) if has_start else ProofWarnings()
     except _ViolationFound as violation:
         return _violation_verdict(spec, violation.properties, options, clock.seconds), AcceptedProof()
     finally:
         discharger.close()
         cache.save()
-    results, rechecks = _export_and_recheck(results, discharger)
-    with options.profile.phase("kernel"):
-        accepted = accept_proof(proof_plan, results, inherited_proofs.proofs, _Witnesses(starts, has_start))
-    outcome = build_verdict(proof_plan, warning_search.ensure_warnings(accepted), results, accepted)
+    outcome = build_verdict(proof_plan, warnings, results, accepted)
     outcome = _mark_cut_short(replace(outcome, seconds=clock.seconds, seed=options.seed), discharger.cut)
     if (not options.portfolio and not accepted.complete) or (options.is_abstract and not accepted.safe):
         return outcome, accepted
@@ -174,31 +173,25 @@ def _run_proof(
     ), accepted
 
 
-@dataclass
-class _WarningSearch:
-    """The search for warnings about a proof. It can take seconds, so the first answers do not wait for it."""
+def _find_warnings(discharger: Discharger, starts: InitialStateSearch, accepted: AcceptedProof) -> ProofWarnings:
+    """Return the warnings about a proof that has an initial state. An interrupt becomes the `cut` of the discharger.
 
-    discharger: Discharger
-    starts: InitialStateSearch
-    has_start: bool
-    warnings: ProofWarnings | None = None
-
-    def run(self) -> None:
-        """Search for the warnings and store them. There are none without an initial state."""
-        plan = self.discharger.plan
-        checks = tuple(self.discharger.checks.values())
-        with self.discharger.options.profile.phase("witness"):
-            self.warnings = find_proof_warnings(plan, checks, self.starts) if self.has_start else ProofWarnings()
-
-    def ensure_warnings(self, accepted: AcceptedProof) -> ProofWarnings:
-        """Return the warnings, after searching for them if necessary.
-
-        If the proof was cut short before the search, a property that it has proved still needs them.
-        """
-        if self.warnings is None and accepted.proved:
-            with closing(Discharger(self.discharger.plan, self.discharger.options, HintCache(None))) as self.discharger:
-                self.run()
-        return self.warnings or ProofWarnings()
+    The search for vacuity can take seconds. So it is left out after a cut, and if another proof will follow.
+    """
+    plan, options = discharger.plan, discharger.options
+    is_safe = accepted.safe and all(
+        p.name in accepted.proved for p in plan.spec.provable_claims if p.kind != "liveness"
+    )
+    is_trial = options.hasty and (not is_safe or plan.spec.source.is_for_proof)  # a module is proved again as text
+    if discharger.cut or is_trial:
+        return find_scope_warnings(plan, starts) if accepted.proved else ProofWarnings()
+    warnings = find_scope_warnings(plan, starts)
+    with closing(Discharger(plan, options, HintCache(None))) as fresh:  # what a scope has learnt depends on the cache
+        try:
+            return add_vacuity_warnings(warnings, plan, tuple(fresh.checks.values()))
+        except STOPS as stop:
+            discharger.cut = cause_of(stop)
+            return warnings
 
 
 def _refused_results(plan: ProofPlan) -> tuple[ObligationResult, ...]:
@@ -442,7 +435,6 @@ def _discharge_plan(
     plan: ProofPlan,
     progress: Callable[[ProofProgress], None],
     on_suspected_failure: Callable[[], None],
-    before_scopes: Callable[[], None] = lambda: None,
 ) -> tuple[DischargeResult, ...]:
     """Discharge all obligations and return their results.
 
@@ -462,7 +454,7 @@ def _discharge_plan(
         discharger.cut = second.cut
         return retried
 
-    results = discharger.run(stated, report, report, on_suspected_failure, before_scopes)
+    results = discharger.run(stated, report, report, on_suspected_failure)
     return (
         retry_with_all_properties(plan, results, retry)
         if discharger.options.portfolio and not discharger.cut

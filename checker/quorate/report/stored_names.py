@@ -60,7 +60,8 @@ def is_about_statement(o: ObligationResult) -> bool:
 
 def is_about_start(o: ObligationResult) -> bool:
     """Whether the obligation is about the constants or the initial states. Then no lemma can help."""
-    return o.kind in ("initially", "range", "defined") and not o.action
+    is_about_any_state = o.name == "steps are defined" or o.name.startswith(f"{o.property}: ")  # `--finite`; liveness
+    return o.kind in ("initially", "range", "defined") and not o.action and not is_about_any_state
 
 
 def negated_name(o: ObligationResult) -> str:

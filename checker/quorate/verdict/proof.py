@@ -71,10 +71,10 @@ class InductionFailure:
 class Diagnosis:
     """What is known about an obligation that `work` seconds of solver work did not decide.
 
-    `plausible`: it holds for a few elements of each sort. `cause`: the solver ran out of `instances` of quantifiers or
-    out of `work`, the `hints` of the proof hide what it needs, or it does not follow from its `premises`. `idle` has
-    the premises that it probably needs and never instantiated, and `runaway` those with the most instances, with their
-    numbers. `advice` is the change that is most likely to help.
+    `plausible`: some small states satisfy its premises, and a search of these found no counterexample. `cause`: the
+    solver ran out of `instances` of quantifiers or out of `work`, the `hints` of the proof hide what it needs, or it
+    does not follow from its `premises`. `idle` has the premises that it probably needs and never instantiated, and
+    `runaway` those with the most instances, with their numbers. `advice` is the change that is most likely to help.
     """
 
     work: float

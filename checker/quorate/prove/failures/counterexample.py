@@ -7,6 +7,7 @@ initial state reaches a violation.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
@@ -14,9 +15,10 @@ from enum import Enum, auto
 
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
-from quorate.interpret.instance import Instance, instantiate
+from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
-from quorate.interpret.replay import NotARun, span_place, trace_from_states
+from quorate.interpret.metered import instantiate_metered
+from quorate.interpret.replay import NotARun, TraceWriter, span_place, trace_from_states
 from quorate.interpret.slicing.results import add_key_steps_to_trace
 from quorate.interpret.witness import explain_false
 from quorate.language import ir
@@ -45,7 +47,7 @@ from quorate.search.answer import ERROR, End
 from quorate.search.interpreted.search import Limits, Monitor, search
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
-from quorate.support.work import TooCostly
+from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict import Clause, InductionFailure, Trace, show
 
 Sizes = tuple[tuple[str, str], ...]
@@ -53,6 +55,7 @@ Sizes = tuple[tuple[str, str], ...]
 _RETRY_SECONDS = 2.0  # seconds of work for a structure that satisfies the premises, after one that does not
 _MAX_ADDED_ELEMENTS = 3  # the most that are added to each sort in the search for a run
 _MAX_STATES = 3_000  # of each such instance; a count, so that the report is the same on each machine
+_MAX_VALUATION_WORK = PER_SECOND // 2  # to list the values of its constants
 _MAX_FACTS = 60  # that no solver has selected; a longer list says no more than the whole state
 _DECODING_ERRORS = (SpecError, NotInLogic, NotARun, EvaluationError, IndexError, KeyError, ValueError)
 
@@ -257,6 +260,9 @@ def build_induction_failure(
     if search_end in (_NoRun.NONE_EXISTS, _NoRun.NONE_WITHIN_BOUNDS):
         run, larger = _search_larger_instances(plan, o, found.interpreter.instance, budget.explore)
     reachable = True if run else False if search_end is _NoRun.NONE_EXISTS else None
+    if reachable is False:  # other quorums may allow a run, also if the step does not use them
+        quorums = TraceWriter(found.interpreter, found.before).show_quorums(plan.spec.actions)
+        trace = replace(trace, constants=tuple((dict(trace.constants) | dict(quorums)).items()))
     sizes = tuple((sort.name, str(scope.sizes[sort])) for sort in instance_sorts(plan.spec))
     restricted = o.named or o.hypotheses is plan.offered  # the latter lack the explicit lemmas
     excluded = min(_excluding_unnamed_properties(plan, o, found), key=o.about.__ne__, default="") if restricted else ""
@@ -371,7 +377,10 @@ def _search_larger_instances(
         sizes = {name: n + more for name, n in small.decl.sizes} | spec.fixed_sizes
         decl = replace(small.decl, sizes=tuple(sizes.items()), constants=numbers)
         try:
-            search_end = _search_instance(plan, o, Interpreter(instantiate(spec, decl)), seconds, _MAX_STATES)
+            instance = instantiate_metered(spec, decl, {}, Meter(_MAX_VALUATION_WORK), sys.maxsize)
+            search_end = _search_instance(plan, o, Interpreter(instance), seconds, _MAX_STATES)
+        except TooCostly:
+            break
         except (SpecError, EvaluationError):
             continue  # majorities may not satisfy the assumptions at this size, for example
         if search_end is _NoRun.UNKNOWN:

@@ -13,7 +13,7 @@ from quorate.prove.counting.first_order import has_count
 from quorate.prove.failures.advice import Adviser
 from quorate.prove.logic.choices import choice_axioms, choose_applications, with_axioms
 from quorate.prove.planning.assumptions import Assumption
-from quorate.prove.planning.obligations import ProofPlan
+from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver.budget import seconds_to_steps
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.queries import ObligationWork, QuerySession
@@ -26,28 +26,29 @@ _RUNAWAY_RATIO = 4  # a premise runs away if it has a quarter of the instances o
 
 
 def diagnose_obligation(
-    plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float
+    plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float, is_plausible: bool
 ) -> DischargeResult:
     """The result for an obligation that `timeout` seconds of work did not decide, with its likely cause."""
     o = work.obligation
     if work.fails_with_hints:
-        reason = "the hints of its `proof` hide too much"
-        why = Diagnosis(timeout, work.core is not None, "hints", (), (), Adviser(plan.spec, o, ()).advise_on_hints())
+        reason = "the hints of its `proof` may hide too much"
+        why = Diagnosis(timeout, is_plausible, "hints", (), (), Adviser(plan.spec, o, ()).advise_on_hints())
     elif work.is_satisfiable:
         reason = "it does not follow from its premises"
-        advice = "more work cannot help: look for a violation in a larger instance, or add a lemma"
-        why = Diagnosis(timeout, work.core is not None, "premises", (), (), advice)
+        advice = "more work cannot help: look for a violation in a larger instance, or add "
+        advice += "an `assume`" if _is_about_start(o) else "a lemma"
+        why = Diagnosis(timeout, is_plausible, "premises", (), (), advice)
     else:
         when = (
             "within" if work.steps_spent >= seconds_to_steps(timeout) else "and the attempts ended before the limit of"
         )
         reason = f"no strategy decided it {when} {timeout:g} s of work"
-        why = _diagnose_from_instance_counts(plan, work, session, timeout)
+        why = _diagnose_from_instance_counts(plan, work, session, timeout, is_plausible)
     return DischargeResult(o, "unknown", seconds=work.seconds, tried=tuple(work.tried), reason=reason, diagnosis=why)
 
 
 def _diagnose_from_instance_counts(
-    plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float
+    plan: ProofPlan, work: ObligationWork, session: QuerySession, timeout: float, is_plausible: bool
 ) -> Diagnosis:
     o = work.obligation
     query = Query("marks", "all" if o.named or work.core is None else "core", _SECONDS, session.seed)
@@ -59,23 +60,29 @@ def _diagnose_from_instance_counts(
         if "(forall " in text and label != "marks":
             counts[label] += count
     needed = _likely_needed_premises(work, facts)
-    exhausted = answer.get("steps", seconds_to_steps(_SECONDS)) < seconds_to_steps(_SECONDS)
-    idle = tuple(dict.fromkeys(f.name for f in needed if counts.get(f.name) == 0))
+    is_proved = answer["answer"] == "unsat"
+    exhausted = not is_proved and answer.get("steps", seconds_to_steps(_SECONDS)) < seconds_to_steps(_SECONDS)
+    idle = () if is_proved else tuple(dict.fromkeys(f.name for f in needed if counts.get(f.name) == 0))
     runaway = () if exhausted else _runaway_premises(counts)
     adviser = Adviser(plan.spec, o, needed)
-    if answer["answer"] == "unsat":
+    if is_proved:
         advice = f"`--solver-limit {2 * max(timeout, 1):g}`: a further attempt found a proof"
+    elif _is_about_start(o):
+        advice = "no lemma is a premise here: check it in other instances, or state what it needs with `assume`"
     elif exhausted:
         advice = adviser.advise_on_too_few_instances(idle)
         if any(has_count(with_axioms(f)) for f in (o.goal, *(f.formula for f in needed))):
             advice += "; `quorate explain Q0902` lists the few facts that a proof knows about sizes"
     else:
         advice = adviser.advise_on_too_many_instances([name for name, _ in runaway])
-    if answer["answer"] != "unsat" and any(
-        choose_applications(choice_axioms(f)) for f in (o.goal, *(f.formula for f in needed))
-    ):
+    if not is_proved and any(choose_applications(choice_axioms(f)) for f in (o.goal, *(f.formula for f in needed))):
         advice += "; a proof does not know the order of `choose`, so write `min` if the order matters"
-    return Diagnosis(timeout, work.core is not None, "instances" if exhausted else "work", idle, runaway, advice)
+    return Diagnosis(timeout, is_plausible, "instances" if exhausted else "work", idle, runaway, advice)
+
+
+def _is_about_start(o: Obligation) -> bool:
+    """Whether the obligation is about the constants or the initial states, so that no lemma is among its premises."""
+    return o.initial or (o.kind == "defined" and o.path is None and not o.hypotheses)
 
 
 def _likely_needed_premises(work: ObligationWork, facts: Sequence[Assumption]) -> list[Assumption]:

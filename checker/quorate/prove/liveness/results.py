@@ -61,7 +61,7 @@ def _explain_unproved(
         return reason
     failed = next((r for r in results if r.obligation.about == p.name and r.status != "proved"), None)
     if failed is None:
-        return "its own obligations are proved, but it depends on properties that are not proved"
+        return "its own obligations are proved, but it depends on others that are not proved"
     what = "was not decided" if failed.status == "unknown" else "has a counterexample"
     if failed.obligation.kind == "helpful" and not all(a.is_fair_alone for a in fair_actions(plan.spec, p)):
         what += ", but proofs do not use `fair any`"

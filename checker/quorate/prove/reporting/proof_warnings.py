@@ -60,12 +60,15 @@ class ProofWarnings:
         return result
 
 
-def find_proof_warnings(plan: ProofPlan, checks: Sequence[FiniteCheck], starts: InitialStateSearch) -> ProofWarnings:
-    """Return the warnings for a spec that has an initial state. Derived properties follow from the others."""
+def find_scope_warnings(plan: ProofPlan, starts: InitialStateSearch) -> ProofWarnings:
+    """Return the warnings that each proved property needs, for a spec that has an initial state."""
+    return ProofWarnings(size_limit=describe_size_limits(plan, starts), untested=tuple(dict(_image_changes(plan))))
+
+
+def add_vacuity_warnings(found: ProofWarnings, plan: ProofPlan, checks: Sequence[FiniteCheck]) -> ProofWarnings:
+    """Return the warnings with those that need finite scopes. Derived properties follow from the others."""
     derived = {proof.name for proof in plan.spec.proofs}
     premises = (*plan.axioms, *plan.ranges, *(fact for fact in plan.invariants if fact.source not in derived))
-    image_changes = dict(_image_changes(plan))
-    found = ProofWarnings(size_limit=describe_size_limits(plan, starts), untested=tuple(image_changes))
     guards: dict[str, list[tuple[Assumption, ...]]] = {}
     for transition in plan.transitions:
         guards.setdefault(transition.path.action, []).append((*premises, *transition.guards))
@@ -73,7 +76,7 @@ def find_proof_warnings(plan: ProofPlan, checks: Sequence[FiniteCheck], starts: 
     try:
         if not queries.may_be_satisfiable(premises):
             return replace(found, is_contradictory=queries.has_contradiction(premises))
-        for name, changes in image_changes.items():
+        for name, changes in _image_changes(plan):
             if queries.are_impossible([(*premises, *facts) for facts in changes]):
                 found = replace(found, unchanged=(*found.unchanged, name))
             found = replace(found, untested=found.untested[1:])

@@ -81,7 +81,7 @@ def _safety_property_result(p: ir.Property, results: Iterable[DischargeResult], 
     elif failed:
         message = _explain_failed_obligation(failed[0])
     else:
-        message = "its own obligations are proved, but it depends on properties that are not proved"
+        message = "its own obligations are proved, but it depends on others that are not proved"
     run = next((r.failure for r in failed if r.failure is not None and r.failure.reachable), None)
     if run is not None and run.run is not None:
         clauses = run.run_clauses or (() if run.clause is None else (run.clause,))

@@ -61,6 +61,7 @@ class ProofOptions:
     `in_transit`: use the declared network, although the spec does not read the messages in transit.
     `left_out`: the liveness properties that the proof is not about. No other proof may use them.
     `hasty`: leave hard obligations undecided once one of a safety property fails, because another proof will follow.
+    Such a proof does not search for steps that are never enabled.
     `is_abstract`: the proof is only for a refinement, which inherits nothing if a step can fail. So it ends there.
     `in_vain`: recalls and keeps the queries that fail, for a series of proofs.
     Without `uses_scopes`, only a few short queries are tried, and no obligation gets a counterexample.
@@ -115,13 +116,11 @@ class Discharger:
         report: Callable[[DischargeResult], None] = lambda _: None,
         waiting: Callable[[], None] = lambda: None,
         on_suspected_failure: Callable[[], None] = lambda: None,
-        before_scopes: Callable[[], object] = lambda: None,
     ) -> tuple[DischargeResult, ...]:
         """The results in the order of the obligations. After an interrupt or timeout the rest is unknown, see `cut`.
 
         `report` is called with each result, and `waiting` several times a second. `on_suspected_failure` is called
-        once, when an obligation may be false; it can end the run by an exception. `before_scopes` is called after the
-        first answers, while no obligation has used the `checks`.
+        once, when an obligation may be false; it can end the run by an exception.
         """
         ordered = list(obligations)
         self.is_small, self.on_suspected_failure = (
@@ -130,7 +129,7 @@ class Discharger:
         )
         schedule = _PhaseScheduler(self, report, waiting)
         try:
-            schedule.run(ordered, before_scopes)
+            schedule.run(ordered)
         except limits.STOPS as stop:
             self.cut = limits.cause_of(stop)
         finally:
@@ -190,14 +189,18 @@ class Discharger:
             case PhaseAction.EXPLORE_INSTANCES:
                 self.on_suspected_failure()
                 return None
+            case PhaseAction.SEARCH_SMALLEST_SCOPES:
+                return self.first_failure(self.refuter.search_smallest_scopes(work))
             case PhaseAction.SEARCH_OTHER_SCOPES:
-                results = takewhile(lambda _: not self.stopped, self.refuter.search_other_scopes(work))
-                return next(map(self.record_failure, filter(None, results)), None)
+                return self.first_failure(self.refuter.search_other_scopes(work))
             case PhaseAction.RUN_PORTFOLIO:
                 proof = session.first_proof(work, phases.portfolio_queries())
                 return self.record_proof(work, proof) or self.diagnose_undecided(work, session)
             case _:
                 assert_never(step)
+
+    def first_failure(self, results: Iterable[DischargeResult | None]) -> DischargeResult | None:
+        return next(map(self.record_failure, filter(None, takewhile(lambda _: not self.stopped, results))), None)
 
     def recall_result(self, work: ObligationWork, session: QuerySession) -> DischargeResult | None:
         """The earlier proof or failure of the obligation, or a proof by the query that proved an earlier version."""
@@ -243,7 +246,7 @@ class Discharger:
         """The result for an undecided obligation, with its likely cause."""
         from quorate.prove.failures.diagnosis import diagnose_obligation  # most proofs do not need it
 
-        found = diagnose_obligation(self.plan, work, session, self.options.timeout)
+        found = diagnose_obligation(self.plan, work, session, self.options.timeout, self.refuter.is_plausible(work))
         # Its key does not cover what the hints hide.
         return found if work.fails_with_hints else self.record_failure(found)
 
@@ -263,11 +266,10 @@ class _PhaseScheduler:
         self.arrived: deque[DischargeResult] = deque()
         """The results of the threads that are not recorded yet."""
 
-    def run(self, obligations: list[Obligation], before_scopes: Callable[[], object]) -> None:
+    def run(self, obligations: list[Obligation]) -> None:
         self.record_results(DischargeResult(o, "proved", how=o.decided) for o in obligations if o.decided)
         works = [ObligationWork(o, seconds_to_steps(self.options.timeout)) for o in obligations if not o.decided]
         works = self.run_phase(phases.DIRECT, works)
-        before_scopes()
         self.options.total.check_time()
         works = self.run_phase(phases.CORE_REUSE, works)
         if not self.options.uses_scopes:
@@ -278,7 +280,8 @@ class _PhaseScheduler:
             works = self.run_phase(phases.SCREENING, works)  # true ones with sums can be slow, as in ewd998_messages
         while works:  # one obligation of each property shows which facts the others need
             first = list({work.obligation.about: work for work in reversed(works)}.values())
-            left = self.run_phase(phases.SCREENING, first) if screens else first
+            left = self.try_solver_first(first)
+            left = self.run_phase(phases.SCREENING, left) if screens else left
             if self.should_give_up and 2 in self.discharger.cheap_scopes:  # or the search would be slower than a proof
                 self.run_phase(phases.AFTER_FAILURE, left)
             elif left := self.run_phase(phases.SMALL_SCOPE, left):
@@ -287,6 +290,13 @@ class _PhaseScheduler:
             works = self.run_phase(phases.CORE_REUSE, [work for work in works if work not in first])
         for phase in (phases.RELEVANCE_FILTER, *(phases.LARGER_SCOPES, phases.PORTFOLIO) * self.options.portfolio):
             hard = self.run_phase(phase, [] if self.should_give_up else hard)
+
+    def try_solver_first(self, works: list[ObligationWork]) -> list[ObligationWork]:
+        """Give a few short queries to the obligations whose grounding takes longer. Return all without a result."""
+        check = self.discharger.checks[2]
+        costly = [w for w in works if not check.is_quick_to_ground(w.obligation.facts, w.obligation.goal)]
+        self.run_phase(phases.ALL_PREMISES, costly)
+        return [work for work in works if work.obligation not in self.results]
 
     @property
     def refuted_subjects(self) -> set[str]:

@@ -36,10 +36,12 @@ from quorate.support.work import TooCostly
 _MAX_LITERALS = 8
 _MAX_ADDED_INTEGERS = 24  # integers of a model or a counterexample
 _GROUNDING_SECONDS = 20.0  # seconds of work for the formulas of one query
+_QUICK_GROUNDING_SECONDS = 0.2  # the work of the queries of `phases.ALL_PREMISES`
 _MAX_ROWS = 1024  # possible members of a wide set without slots
 _MORE_ROWS = 10  # of a wide set, if a few were not enough; three nodes can each send to all
 _MAX_GUESSES, _MAX_ELEMENTS = 8, 128  # of scopes with named sizes, and of a sort in them
 _MAX_INSTANCES = 500_000  # of subformulas, which takes a few seconds
+_ASSUMED_SIZES = range(5, 17)
 COUNTED_SIZES = range(4, 12)  # enough for n > 3 * f with f = 3, and for n > 5 * f with f = 2
 
 
@@ -148,6 +150,11 @@ class FiniteCheck:
             )
         return FiniteUnknown(seconds)
 
+    def is_quick_to_ground(self, facts: Sequence[Assumption], goal: Term) -> bool:
+        """Whether the formulas need less work than short queries for every size. Later queries reuse this work."""
+        with self.lock, self.profile.phase("grounding"), self.limited_grounding(_QUICK_GROUNDING_SECONDS):
+            return self._ground_assumptions(facts, goal) is not None
+
     def _ground_assumptions(self, facts: Sequence[Assumption], goal: Term) -> list[int] | None:
         """The literals of the facts and the negated goal. None if one exceeds the limit, or has done so before."""
         facts, found = (*facts, Assumption("goal", goal)), list[int]()
@@ -255,25 +262,42 @@ def scopes_with_more_slots(checks: Iterable[FiniteCheck]) -> Iterator[FiniteScop
 def fallback_scopes(plan: ProofPlan, facts: Sequence[Assumption]) -> Iterator[FiniteScope]:
     """The scopes that may satisfy facts which the usual ones do not."""
     formulas = tuple({fact.formula: None for fact in facts})
-    yield from smaller_and_larger_scopes(plan, formulas)
+    yield from affordable_scopes(formulas, (*smallest_scopes(plan), uniform_scope(plan, 4)))
     yield from growing_scopes_for_counting(plan, facts)
     two = uniform_scope(plan, 2)
     orders = [ty.Order(order.name) for order in plan.spec.orders]
-    yield from (replace(two, sizes={**two.sizes, order: 1}) for order in orders)
     if orders:  # an assumption can give each element of an order its own node
-        yield replace(two, sizes={**two.sizes, **dict.fromkeys(orders, 2)})
+        yield _with_size(two, orders, 2)
     if objects := plan.evaluator.signature.collection_sorts:  # a formula can name more sets than there are elements
-        yield from (replace(two, sizes={**two.sizes, **dict.fromkeys(objects, size)}) for size in (3, 4))
+        yield from (_with_size(two, objects, size) for size in (3, 4))
     yield from _scopes_with_named_sizes(plan, formulas)
 
 
-def smaller_and_larger_scopes(plan: ProofPlan, formulas: Sequence[Term]) -> Iterator[FiniteScope]:
-    """Scopes with one element and with four, except those in which the formulas become too large."""
-    two = uniform_scope(plan, 2)
-    alone = [replace(two, sizes={**two.sizes, ty.Sort(s.name): 1}) for s in plan.spec.sorts if not s.single]
-    for other in (uniform_scope(plan, 1), *(alone if len(alone) > 1 else ()), uniform_scope(plan, 4)):
-        if sum(estimate_ground_size(formula, other) for formula in formulas) <= _MAX_INSTANCES:
-            yield other
+def smallest_scopes(plan: ProofPlan) -> Iterator[FiniteScope]:
+    """Scopes with one element of every sort, of each sort or order alone, and of all sorts and orders."""
+    one, two = uniform_scope(plan, 1), uniform_scope(plan, 2)
+    sorts = [ty.Sort(s.name) for s in plan.spec.sorts if not s.single]
+    orders = [ty.Order(order.name) for order in plan.spec.orders]
+    yield one
+    yield from (_with_size(two, [alone], 1) for alone in (*(sorts if len(sorts) > 1 else ()), *orders))
+    if orders:
+        yield _with_size(one, orders, 1)
+
+
+def scopes_for_assumptions(plan: ProofPlan) -> Iterator[FiniteScope]:
+    """Growing scopes for the sorts and orders that the axioms mention, which can demand many distinct elements."""
+    mentioned = {x.sort for fact in plan.axioms for x in t.subterms(fact.formula)} - plan.vocabulary.enums.keys()
+    sorts = [sort for sort in mentioned if isinstance(sort, ty.Sort | ty.Order)]
+    return (_with_size(uniform_scope(plan, 2), sorts, size) for size in (_ASSUMED_SIZES if sorts else ()))
+
+
+def affordable_scopes(formulas: Sequence[Term], scopes: Iterable[FiniteScope]) -> Iterator[FiniteScope]:
+    """The scopes in which the formulas do not become too large."""
+    return (x for x in scopes if sum(estimate_ground_size(formula, x) for formula in formulas) <= _MAX_INSTANCES)
+
+
+def _with_size(scope: FiniteScope, sorts: Iterable[Sort], size: int) -> FiniteScope:
+    return replace(scope, sizes={**scope.sizes, **dict.fromkeys(sorts, size)})
 
 
 def growing_scopes_for_counting(

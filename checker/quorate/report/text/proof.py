@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from quorate.report.explanation import key_steps
-from quorate.report.stored_names import is_about_statement, negated_name, range_variable
+from quorate.report.stored_names import is_about_start, is_about_statement, negated_name, range_variable
 from quorate.report.text.explanation import render_ending
 from quorate.report.text.exploration import (
     PART_OF_A_PROOF,
@@ -48,8 +48,8 @@ _RANKING_KINDS = ("start", "pending", "ranking", "helpful", "stays", "stable")  
 _CAUSES = {
     "instances": "the solver found no more values to try in the premises",
     "work": "the solver ran out of work",
-    "premises": "a lemma is missing, or a run violates it",
-    "hints": "with the hints, it is false for a few elements of each sort",
+    "premises": "the premises are too weak, or a run violates it",
+    "hints": "with the hints, the solver finds small values that violate it",
 }
 _PREMISES = {"axioms": "the axioms of orders", "goal": "the goal"}  # those that the spec does not name
 
@@ -309,6 +309,8 @@ def explain_failure(o: ObligationResult, failure: InductionFailure) -> str:
             f"`{failure.excluded_by}` excludes this state, and `from` does not name it; "
             "but no proof was found with all properties either, so the obligation may be false"
         )
+    if is_about_start(o):
+        return "this fails before any step, so no lemma can help: an assumption is missing, or this line is wrong"
     if o.kind == "derived":
         return "no property that `from` could name excludes this state: add a lemma, or remove the `proof`"
     if o.kind in _RANKING_KINDS:
@@ -362,8 +364,8 @@ def _diagnosis(o: ObligationResult) -> Iterator[tuple[str, str]]:
     if found is None:
         yield "means:", o.message
         return
-    small = "it holds" if found.plausible else "no counterexample was found"
-    yield "means:", f"{o.message}; {small} with a few elements of each sort"
+    result = "found no counterexample" if found.plausible else "was inconclusive"
+    yield "means:", f"{o.message}; a search of some small states {result}"
     causes = [_CAUSES[found.cause]]
     if found.runaway:
         names = (f"{_PREMISES.get(name, name)} ({instances:,})" for name, instances in found.runaway)
