@@ -26,7 +26,7 @@ from quorate.ci.settings import ProjectSettings, has_settings
 from quorate.ci.spec_files import is_tla_file, shown_path
 from quorate.language import ir
 from quorate.language.load import load
-from quorate.pytest_paths import argument_paths
+from quorate.pytest_paths import argument_paths, spec_paths
 from quorate.report.cases import NOT_DECIDED, Case, cases_of_result, overall_case, result_statistics
 from quorate.report.formats.cache import VerdictCache, untrusted_cache_warnings
 from quorate.report.results import Result
@@ -53,9 +53,7 @@ class SharedResults:
     def __init__(self, config: pytest.Config) -> None:
         here, limits = config.invocation_params.dir, {"timeout": config.getoption("--spec-timeout")}
         is_whole = config.args_source is config.ArgsSource.INVOCATION_DIR and has_settings(here)
-        self.spec_paths: list[Path] = (
-            [] if config.args_source is config.ArgsSource.ARGS else config.getini("spec_paths")
-        )
+        self.spec_paths: list[Path] = [] if config.args_source is config.ArgsSource.ARGS else spec_paths(config)
         """The folders that are searched besides the paths of pytest."""
         self.projects_at = cache(
             lambda *paths: Projects(
@@ -157,7 +155,7 @@ class ProjectTests(_Collector):
         paths = [x for x in given if x.is_dir() or (x.is_file() and (is_tla_file(x) or has_spec_suffix(x)))]
         if not (paths or session.spec_paths):
             return
-        root, projects, places = self.config.rootpath, session.projects_at(*paths), self.config.getini("spec_paths")
+        root, projects, places = self.config.rootpath, session.projects_at(*paths), spec_paths(self.config)
         paths += session.spec_paths
         among = frozenset(x.resolve() for x in (*places, *filter(os.path.isfile, paths))) if places else None
         checks = _checks_by_file(projects, among)

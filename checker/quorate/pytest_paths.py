@@ -1,4 +1,4 @@
-"""The paths that the arguments of pytest name."""
+"""The paths that the arguments and the settings of pytest name."""
 
 from __future__ import annotations
 
@@ -16,6 +16,11 @@ def argument_paths(config: pytest.Config, arguments: Iterable[str]) -> list[Path
     names = (text.partition("::")[0] for text in arguments)
     places = (place for name in names for place in (config.option.pyargs and _package_folders(name)) or [name])
     return [Path(os.path.abspath(config.invocation_params.dir / place)) for place in places]
+
+
+def spec_paths(config: pytest.Config) -> list[Path]:
+    """Return the folders of the setting `spec_paths`, without `..`."""
+    return [Path(os.path.abspath(path)) for path in config.getini("spec_paths")]
 
 
 def _package_folders(name: str) -> list[str]:

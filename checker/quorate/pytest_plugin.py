@@ -18,7 +18,7 @@ import pytest
 
 from quorate.ci.settings import FILES, has_settings
 from quorate.ci.spec_files import is_tla_file, looks_like_spec
-from quorate.pytest_paths import argument_paths
+from quorate.pytest_paths import argument_paths, spec_paths
 from quorate.source import has_spec_suffix, is_module
 from quorate.support.checkout import distrust
 from quorate.support.units import seconds_of
@@ -73,7 +73,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
         return TlaFile.from_parent(parent, path=file_path)
     if not has_spec_suffix(file_path):
         return None
-    places = parent.config.getini("spec_paths")
+    places = spec_paths(parent.config)
     wanted = any(file_path.is_relative_to(place) for place in places) if places else looks_like_spec(file_path)
     if wanted or parent.session.isinitpath(file_path):
         from quorate.pytest_items import SpecFile
@@ -91,7 +91,7 @@ def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.It
     around = {outer for folder in folders for outer in (folder, *folder.parents, here, *here.parents)}
     # pytest drops an argument that is below another one, even if it does not enter that folder.
     is_named = any(is_tla_file(path) or not session.isinitpath(path) for path in paths)
-    is_expected = _HAS_PROJECT in session.config.stash or session.config.getini("spec_paths")
+    is_expected = _HAS_PROJECT in session.config.stash or spec_paths(session.config)
     if is_named or is_expected or any(map(has_settings, around)):
         from quorate.pytest_items import ProjectTests
 

@@ -175,3 +175,27 @@ def test_a_link_to_a_listed_configuration_does_not_list_its_own_module(root, cap
     assert run(["ci"]) == 0
     (root / "tla/Other.cfg").symlink_to("Dial.cfg")
     assert run(["ci"]) != 0 and "Q0745" in "".join(capsys.readouterr())
+
+
+def test_spec_paths_can_lead_out_of_the_folder_of_the_tests(root):
+    write_project(root, {"tests/pytest.ini": "[pytest]\nspec_paths = ../specs\n", "specs/bug.spec": BUG})
+    assert run_pytest("tests", "specs").returncode == 1
+
+
+def test_the_settings_around_a_project_do_not_skip_its_specs(root, monkeypatch):
+    files = {"quorate.toml": 'skip = ["shared/*"]\n', "service/quorate.toml": 'paths = ["../shared"]\n'}
+    write_project(root, files | {"shared/bug.spec": BUG})
+    assert run_pytest().returncode == run(["ci"]) == 1
+    monkeypatch.chdir("service")
+    assert run_pytest().returncode == run(["ci"]) == 1
+
+
+@pytest.mark.parametrize("path", ["tla/*.tla", "gone/Old.cfg"])
+def test_a_missing_module_in_the_paths_is_an_error(path, root, capsys):
+    write_project(root, {"quorate.toml": f'paths = ["{path}"]\n', "tla/Dial.tla": DIAL, "tla/Dial.cfg": WRONG})
+    assert run(["ci"]) == 2 and "Q0701" in "".join(capsys.readouterr())
+
+
+def test_the_folder_of_the_settings_stands_for_the_whole_project(root):
+    write_project(root, listed_in("../beside"))
+    assert run_pytest(".").returncode == run(["ci", "."]) == 1

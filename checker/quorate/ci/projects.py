@@ -72,7 +72,9 @@ class Projects:
         self.places: list[_Place] = []
         self._home = self._add_project(find_settings(start, named))
         self._by_directory = {start.resolve(): self._home, self._home.settings.root.resolve(): self._home}
-        if edited or with_start or not paths:
+        file = None if self._is_named else self._home.settings.file
+        is_enclosed = file and any(file.parent.resolve().is_relative_to(path.resolve()) for path in self._paths)
+        if edited or with_start or is_enclosed or not paths:
             self._add_whole(self._home)
         for file in edited:
             self._add_whole(self.project_around(Path(file)))
@@ -88,12 +90,9 @@ class Projects:
         )
 
     def owners(self, file: Path) -> list[Project]:
-        """Return the projects of a file. One without settings can be in the `paths` of several other projects."""
-        nearest = self.project_around(file)
-        searchers = (
-            x for place, x in self.places if x.settings.file and is_affected(file, frozenset([place.resolve()]))
-        )
-        return [nearest] if nearest.settings.file else [*dict.fromkeys(searchers)] or [nearest]
+        """Return the projects that check a file: those whose places have it, or else the one around it."""
+        found = self._assign(self.places, lambda place: [str(file)] * is_affected(file, frozenset([place.resolve()])))
+        return [project for _, project in found] or [self.project_around(file)]
 
     def _project_in(self, directory: Path) -> Project:
         if directory not in self._by_directory:
@@ -150,7 +149,8 @@ class Projects:
     @cached_property
     def specs(self) -> list[tuple[str, Project]]:
         """Raises SpecError (Q0701) for a missing path."""
-        return self._assign(self.places, lambda place: () if is_tla_file(place) else specs_at([place]))
+        modules = {x for x, _ in self.places if is_tla_file(x) and (x in self._paths or x.exists())}
+        return self._assign(self.places, lambda place: () if place in modules else specs_at([place]))
 
     @cached_property
     def models(self) -> list[tuple[ProjectModel, Project]]:
