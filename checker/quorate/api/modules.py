@@ -73,7 +73,10 @@ class Module(Spec):
         return Module([*map(ModuleInstance.load_variant, self._loaded, added)], self.warnings)
 
     def _prove(self, options: ProofOptions, prover: Callable[[ir.Spec, ProofOptions], Verdict]) -> Verdict:
-        return self._load_proof().prove_widest(
+        from quorate.check.exhaustive_proofs import prove_by_search
+
+        loaded = self._load_proof()
+        return prove_by_search(loaded, options) or loaded.prove_widest(
             options, lambda proof, own: proof.run_prover(proof.prepare_spec(own), own, prover)
         )
 

@@ -26,6 +26,7 @@ from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedPropert
 from quorate.tla.importer import Import
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.proofs.config_match import require_matching_config
+from quorate.tla.proofs.fixed_constants import is_only_configured_instance
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
 from quorate.tla.request import Request
@@ -203,8 +204,12 @@ class ModuleProof:
         has_liveness: bool | None = None,
         hints: HintCache | None = None,
         hunts: bool = False,
+        derives: bool = True,
     ) -> Verdict:
-        """Run the prover on only this translation. If it `hunts`, a failed proof is followed by a hunt for a run."""
+        """Run the prover on only this translation. If it `hunts`, a failed proof is followed by a hunt for a run.
+
+        Unless it `derives`, each invariant is proved by induction.
+        """
 
         def prover(spec: ir.Spec, prover_options: ProofOptions) -> Verdict:
             verdict = prove(spec, prover_options, lambda _: tick(), hints)
@@ -212,12 +217,22 @@ class ModuleProof:
                 verdict = with_hunt(spec, verdict, prover_options.total, prover_options.jobs, lambda _: tick())
             return verdict if prover_options.hasty else add_intersection_advice(spec, verdict)
 
-        return self.run_prover(self.prepare_spec(options, tick), options, prover, has_liveness=has_liveness)
+        prepared = self.prepare_spec(options, tick, derives=derives)
+        return self.run_prover(prepared, options, prover, has_liveness=has_liveness)
 
-    def prepare_spec(self, options: ProofOptions, tick: Tick = no_tick) -> ir.Spec:
+    def adopt_verdict(self, verdict: Verdict, options: ProofOptions, tick: Tick) -> Verdict:
+        """Return the prover's verdict about the `spec` as one about the module. A corrected spec is proved again."""
+        proved = self.spec
+        return self.run_prover(
+            proved, options, lambda spec, own: verdict if spec is proved else prove(spec, own, lambda _: tick())
+        )
+
+    def prepare_spec(self, options: ProofOptions, tick: Tick = no_tick, *, derives: bool = True) -> ir.Spec:
         """Return the translation, in which a property that follows from others has a `proof` that says so."""
         with self.errors_in_module():
-            derivations = self.drop_range_guesses(options, tick).find_derivable_invariants()
+            preview = self.drop_range_guesses(options, tick)
+            if not (derives and (derivations := preview.find_derivable_invariants())):
+                return self.spec
             lines = (f"proof {name} from {', '.join(premises)}\n" for name, premises in derivations.items())
             return reload(self.spec, "declared", "\n".join([self.spec.source.text, *lines]))
 
@@ -241,9 +256,10 @@ class ModuleProof:
                 return self.run_prover(self.prepare_spec(options), options, prover, has_liveness=has_liveness)
         with self.errors_in_module():
             verdict = replace(verdict, notes=(*self._notes, *verdict.notes))
-            return drop_false_suggestions(
-                self.verdict_translator().convert_verdict(verdict, has_liveness=has_liveness), self.request
-            )
+            verdict = self.verdict_translator().convert_verdict(verdict, has_liveness=has_liveness)
+            if verdict.size_limit and is_only_configured_instance(self.spec, self.runs, self.module):
+                verdict = replace(verdict, size_limit=f"{verdict.size_limit}, so this is no more than `quorate check`")
+            return drop_false_suggestions(verdict, self.request)
 
     def drop_range_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> ProofPreview:
         """Drop each guess that a variable has only natural numbers, unless it is easy to prove.

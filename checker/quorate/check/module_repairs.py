@@ -1,7 +1,8 @@
 """Finds the assumptions and the lemmas that the proof of a module lacks.
 
 The search for lemmas runs on the translation, with constants like the configured ones. The module is then proved with
-the text of the lemmas, and again without each assumption. So no verdict rests on the search or on the printer.
+the text of the lemmas, and with the assumptions that these seem to need. So no verdict rests on the search or on the
+printer.
 """
 
 from __future__ import annotations
@@ -14,7 +15,9 @@ from itertools import count
 from typing import Literal, TypeAlias
 
 from quorate.check.algorithms import decide_with_algorithm
+from quorate.check.exhaustive_proofs import prove_by_search
 from quorate.check.module_proofs import ModuleProof, Tick, is_refuted, is_safety_proved, no_tick
+from quorate.check.weaker_assumptions import propose_weaker_assumptions
 from quorate.language import ir
 from quorate.language.load import reload_with_warnings
 from quorate.prove.missing_intersections import missing_intersections
@@ -23,7 +26,13 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped, Stopwatch
 from quorate.support.cache_directory import directory
-from quorate.tla.proofs.assumptions import Alternatives, propose_assumptions
+from quorate.tla.proofs.assumptions import (
+    Proposal,
+    propose_conjuncts,
+    propose_fixed_factors,
+    propose_orders,
+    propose_signs,
+)
 from quorate.tla.proofs.saved import Additions
 from quorate.tla.request import ModuleOptions
 from quorate.verdict import Assurance, ProofGraph, Status, Verdict
@@ -50,6 +59,9 @@ def repair_module(
     enter: _EnterStage = lambda _: nullcontext(no_tick),
 ) -> ProofRepair:
     """Return what the module lacks. `search` finds the lemmas of a spec. Raises SpecError and Stopped."""
+    with enter("checking") as tick:
+        if searched := prove_by_search(proof, options, tick):
+            return ProofRepair(searched, proof.sources[0].text, seconds=searched.seconds)
 
     def decide(subject: ModuleProof, total: Budget) -> ProofRepair:
         return _find_widest_repair(subject, replace(options, total=total), search, enter)
@@ -62,21 +74,21 @@ def _find_widest_repair(
 ) -> ProofRepair:
     """Search for a repair. After a false lemma or a refusal, search again with the configured sets."""
     if not proof.has_identifier_sorts:
-        return _find_repair(proof, options, search, enter)
+        return _find_assumptions_and_lemmas(proof, options, search, enter)
     clock = Stopwatch()
     brief = replace(options, explore=0.0, hasty=True)
     with enter("checking") as tick, suppress(SpecError):
         if is_safety_proved(proof.with_configured_sets().prove_once(brief, tick)):
             return ProofRepair(proof.prove_as_read(options, tick), proof.sources[0].text, seconds=clock.seconds)
     try:
-        wide = _find_repair(proof, options, search, enter)
+        wide = _find_assumptions_and_lemmas(proof, options, search, enter)
     except SpecError:
-        return _find_repair(proof.with_configured_sets(), options, search, enter)
+        return _find_assumptions_and_lemmas(proof.with_configured_sets(), options, search, enter)
     is_refused = any(result.code == UNSUPPORTED and result.kind != "liveness" for result in wide.verdict.properties)
     if is_refuted(wide.verdict) or not (wide.verdict.violations or is_refused) or wide.verdict.cut:
         return wide
     with suppress(SpecError, Stopped):
-        narrow = _find_repair(proof.with_configured_sets(), options, search, enter)
+        narrow = _find_assumptions_and_lemmas(proof.with_configured_sets(), options, search, enter)
         is_proved = is_safety_proved(narrow.repaired or narrow.verdict)
         if is_proved and (refuted := proof.find_refutation(options)):
             return ProofRepair(refuted, proof.sources[0].text, seconds=clock.seconds)
@@ -85,59 +97,97 @@ def _find_widest_repair(
     return wide
 
 
-def _find_repair(
+def _find_assumptions_and_lemmas(
     proof: ModuleProof, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair], enter: _EnterStage
 ) -> ProofRepair:
-    """Search for lemmas under all proposed assumptions, prove the module with them, and weaken the assumptions."""
+    """Search for a repair, and again with more assumptions while other constants than the configured ones prevent it.
+
+    A later search counts only if it proves safety, or finds a run with constants that are more like those.
+    """
     clock = Stopwatch()
+    with enter("checking"):
+        proposals = [*_first_proposals(proof)]
+    best = latest = _find_repair(proof, proposals, options, search, enter)
+    while more := [proposal for proposal in _further_proposals(proof, latest) if proposal not in proposals]:
+        proposals += more
+        with suppress(SpecError):
+            latest = _find_repair(proof, proposals, options, search, enter)
+        if is_safety_proved(latest.repaired or latest.verdict):
+            return replace(_with_excluded_run(latest, best.verdict), seconds=clock.seconds)
+        if is_refuted(latest.verdict) or latest.verdict.cut == "interrupted":
+            best = latest
+    return replace(best, seconds=clock.seconds)
+
+
+def _first_proposals(proof: ModuleProof) -> Iterator[Proposal]:
+    with proof.errors_in_module():
+        yield from dict.fromkeys((*propose_signs(proof.runs), *propose_conjuncts(proof.runs, proof.module)))
+        yield from (Proposal(proof.verdict_translator().formula_in_tla(x)) for x in missing_intersections(proof.spec))
+
+
+def _further_proposals(proof: ModuleProof, repair: ProofRepair) -> Iterator[Proposal]:
+    """Yield the orders that exclude a violation. Numbers are fixed only without one, since that would hide most."""
+    verdict = repair.repaired or repair.verdict
+    if is_refuted(verdict):
+        yield from propose_orders(proof.runs, dict(verdict.sizes))
+    elif not (verdict.cut or verdict.violations or is_safety_proved(verdict)):
+        yield from propose_fixed_factors(proof.runs)
+
+
+def _with_excluded_run(repair: ProofRepair, earlier: Verdict) -> ProofRepair:
+    """Return the repair with a note on the violation that an earlier search has found, if there is one."""
+    if repair.repaired is None or not is_refuted(earlier):
+        return repair
+    names = ", ".join(result.name for result in earlier.violations)
+    note = f"without the assumptions, a run with {' and '.join(earlier.unconfigured)} violates {names}"
+    return replace(repair, repaired=replace(repair.repaired, notes=(*repair.repaired.notes, note)))
+
+
+def _find_repair(
+    proof: ModuleProof,
+    proposals: Sequence[Proposal],
+    options: ProofOptions,
+    search: Callable[[ir.Spec], ProofRepair],
+    enter: _EnterStage,
+) -> ProofRepair:
+    """Search for lemmas under all proposed assumptions, and prove the module with them and with the needed ones."""
     with enter("checking") as tick:
-        proposals = [*_proposed_assumptions(proof)]
-        assumed = proof.with_formulas(assumptions=[alternatives[-1] for alternatives in proposals])
+        assumed = proof.with_formulas(assumptions=[proposal.formula for proposal in proposals])
         assumed.drop_range_guesses(options, tick)
     repair = search(assumed.spec)
     with assumed.errors_in_module():
         unrepaired = _translate_result(repair, assumed)
         clauses = _new_clauses(repair, assumed)
-    if repair.false_lemmas or not (repair.repaired or _is_proved(repair.verdict)):
+    if repair.false_lemmas or not (repair.repaired or repair.proved):
         return unrepaired
-    prover = _RepairProver(proof, assumed.verdict_translator().printer.conjunction(clauses), options)
+    if not (repair.repaired or proposals):
+        with enter("proving") as tick:
+            return replace(unrepaired, verdict=proof.adopt_verdict(repair.verdict, options, tick))
+    lines = assumed.verdict_translator().printer.conjunction(clauses)
+    prover = _RepairProver(proof, lines, options, derives=bool(repair.proofs))
+    with suppress(Stopped, SpecError), enter("weakening") as tick:
+        for weaker in propose_weaker_assumptions(assumed, repair, proposals, prover.brief, prover.hints, tick):
+            if prover.try_assumptions(weaker, tick):
+                break
     with enter("proving") as tick:
         try:
-            prover.prove(assumed.request.assumptions, tick)
+            verdict = prover.verdict or prover.prove(assumed.request.assumptions, tick)
         except SpecError as error:
             if not clauses:
                 raise
             texts = tuple(map(assumed.verdict_translator().printer.text, clauses))
             return replace(unrepaired, candidates=texts, unreadable=error.diagnostics[0].message)
-    if is_refuted(prover.verdict):
-        return replace(unrepaired, verdict=prover.verdict, seconds=clock.seconds)
-    with suppress(Stopped), enter("weakening") as tick:
-        prover.weaken_assumptions(proposals, tick)
+    if is_refuted(verdict):
+        return replace(unrepaired, verdict=verdict)
     if not (prover.lemmas or prover.assumptions):
-        with enter("proving") as tick:
-            verdict = proof.prove_once(options, tick, hints=prover.hints) if prover.verdict.left_out else prover.verdict
-        return replace(unrepaired, verdict=verdict, candidates=(), seconds=clock.seconds)
+        return replace(unrepaired, verdict=verdict, candidates=())
     return replace(
         unrepaired,
-        verdict=_without_repair(prover.verdict),
-        repaired=prover.verdict,
+        verdict=_without_repair(verdict),
+        repaired=verdict,
         lemmas=prover.lemmas,
         assumptions=prover.assumptions,
-        seconds=clock.seconds,
     )
-
-
-def _proposed_assumptions(proof: ModuleProof) -> Iterator[Alternatives]:
-    """Yield the assumptions that the proof may need, each as alternatives with the strongest last."""
-    yield from propose_assumptions(proof.runs)
-    with proof.errors_in_module():
-        yield from [
-            (proof.verdict_translator().formula_in_tla(formula),) for formula in missing_intersections(proof.spec)
-        ]
-
-
-def _is_proved(verdict: Verdict) -> bool:
-    return verdict.assurance is Assurance.PROVED
 
 
 def _new_clauses(repair: ProofRepair, assumed: ModuleProof) -> list[ir.Expr]:
@@ -200,53 +250,45 @@ def _without_repair(repaired: Verdict) -> Verdict:
 
 
 class _RepairProver:
-    """Proves a module with the lines of new lemmas. The `verdict` is about it with the `assumptions`."""
+    """Proves a module with the lines of new lemmas. The `verdict` is about it with the `assumptions`.
 
-    verdict: Verdict
-    assumptions: tuple[str, ...]
+    Only if it `derives`, it looks for invariants that follow from others.
+    """
 
-    def __init__(self, proof: ModuleProof, lines: Sequence[str], options: ProofOptions) -> None:
-        self._proof, self._options = proof, options
+    def __init__(self, proof: ModuleProof, lines: Sequence[str], options: ProofOptions, *, derives: bool) -> None:
+        self._proof, self._options, self._derives = proof, options, derives
         self._bodies = ["\n".join(f"    {line}" for line in lines)] if lines else []
         self.lemmas = tuple(_define_lemmas(proof, self._bodies, ()))
         self.hints = HintCache(directory() if options.cache else None)
+        self.verdict: Verdict | None = None
+        self.assumptions: tuple[str, ...] = ()
+        unexplained = replace(options.budget, shrink=0.0, explore=0.0, suggest=0.0)
+        timeout = min(options.timeout, _TRIAL_SECONDS)
+        self.brief = replace(options, timeout=timeout, explore=0.0, budget=unexplained, portfolio=False, hasty=True)
+        """The options of a trial."""
 
-    def prove(self, assumptions: Sequence[str], tick: Tick) -> None:
-        """Prove the module with the lemmas and these assumptions, and store the verdict."""
+    def prove(self, assumptions: Sequence[str], tick: Tick) -> Verdict:
+        """Prove the module with the lemmas and these assumptions, and store and return the verdict."""
         self.verdict, self.assumptions = self._prove_assuming(assumptions, self._options, tick), tuple(assumptions)
+        return self.verdict
 
-    def weaken_assumptions(self, proposals: Sequence[Alternatives], tick: Tick) -> None:
-        """Drop each assumption that the proof does not need, and replace the others by the weakest that are enough."""
-        if not _is_proved(self.verdict) or not proposals or self._try_assumptions((), tick):
-            return
-        if any(alternatives[1:] for alternatives in proposals) and self._try_assumptions(
-            [alternatives[0] for alternatives in proposals], tick
-        ):
-            proposals = [alternatives[:1] for alternatives in proposals]
-        for *weaker, strongest in proposals:
-            for replacement in ([], *([formula] for formula in weaker)):
-                fewer = [new for old in self.assumptions for new in (replacement if old == strongest else [old])]
-                if fewer and self._try_assumptions(fewer, tick):
-                    break
-
-    def _try_assumptions(self, assumptions: Sequence[str], tick: Tick) -> bool:
+    def try_assumptions(self, assumptions: Sequence[str], tick: Tick) -> bool:
         """Try a brief proof with these assumptions, adopt them if it succeeds, and return whether it did."""
-        unexplained = replace(self._options.budget, shrink=0.0, explore=0.0, suggest=0.0)
-        timeout = min(self._options.timeout, _TRIAL_SECONDS)
-        brief = replace(self._options, timeout=timeout, explore=0.0, budget=unexplained, portfolio=False, hasty=True)
         try:
-            verdict = self._prove_assuming(assumptions, brief, tick)
+            verdict = self._prove_assuming(assumptions, self.brief, tick)
         except SpecError:
             return False
         if verdict.cut == "interrupted":
             raise KeyboardInterrupt
-        if _is_proved(verdict):
+        if is_proved := verdict.assurance is Assurance.PROVED or bool(verdict.unprovable and is_safety_proved(verdict)):
             self.verdict, self.assumptions = verdict, tuple(assumptions)
-        return _is_proved(verdict)
+        return is_proved
 
     def _prove_assuming(self, assumptions: Sequence[str], options: ProofOptions, tick: Tick) -> Verdict:
+        """Return the verdict. Without a repair, it has the liveness properties that `prove` would have."""
         proof = self._proof.with_formulas(assumptions=assumptions, lemmas=self._bodies)
-        return proof.prove_once(options, tick, has_liveness=False, hints=self.hints)
+        has_liveness = None if proof is self._proof else False
+        return proof.prove_once(options, tick, has_liveness=has_liveness, hints=self.hints, derives=self._derives)
 
 
 def _define_lemmas(proof: ModuleProof, bodies: Sequence[str], taken: Sequence[str]) -> Iterator[NewLemma]:

@@ -88,12 +88,15 @@ def _prove_model(job: Job, request: Request, threads: int | None) -> JobVerdict:
 
     As for a spec, liveness is left to the instance, unless the settings demand a proof of each property.
     """
+    from quorate.check.exhaustive_proofs import prove_by_search
     from quorate.check.module_proofs import ModuleProof
     from quorate.prove.solver.discharge import ProofOptions
 
     proof = ModuleProof(request)
     options = ProofOptions(explore=0.0, total=Budget(job.limits.timeout), jobs=threads or cores())
-    verdict = proof.prove(options, has_liveness=job.limits.assurance == "proved")
+    has_liveness = job.limits.assurance == "proved"
+    searched = prove_by_search(proof, options, has_liveness=has_liveness)
+    verdict = searched or proof.prove(options, has_liveness=has_liveness)
     _require_unchanged(job, proof.sources)
     return JobVerdict(verdict, proof.warnings)
 

@@ -116,6 +116,8 @@ def _prove(path: str, loaded: LoadedSpec, request: ProofRequest, console: Consol
 
 
 def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -> Result:
+    from quorate.check.exhaustive_proofs import prove_by_search
+
     def attempt(current: ModuleProof, options: ProofOptions) -> Verdict:
         limits = ProofLimits(replace(options.total, memory=request.memory))
         line = ProofProgressLine(console, f"{current.spec.name} obligations")
@@ -132,7 +134,7 @@ def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -
 
     def new_verdict() -> Verdict:
         with _profiled_options(request, console) as options:
-            return proof.prove_widest(options, attempt)
+            return prove_by_search(proof, options) or proof.prove_widest(options, attempt)
 
     verdict, is_cached = _cached_or_new_verdict((digests(proof.sources), proof.request), request, new_verdict)
     _print_verdict(verdict, request, console)

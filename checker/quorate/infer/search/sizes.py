@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import replace
 from itertools import combinations, islice, starmap
@@ -32,6 +32,7 @@ from quorate.verdict.values import BagValue, MapValue, RecordValue, SeqValue, Se
 _MAX_INSTANCES = 1_000_000  # instances of subformulas in a further scope; more would slow down each later query
 _LONGEST_QUEUE = 2  # messages of one kind; a clause compares at most two
 _RECORD_SLOTS = 3  # for each kind of records in a set, until a counterexample of the prover has more
+_MAX_ELEMENTS = 16  # of a sort that the assumptions make large
 _TRIES = 16  # sets of sorts that the assumptions may limit to one element
 _NUMBERS = [size + 1 for size in COUNTED_SIZES]  # the last integers of larger scopes
 
@@ -41,7 +42,9 @@ class ScopeSizes:
 
     def __init__(self, plan: ProofPlan) -> None:
         self.plan = plan
-        self.single, self.least_number = _singleton_sorts(plan), _least_number(plan)
+        single = _singleton_sorts(plan)
+        self.single, self.least_sizes = single or {}, _least_sizes(plan) if single is None else {}
+        self.least_number = _least_number(plan)
 
     def first_scopes(self) -> list[FiniteScope]:
         return [self._scope(2, 3), self._scope(3, 2)]
@@ -84,7 +87,8 @@ class ScopeSizes:
         if not spec.sorts and nodes < ordered.keys():  # ordered nodes then take the place of the sorts
             ordered |= dict.fromkeys(nodes, sorts)
         integers = range(_LONGEST_QUEUE + 1) if _counts_only_in_queues(spec) else found.integers
-        found = replace(found, sizes={**found.sizes, **ordered, **self.single}, integers=integers)
+        large = {sort: max(size, sorts) for sort, size in self.least_sizes.items()}
+        found = replace(found, sizes={**found.sizes, **ordered, **self.single, **large}, integers=integers)
         return _with_record_slots(_with_integers_up_to(self.plan, found, self.least_number), spec, _RECORD_SLOTS)
 
 
@@ -132,13 +136,34 @@ def _counts_only_in_queues(spec: ir.Spec) -> bool:
     return any(v.kind == "channels" for v in spec.variables) and not has_numbers and not stores_integers(spec)
 
 
-def _singleton_sorts(plan: ProofPlan) -> dict[Sort, int]:
-    """The sorts that must have one element. With two, the assumptions would make each goal true."""
-    two, sorts = uniform_scope(plan, 2), [ty.Sort(each.name) for each in plan.spec.sorts]
-    if any(p.kind == "assume" for p in plan.spec.properties):
-        for chosen in islice((each for n in range(len(sorts) + 1) for each in combinations(sorts, n)), _TRIES):
-            sizes: dict[Sort, int] = dict.fromkeys(chosen, 1)
-            with closing(FiniteCheck(replace(two, sizes={**two.sizes, **sizes}), 1.0)) as check:
-                if not are_facts_contradictory(check, plan.axioms):
-                    return sizes
-    return {}
+def _singleton_sorts(plan: ProofPlan) -> dict[Sort, int] | None:
+    """The sorts that must have one element. With two, the assumptions would make each goal true.
+
+    None if they do so with one, too.
+    """
+    if not any(p.kind == "assume" for p in plan.spec.properties):
+        return {}
+    sorts = [ty.Sort(each.name) for each in plan.spec.sorts]
+    for chosen in islice((each for n in range(len(sorts) + 1) for each in combinations(sorts, n)), _TRIES):
+        sizes: dict[Sort, int] = dict.fromkeys(chosen, 1)
+        if _may_have_sizes(plan, sizes):
+            return sizes
+    return None
+
+
+def _least_sizes(plan: ProofPlan) -> dict[Sort, int]:
+    """The sorts that must have more than two elements, with their least sizes up to those of the first instance."""
+    declared = dict(plan.spec.instances[0].sizes) if plan.spec.instances else {}
+    sizes: dict[Sort, int] = {ty.Sort(x.name): declared[x.name] for x in plan.spec.sorts if x.name in declared}
+    if max(sizes.values(), default=0) > _MAX_ELEMENTS or not _may_have_sizes(plan, sizes):
+        return {}
+    for sort, size in sizes.items():
+        sizes[sort] = next((less for less in range(2, size) if _may_have_sizes(plan, {**sizes, sort: less})), size)
+    return {sort: size for sort, size in sizes.items() if size > 2}
+
+
+def _may_have_sizes(plan: ProofPlan, sizes: Mapping[Sort, int]) -> bool:
+    """Whether the assumptions allow these sizes, with two elements of each other sort."""
+    two = uniform_scope(plan, 2)
+    with closing(FiniteCheck(replace(two, sizes={**two.sizes, **sizes}), 1.0)) as check:
+        return not are_facts_contradictory(check, plan.axioms)

@@ -3,32 +3,107 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from itertools import chain, islice, permutations, product
-from typing import TypeAlias
 
+from quorate.source import SpecError
+from quorate.support.frozen import frozen
+from quorate.tla.loading import ADDED_ASSUMPTION, LoadedModule
+from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.expressions import Expr, Level, Op, walk_reachable
 from quorate.tla.translate.typed.terms import Constant
 from quorate.tla.values import Function, ModelValue, Value
 from quorate.tla.verdict_mapping import VerdictMapper
 
 _MAX_RENAMINGS = 5040  # all of those of seven model values
 
-Alternatives: TypeAlias = tuple[str, ...]
-"""Formulas about the same constants, the weakest first. The last one is assumed until a proof is found."""
+
+@frozen
+class Proposal:
+    """A formula that is true of the configuration. It is assumed until a proof is found.
+
+    A `weaker` one may then replace it. That is a comparison of names and numbers which a spec writes in the same way.
+    """
+
+    formula: str
+    weaker: str = ""
 
 
-def propose_assumptions(runs: VerdictMapper) -> Iterator[Alternatives]:
+def propose_signs(runs: VerdictMapper) -> Iterator[Proposal]:
     """Yield that each switch is as configured, and that each number has the sign of its configured value."""
-    root = runs.translation.model.root
-    for name, value in (
-        (constant.word, constant.value) for constant in runs.written.constants.values() if root.find(constant.word)
-    ):
+    numbers = _configured_numbers(runs)
+    for name, value in _configured_values(runs).items():
         if isinstance(value, bool):
-            yield (f"{name} = {str(value).upper()}",)
-        elif isinstance(value, int) and root.find("\\geq"):
-            if value > 0:
-                yield f"{name} >= 0", f"{name} >= 1"
-            else:
-                yield (f"{name} >= 0" if value == 0 else f"{name} < 0",)
+            yield Proposal(f"{name} = {str(value).upper()}")
+        elif name in numbers and numbers[name] > 0:
+            yield Proposal(f"{name} >= 1", f"{name} >= 0")
+        elif name in numbers:
+            yield Proposal(f"{name} >= 0" if value == 0 else f"{name} < 0")
+
+
+def propose_conjuncts(runs: VerdictMapper, module: LoadedModule) -> Iterator[Proposal]:
+    """Yield the conjuncts of the invariants that mention constants and no variable, since no lemma can prove them.
+
+    A text can mean something else in the root module than in its own, so it is evaluated there.
+    """
+    model = runs.translation.model
+    words = (word for word in model.config.invariants if word.text not in runs.translation.left_out)
+    parts = (part for word in words for part in _conjuncts(model.formula_named(word)))
+    spans = [part.expr.span for part in parts if part.is_constant and part.settings and part.expr.span]
+    for text in dict.fromkeys(map(model.modules.one_line_text, spans)):
+        with suppress(SpecError):
+            trial = LoadedModule(module.request)
+            word = trial.define_expression(ADDED_ASSUMPTION, text)
+            if trial.model.formula_named(word).is_constant and trial.reference.value(word.text, {}) is True:
+                yield Proposal(text)
+
+
+def _conjuncts(formula: Closure) -> Iterator[Closure]:
+    """Yield the conjuncts. One with parameters remains a call."""
+    if (whole := formula.unfold()).expr.facts.free:
+        yield formula
+    elif whole.op is Op.AND:
+        yield from chain.from_iterable(map(_conjuncts, whole.parts))
+    else:
+        yield whole
+
+
+def propose_orders(runs: VerdictMapper, settings: Mapping[str, str]) -> Iterator[Proposal]:
+    """Yield the orders between configured numbers that are false with the `settings` of a run."""
+    numbers = {name: value for name, value in _configured_numbers(runs).items() if name in settings}
+    for low, high in permutations(numbers, 2):
+        excess = int(settings[low]) - int(settings[high])
+        if numbers[low] < numbers[high] and excess >= 0:
+            yield Proposal(f"{low} < {high}", f"{low} <= {high}")
+        elif numbers[low] == numbers[high] and excess > 0:
+            yield Proposal(f"{low} <= {high}")
+
+
+def propose_fixed_factors(runs: VerdictMapper) -> Iterator[Proposal]:
+    """Yield that each number has its configured value if it makes arithmetic nonlinear, as a divisor does."""
+    parts = walk_reachable([formula.expr for formula in runs.translation.translated_formulas()])
+    operations = (part for part in parts if isinstance(part, Expr) and part.op is Op.ARITHMETIC)
+    factors = (factor.facts for operation in operations for factor in _nonlinear_operands(operation))
+    names = {setting.name for facts in factors if facts.level is Level.CONSTANT for setting in facts.settings}
+    return (Proposal(f"{name} = {value}") for name, value in _configured_numbers(runs).items() if name in names)
+
+
+def _nonlinear_operands(operation: Expr) -> tuple[Expr, ...]:
+    varies = all(x.facts.level or x.facts.settings or x.facts.free for x in operation.args)
+    return {"/": operation.args[1:], "%": operation.args[1:], "^": operation.args, "*": operation.args * varies}.get(
+        operation.data, ()
+    )
+
+
+def _configured_values(runs: VerdictMapper) -> dict[str, Value]:
+    """Return the constants that an assumption can name."""
+    root = runs.translation.model.root
+    return {constant.word: constant.value for constant in runs.written.constants.values() if root.find(constant.word)}
+
+
+def _configured_numbers(runs: VerdictMapper) -> dict[str, int]:
+    can_compare = runs.translation.model.root.find("\\geq")
+    return {name: value for name, value in _configured_values(runs).items() if can_compare and type(value) is int}
 
 
 def unconfigured_constants(values: Mapping[Constant, Value], sorts: Mapping[Constant, Value]) -> list[Constant]:

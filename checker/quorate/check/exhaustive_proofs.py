@@ -1,0 +1,102 @@
+"""The proof of a module without constants by a complete search. Such a module has only one instance."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from math import inf
+
+from quorate.check.checker import Method
+from quorate.check.module_proofs import ModuleProof, Tick, no_tick
+from quorate.check.modules import ModuleInstance
+from quorate.prove.prove import prove
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.search.problem import Options
+from quorate.source import SpecError
+from quorate.support.plurals import count
+from quorate.tla.loading import read_configuration
+from quorate.tla.proofs.fixed_constants import has_search_sections
+from quorate.tla.values import ModelValue
+from quorate.verdict import Assurance, Outcome, ProofGraph, ProofScope, Status, Verdict
+from quorate.verdict.agenda import WHOLE_PROOF, Item, Topic
+
+_MAX_STATES, _MAX_DEPTH, _MAX_SECONDS = 1_000_000, 2_000, 60.0
+"""The limits of the search, so that the prover soon gets an infinite module. The time includes a first compilation."""
+
+
+def prove_by_search(
+    proof: ModuleProof, options: ProofOptions, tick: Tick = no_tick, *, has_liveness: bool = True
+) -> Verdict | None:
+    """Return the proof of safety if one search covers all behaviours of the module. Otherwise, the prover must decide.
+
+    Unless it `has_liveness`, such properties are left out, and are not just undecided.
+    """
+    request = replace(proof.request, for_proof=False, is_kept=False, unbounded=False, expected=())
+    asks_for_solver = request.lemmas or request.is_saved or options.only or options.smt2 or options.recheck
+    if asks_for_solver or proof.module.dropped or not _names_only_model_values(proof):
+        return None
+    if has_search_sections(read_configuration(request)) or _is_evidently_inductive(proof, options, tick):
+        return None
+    budget = options.total.sub_budget(min(_MAX_SECONDS, (options.total.seconds_left or inf) / 2))
+    limits = Options(_MAX_DEPTH, budget, deadlock=False, threads=options.jobs, symmetry=False, states=_MAX_STATES)
+    with suppress(SpecError), budget.suppress_own_stop():
+        instance = ModuleInstance(request)
+        instance.require_unchanged(proof.sources)
+        if instance.has_inputs or instance.module.stale_translations or not instance.can_use_disk():
+            return None  # only the direct evaluator can use a disk, and only without effects that can limit a search
+        searched = instance.check(limits, lambda _: tick(), Method(liveness=False, may_hunt=False))
+        if searched.cut == "interrupted":
+            raise KeyboardInterrupt
+        if _is_complete(searched) and not instance.warnings:
+            verdict = _as_proof(searched, instance)
+            return proof.verdict_translator()._add_unproved_liveness(verdict, is_open=has_liveness)
+    return None
+
+
+def _is_evidently_inductive(proof: ModuleProof, options: ProofOptions, tick: Tick) -> bool:
+    """Whether short queries prove all obligations. The prover is then quicker than a search, and needs no compiler."""
+    with suppress(SpecError), proof.errors_in_module():
+        brief = replace(options, only=("*",), uses_scopes=False, portfolio=False, failures=None)
+        if (verdict := prove(proof.spec, brief, lambda _: tick())).cut == "interrupted":
+            raise KeyboardInterrupt
+        return verdict.assurance is Assurance.SELECTED
+    return False
+
+
+def _names_only_model_values(proof: ModuleProof) -> bool:
+    """Whether each setting is like `Nil = Nil`, for a declared constant."""
+    model = proof.module.model
+    return not model.replaced_definitions and all(x.value == ModelValue(x.name.text) for x in model.config.settings)
+
+
+def _is_complete(searched: Verdict) -> bool:
+    """Whether the search has visited all states, of which there are some, and each property holds in them."""
+    is_exhaustive = searched.assurance is searched.error_free is Assurance.EXHAUSTIVE and not searched.census.frontier
+    is_limited = searched.cut or searched.depth_bound is not None or searched.depth_limit
+    holds = searched.outcome is Outcome.PASSED and {x.status for x in searched.properties} == {Status.HOLDS}
+    return is_exhaustive and holds and not is_limited and searched.census.states > 0
+
+
+def _as_proof(searched: Verdict, instance: ModuleInstance) -> Verdict:
+    module, states = instance.module, count(searched.census.states, "state")
+    config = module.model.config
+    names = ", ".join(setting.name.text for setting in config.settings)
+    scope = ProofScope(
+        (f"the only one: no constant has a size or a number, and a search has visited all its {states}",),
+        (),
+        (),
+        (*[f"{names}: different from all other values"] * bool(names), "CHOOSE and CASE decide as in TLC"),
+        (*["deadlocks"] * config.check_deadlock, *sorted(module.checked_names.intersection(instance.request.without))),
+    )
+    return Verdict(
+        searched.spec,
+        "every size",
+        "prover",
+        Assurance.PROVED,
+        searched.properties,
+        seconds=searched.seconds,
+        graph=ProofGraph(),
+        notes=searched.notes,
+        agenda=(*(Item(Topic.PROPERTY, x.name, x.place) for x in searched.properties), WHOLE_PROOF),
+        scope=scope,
+    )
