@@ -1,0 +1,145 @@
+"""The constants of a module in its proof: none, many that differ, and those of which `infer` must assume more."""
+
+from pathlib import Path
+
+import pytest
+import quorate as api
+from quorate.check import exhaustive_proofs
+from quorate.check.exhaustive_proofs import prove_by_search
+from quorate.check.module_proofs import ModuleProof
+from quorate.cli import run
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.tla.proofs.assumptions import propose_conjuncts, propose_fixed_factors
+from quorate.tla.request import Request
+
+from tests.edits import replaced
+from tests.tla.importing import written
+
+pytestmark = [pytest.mark.slow, pytest.mark.compiler]
+
+OPTIONS = ProofOptions(explore=0.0, cache=False, jobs=1)
+DIAL = r"""VARIABLE x
+Init == x = 1
+Next == x' = (x * 3) % 26
+Low == x < 9
+Inv == x # 5
+-- INVARIANT Inv"""
+GATES = r"""CONSTANTS Gate, g1, g2, g3, g4, g5
+VARIABLES step, at
+Init == step = 0 /\ at \in Gate
+Next == \/ step = 0 /\ at \notin {g1, g2, g3} /\ at # g4 /\ step' = 1 /\ at' = at
+        \/ step = 1 /\ step' = 2 /\ at' = at
+Inv == step = 2 => at = g5 \/ at # g1
+-- CONSTANTS Gate = {g1, g2, g3, g4, g5} g1 = g1 g2 = g2 g3 = g3 g4 = g4 g5 = g5 INVARIANT Inv"""
+TANK = r"""CONSTANTS Top, Mark, Other
+VARIABLE level
+Init == level = Mark
+Next == level' = IF level < Top THEN level + 1 ELSE Mark
+Inv == level <= Top
+-- CONSTANTS Top = 5 Mark = 2 Other = 3 INVARIANT Inv"""
+
+
+def searched(directory, text, **request):
+    return prove_by_search(ModuleProof(Request(written(directory, text), **request)), OPTIONS)
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("command", ["infer Main.tla", "prove Main.tla", "ci"])
+def test_a_search_proves_a_module_without_constants_but_not_its_mutant(command, tmp_path, monkeypatch, capfd):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.delenv("GITHUB_ACTIONS", raising=False)
+    Path(".git").mkdir()
+    Path("quorate.toml").write_text('[[module]]\npath = "Main.tla"\nassurance = "proved"\n')
+    written(tmp_path, DIAL)
+    assert run([*command.split(), "--jobs=1"]) == 0 and "proved for every size" in capfd.readouterr().out
+    written(tmp_path, replaced(DIAL, ("# 5", "# 9")))
+    assert run([*command.split(), "--jobs=1"]) != 0
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "edits",
+    [
+        [("INVARIANT", "CONSTRAINT Low INVARIANT")],
+        [("INVARIANT", "ACTION_CONSTRAINT Low INVARIANT")],
+        [("INVARIANT", "VIEW Low INVARIANT")],
+        [("INVARIANT", "CONSTANT Three = 3 INVARIANT"), ("x * 3", "x * Three"), ("Init ==", "Three == 5\nInit ==")],
+        [("INVARIANT", "CONSTANT N = 26 INVARIANT"), ("% 26", "% N"), ("Init ==", "CONSTANT N\nInit ==")],
+        [("INVARIANT", "CONSTANT Nat <- One INVARIANT"), ("Init == x = 1", "One == {1}\nInit == x \\in Nat")],
+        [("(x * 3) % 26", "x + 3")],
+    ],
+    ids=["constraint", "action constraint", "view", "definition", "number", "Nat", "infinite"],
+)
+def test_a_search_of_a_part_of_the_behaviours_is_not_a_proof(edits, tmp_path):
+    assert searched(tmp_path, replaced(DIAL, *edits)) is None
+
+
+@pytest.mark.every_commit
+def test_a_search_that_reaches_its_limit_is_not_a_proof(tmp_path, monkeypatch):
+    monkeypatch.setattr(exhaustive_proofs, "_MAX_STATES", 10)
+    assert searched(tmp_path, replaced(DIAL, ("(x * 3) % 26", "(x + 3) % 3000"))) is None
+
+
+def test_a_search_names_what_it_does_not_prove(tmp_path):
+    text = replaced(DIAL, ("Inv ==", "Ends == <>(x = 7)\nInv =="), ("INVARIANT", "PROPERTY Ends INVARIANTS Low"))
+    verdict = searched(tmp_path, text, without=["Low"])
+    assert verdict.unprovable == ("Ends",) and verdict.outcome is api.Outcome.UNKNOWN
+    assert verdict.scope.uncovered == ("Low",) and "all its 3 states" in verdict.scope.sizes[0]
+    assert searched(tmp_path, DIAL, lemmas=["x > 0"]) is None
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("text", "assumed", "mistake"),
+    [
+        (GATES, [], ("{g1, g2, g3} /", "{g2, g3} /")),
+        (TANK, ["Mark <= Top"], ("level < Top", "level <= Top")),
+        (replaced(TANK, ("<= Top", r"<= Top /\ Mark \in 0..Top")), [r"Mark \in 0..Top"], ("Mark = 2", "Mark = -1")),
+    ],
+    ids=["distinct", "order", "conjunct"],
+)
+def test_infer_follows_the_configuration_and_does_not_prove_a_mutant(text, assumed, mistake, tmp_path):
+    found = api.load(written(tmp_path, text)).infer()
+    assert found.proved and [*found.assumptions] == assumed
+    assert all(each in found.repaired.size_limit for each in assumed)
+    assert not api.load(written(tmp_path, replaced(text, mistake))).infer().proved
+
+
+def test_only_true_conjuncts_that_the_root_can_read_are_proposed(tmp_path):
+    text = r"""CONSTANTS A, B
+VARIABLE x
+Part == INSTANCE Other WITH C <- A
+Above(n) == n > 1
+Init == x = A + B
+Next == x' = x
+Inv == x > 0 /\ A < B /\ A = B /\ Above(B) /\ Part!Sane /\ LET d == B - A IN d > 0
+-- CONSTANTS A = 1 B = 2 INVARIANT Inv
+++ Other
+EXTENDS Naturals
+CONSTANT C
+Sane == C > 0"""
+    proof = ModuleProof(Request(written(tmp_path, text)))
+    assert [each.formula for each in propose_conjuncts(proof.runs, proof.module)] == ["A < B", "Above(B)"]
+
+
+@pytest.mark.parametrize(
+    ("step", "fixed"), [("level % Top", ["Top = 5"]), ("level * Other", ["Other = 3"]), ("2 * Top + (Mark % 2)", [])]
+)
+def test_only_numbers_of_nonlinear_terms_are_fixed(step, fixed, tmp_path):
+    proof = ModuleProof(Request(written(tmp_path, replaced(TANK, ("level + 1", step)))))
+    assert [each.formula for each in propose_fixed_factors(proof.runs)] == fixed
+
+
+@pytest.mark.parametrize(
+    ("assumptions", "section", "is_one_instance"),
+    [
+        (["Top = 5", "Mark = 2", "Other = 3"], "", True),
+        (["Top = 5", "Mark = 2", "Other = 3"], " CONSTRAINT Inv", False),
+        (["Top = 5", "Mark = 2", "Other = Other"], "", False),
+    ],
+)
+def test_a_proof_for_fixed_constants_says_that_it_is_only_a_check(assumptions, section, is_one_instance, tmp_path):
+    text = replaced(TANK, ("level + 1", "level + Other - Other + 1")) + section
+    verdict = ModuleProof(Request(written(tmp_path, text), assumptions=assumptions)).prove(OPTIONS)
+    assert verdict.outcome is api.Outcome.PASSED
+    assert verdict.size_limit.endswith("no more than `quorate check`") == is_one_instance
