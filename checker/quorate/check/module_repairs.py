@@ -164,7 +164,7 @@ def _find_repair(
         with enter("proving") as tick:
             return replace(unrepaired, verdict=proof.adopt_verdict(repair.verdict, options, tick))
     lines = assumed.verdict_translator().printer.conjunction(clauses)
-    prover = _RepairProver(proof, lines, options, derives=bool(repair.proofs))
+    prover = _RepairProver(proof, lines, replace(options, hasty=repair.proved), derives=bool(repair.proofs))
     with suppress(Stopped, SpecError), enter("weakening") as tick:
         for weaker in propose_weaker_assumptions(assumed, repair, proposals, prover.brief, prover.hints, tick):
             if prover.try_assumptions(weaker, tick):
