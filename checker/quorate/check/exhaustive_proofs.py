@@ -9,7 +9,6 @@ from math import inf
 from quorate.check.checker import Method
 from quorate.check.module_proofs import ModuleProof, Tick, no_tick
 from quorate.check.modules import ModuleInstance
-from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.problem import Options
 from quorate.source import SpecError
@@ -35,8 +34,8 @@ def prove_by_search(
     asks_for_solver = request.lemmas or request.is_saved or options.only or options.smt2 or options.recheck
     if asks_for_solver or proof.module.dropped or not _names_only_model_values(proof):
         return None
-    if has_search_sections(read_configuration(request)) or _is_evidently_inductive(proof, options, tick):
-        return None
+    if has_search_sections(read_configuration(request)) or proof.is_evidently_inductive(options, tick):
+        return None  # the prover is quick, and needs no compiler
     budget = options.total.sub_budget(min(_MAX_SECONDS, (options.total.seconds_left or inf) / 2))
     limits = Options(_MAX_DEPTH, budget, deadlock=False, threads=options.jobs, symmetry=False, states=_MAX_STATES)
     with suppress(SpecError), budget.suppress_own_stop():
@@ -51,16 +50,6 @@ def prove_by_search(
             verdict = _as_proof(searched, instance)
             return proof.verdict_translator()._add_unproved_liveness(verdict, is_open=has_liveness)
     return None
-
-
-def _is_evidently_inductive(proof: ModuleProof, options: ProofOptions, tick: Tick) -> bool:
-    """Whether short queries prove all obligations. The prover is then quicker than a search, and needs no compiler."""
-    with suppress(SpecError), proof.errors_in_module():
-        brief = replace(options, only=("*",), uses_scopes=False, portfolio=False, failures=None)
-        if (verdict := prove(proof.spec, brief, lambda _: tick())).cut == "interrupted":
-            raise KeyboardInterrupt
-        return verdict.assurance is Assurance.SELECTED
-    return False
 
 
 def _names_only_model_values(proof: ModuleProof) -> bool:

@@ -220,12 +220,26 @@ class ModuleProof:
         prepared = self.prepare_spec(options, tick, derives=derives)
         return self.run_prover(prepared, options, prover, has_liveness=has_liveness)
 
-    def adopt_verdict(self, verdict: Verdict, options: ProofOptions, tick: Tick) -> Verdict:
+    def adopt_verdict(
+        self, verdict: Verdict, options: ProofOptions, tick: Tick, *, has_liveness: bool | None
+    ) -> Verdict:
         """Return the prover's verdict about the `spec` as one about the module. A corrected spec is proved again."""
         proved = self.spec
-        return self.run_prover(
-            proved, options, lambda spec, own: verdict if spec is proved else prove(spec, own, lambda _: tick())
-        )
+
+        def prover(spec: ir.Spec, prover_options: ProofOptions) -> Verdict:
+            return verdict if spec is proved else prove(spec, prover_options, lambda _: tick())
+
+        return self.run_prover(proved, options, prover, has_liveness=has_liveness)
+
+    def is_evidently_inductive(self, options: ProofOptions, tick: Tick) -> bool:
+        """Return whether short queries prove all obligations. This only chooses what to try, and is not a proof."""
+        brief = replace(options, only=("*",), uses_scopes=False, portfolio=False, failures=None)
+        with suppress(SpecError), self.errors_in_module():
+            self.drop_range_guesses(options, tick)
+            if (verdict := prove(self.spec, brief, lambda _: tick())).cut == "interrupted":
+                raise KeyboardInterrupt
+            return verdict.assurance is Assurance.SELECTED
+        return False
 
     def prepare_spec(self, options: ProofOptions, tick: Tick = no_tick, *, derives: bool = True) -> ir.Spec:
         """Return the translation, in which a property that follows from others has a `proof` that says so."""

@@ -72,27 +72,31 @@ def repair_module(
 def _find_widest_repair(
     proof: ModuleProof, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair], enter: _EnterStage
 ) -> ProofRepair:
-    """Search for a repair. After a false lemma or a refusal, search again with the configured sets."""
+    """Search for a repair, or else prove with the configured sets. After a false lemma or a refusal, search there."""
     if not proof.has_identifier_sorts:
         return _find_assumptions_and_lemmas(proof, options, search, enter)
     clock = Stopwatch()
-    brief = replace(options, explore=0.0, hasty=True)
     with enter("checking") as tick, suppress(SpecError):
-        if is_safety_proved(proof.with_configured_sets().prove_once(brief, tick)):
+        if proof.with_configured_sets().is_evidently_inductive(options, tick):
             return ProofRepair(proof.prove_as_read(options, tick), proof.sources[0].text, seconds=clock.seconds)
     try:
         wide = _find_assumptions_and_lemmas(proof, options, search, enter)
     except SpecError:
         return _find_assumptions_and_lemmas(proof.with_configured_sets(), options, search, enter)
     is_refused = any(result.code == UNSUPPORTED and result.kind != "liveness" for result in wide.verdict.properties)
-    if is_refuted(wide.verdict) or not (wide.verdict.violations or is_refused) or wide.verdict.cut:
+    if is_refuted(wide.verdict) or wide.verdict.cut or is_safety_proved(wide.repaired or wide.verdict):
         return wide
     with suppress(SpecError, Stopped):
-        narrow = _find_assumptions_and_lemmas(proof.with_configured_sets(), options, search, enter)
+        if wide.verdict.violations or is_refused:
+            narrow = _find_assumptions_and_lemmas(proof.with_configured_sets(), options, search, enter)
+        else:
+            with enter("proving") as tick:
+                verdict = proof.with_configured_sets().prove_once(replace(options, explore=0.0, hasty=True), tick)
+            narrow = ProofRepair(verdict, proof.sources[0].text)
         is_proved = is_safety_proved(narrow.repaired or narrow.verdict)
         if is_proved and (refuted := proof.find_refutation(options)):
             return ProofRepair(refuted, proof.sources[0].text, seconds=clock.seconds)
-        if narrow.verdict.cut or is_proved:
+        if is_proved or (narrow.verdict.cut and not wide.repaired):
             return replace(narrow, seconds=clock.seconds)
     return wide
 
@@ -160,18 +164,19 @@ def _find_repair(
         clauses = _new_clauses(repair, assumed)
     if repair.false_lemmas or not (repair.repaired or repair.proved):
         return unrepaired
-    if not (repair.repaired or proposals):
-        with enter("proving") as tick:
-            return replace(unrepaired, verdict=proof.adopt_verdict(repair.verdict, options, tick))
     lines = assumed.verdict_translator().printer.conjunction(clauses)
     prover = _RepairProver(proof, lines, replace(options, hasty=repair.proved), derives=bool(repair.proofs))
+    verdict, assumptions = None, assumed.request.assumptions
     with suppress(Stopped, SpecError), enter("weakening") as tick:
         for weaker in propose_weaker_assumptions(assumed, repair, proposals, prover.brief, prover.hints, tick):
-            if prover.try_assumptions(weaker, tick):
+            if verdict := prover.try_assumptions(weaker, tick):
+                assumptions = weaker
                 break
     with enter("proving") as tick:
+        if not (verdict or repair.repaired):
+            verdict = assumed.adopt_verdict(repair.verdict, options, tick, has_liveness=False if proposals else None)
         try:
-            verdict = prover.verdict or prover.prove(assumed.request.assumptions, tick)
+            verdict = verdict or prover.prove(assumptions, prover.options, tick)
         except SpecError as error:
             if not clauses:
                 raise
@@ -179,14 +184,14 @@ def _find_repair(
             return replace(unrepaired, candidates=texts, unreadable=error.diagnostics[0].message)
     if is_refuted(verdict):
         return replace(unrepaired, verdict=verdict)
-    if not (prover.lemmas or prover.assumptions):
+    if not (prover.lemmas or assumptions):
         return replace(unrepaired, verdict=verdict, candidates=())
     return replace(
         unrepaired,
         verdict=_without_repair(verdict),
         repaired=verdict,
         lemmas=prover.lemmas,
-        assumptions=prover.assumptions,
+        assumptions=(*assumptions,),
     )
 
 
@@ -249,45 +254,30 @@ def _without_repair(repaired: Verdict) -> Verdict:
 
 
 class _RepairProver:
-    """Proves a module with the lines of new lemmas. The `verdict` is about it with the `assumptions`.
-
-    Only if it `derives`, it looks for invariants that follow from others.
-    """
+    """Proves a module with the lines of new lemmas. Only if it `derives`, an invariant can follow from others."""
 
     def __init__(self, proof: ModuleProof, lines: Sequence[str], options: ProofOptions, *, derives: bool) -> None:
-        self._proof, self._options, self._derives = proof, options, derives
+        self._proof, self.options, self._derives = proof, options, derives
         self._bodies = ["\n".join(f"    {line}" for line in lines)] if lines else []
         self.lemmas = tuple(_define_lemmas(proof, self._bodies, ()))
         self.hints = HintCache(directory() if options.cache else None)
-        self.verdict: Verdict | None = None
-        self.assumptions: tuple[str, ...] = ()
         unexplained = replace(options.budget, shrink=0.0, explore=0.0, suggest=0.0)
-        timeout = min(options.timeout, _TRIAL_SECONDS)
-        self.brief = replace(options, timeout=timeout, explore=0.0, budget=unexplained, portfolio=False, hasty=True)
-        """The options of a trial."""
+        self.brief = replace(options, timeout=min(options.timeout, _TRIAL_SECONDS), explore=0.0, budget=unexplained)
 
-    def prove(self, assumptions: Sequence[str], tick: Tick) -> Verdict:
-        """Prove the module with the lemmas and these assumptions, and store and return the verdict."""
-        self.verdict, self.assumptions = self._prove_assuming(assumptions, self._options, tick), tuple(assumptions)
-        return self.verdict
-
-    def try_assumptions(self, assumptions: Sequence[str], tick: Tick) -> bool:
-        """Try a brief proof with these assumptions, adopt them if it succeeds, and return whether it did."""
-        try:
-            verdict = self._prove_assuming(assumptions, self.brief, tick)
-        except SpecError:
-            return False
-        if verdict.cut == "interrupted":
-            raise KeyboardInterrupt
-        if is_proved := verdict.assurance is Assurance.PROVED or bool(verdict.unprovable and is_safety_proved(verdict)):
-            self.verdict, self.assumptions = verdict, tuple(assumptions)
-        return is_proved
-
-    def _prove_assuming(self, assumptions: Sequence[str], options: ProofOptions, tick: Tick) -> Verdict:
-        """Return the verdict. Without a repair, it has the liveness properties that `prove` would have."""
+    def prove(self, assumptions: Sequence[str], options: ProofOptions, tick: Tick) -> Verdict:
+        """Return the verdict with the lemmas and these assumptions. Without any, it has the liveness properties."""
         proof = self._proof.with_formulas(assumptions=assumptions, lemmas=self._bodies)
         has_liveness = None if proof is self._proof else False
         return proof.prove_once(options, tick, has_liveness=has_liveness, hints=self.hints, derives=self._derives)
+
+    def try_assumptions(self, assumptions: Sequence[str], tick: Tick) -> Verdict | None:
+        """Return the verdict of a `brief` proof with these assumptions, if it succeeds."""
+        with suppress(SpecError):
+            if (verdict := self.prove(assumptions, self.brief, tick)).cut == "interrupted":
+                raise KeyboardInterrupt
+            if verdict.assurance is Assurance.PROVED or (verdict.unprovable and is_safety_proved(verdict)):
+                return verdict
+        return None
 
 
 def _define_lemmas(proof: ModuleProof, bodies: Sequence[str], taken: Sequence[str]) -> Iterator[NewLemma]:

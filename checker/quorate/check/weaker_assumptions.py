@@ -32,10 +32,11 @@ def propose_weaker_assumptions(
     weaker = [proposal.weaker for proposal in proposals if proposal.weaker]
     names = {constant.word: name for name, constant in assumed.runs.written.constants.items()}
     added = ["assume " + re.sub(r"\w+", lambda word: names.get(word[0], word[0]), formula) for formula in weaker]
-    formulas = dict(enumerate(weaker, repair.text.count("\n") + 2)) | dict(_added_assumptions(assumed))
+    spare = dict(enumerate(weaker, repair.text.count("\n") + 2))
+    formulas = spare | dict(_added_assumptions(assumed))
     with assumed.errors_in_module():
         spec = reload(assumed.spec, "declared", "\n".join([repair.text, *added, ""]))
-        trials = AssumptionTrials(spec, options, hints, tick)
+        trials = AssumptionTrials(spec, spare, options, hints, tick)
     tried = [[proposal.formula for proposal in proposals]]
     for keeps_ranges in (False, True):
         needed = {formulas[line] for line in trials.find_needed([*formulas], keeps_ranges=keeps_ranges)}

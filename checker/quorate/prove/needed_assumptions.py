@@ -20,16 +20,21 @@ _Cores = dict[Obligation, frozenset[str]]
 
 
 class AssumptionTrials:
-    """Finds the unsat cores of the proof of a spec. It calls `tick` several times a second, and raises like `prove`."""
+    """Finds the unsat cores of the proof of a spec. It calls `tick` several times a second, and raises like `prove`.
 
-    def __init__(self, spec: ir.Spec, options: ProofOptions, hints: HintCache, tick: Callable[[], None]) -> None:
+    The `hints` are from a proof without the assumptions in the `spare` lines, which only the trials get.
+    """
+
+    def __init__(
+        self, spec: ir.Spec, spare: Collection[int], options: ProofOptions, hints: HintCache, tick: Callable[[], None]
+    ) -> None:
         self._plan = plan = build_full_plan(spec)
         self._options, self._hints, self._tick = replace(options, uses_scopes=False), hints, tick
         assumptions = (p for p in plan.spec.properties if p.kind == "assume")
         lines = [(clause_name(p, i), clause.span.line) for p in assumptions for i, clause in enumerate(p.clauses)]
         facts = (fact for fact in plan.axioms if fact.name in dict(lines))  # several can have one name
         self._facts = [(line, fact) for (_, line), fact in zip(lines, facts, strict=False)]
-        self._cores = self._find_cores([o for o in plan.obligations if o.kind != "refused"], (), options)
+        self._cores = self._find_cores([o for o in plan.obligations if o.kind != "refused"], spare, options)
 
     def find_needed(self, lines: Sequence[int], *, keeps_ranges: bool) -> list[int]:
         """Return the lines with assumptions that remain after an attempt to drop all, and then each from the last one.
