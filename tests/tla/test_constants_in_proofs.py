@@ -1,5 +1,6 @@
 """The constants of a module in its proof: none, many that differ, and those of which `infer` must assume more."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -105,6 +106,11 @@ def test_infer_follows_the_configuration_and_does_not_prove_a_mutant(text, assum
     assert not api.load(written(tmp_path, replaced(text, mistake))).infer().proved
 
 
+def test_a_note_names_the_run_that_an_order_excludes(tmp_path):
+    found = api.load(written(tmp_path, TANK)).infer()
+    assert any(re.fullmatch(r"without the assumptions, a run with .* violates Inv", x) for x in found.repaired.notes)
+
+
 def test_only_true_conjuncts_that_the_root_can_read_are_proposed(tmp_path):
     text = r"""CONSTANTS A, B
 VARIABLE x
@@ -142,4 +148,4 @@ def test_a_proof_for_fixed_constants_says_that_it_is_only_a_check(assumptions, s
     text = replaced(TANK, ("level + 1", "level + Other - Other + 1")) + section
     verdict = ModuleProof(Request(written(tmp_path, text), assumptions=assumptions)).prove(OPTIONS)
     assert verdict.outcome is api.Outcome.PASSED
-    assert verdict.size_limit.endswith("no more than `quorate check`") == is_one_instance
+    assert any("no more than a complete `quorate check`" in note for note in verdict.notes) == is_one_instance

@@ -169,7 +169,7 @@ OneLeader == \A m, n \in leaders : m = n
 
 
 def test_an_obligation_that_does_not_follow_needs_a_lemma_and_no_more_work(quorate):
-    text = r"""CONSTANT Nil
+    text = r"""CONSTANTS Nil, Spare
 VARIABLES entry, copy, gone
 Init == entry = Nil /\ copy = Nil /\ gone = FALSE
 Make == entry = Nil /\ entry' = [sealed |-> FALSE] /\ UNCHANGED <<copy, gone>>
@@ -179,7 +179,7 @@ Next == Make \/ Seal \/ Purge
 Inv == /\ gone => copy = "kept"
        /\ entry = Nil \/ DOMAIN entry = {"sealed"}
        /\ copy = "kept" \/ entry = Nil \/ entry = [sealed |-> FALSE]
--- INVARIANT Inv CONSTANT Nil = Nil"""
+-- INVARIANT Inv CONSTANTS Nil = Nil Spare = {s}"""
     said = quorate("prove", text)[1]
     assert "means: it does not follow from its premises" in said and "--solver-limit" not in said
 

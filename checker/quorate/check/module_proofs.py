@@ -39,6 +39,8 @@ _Prover = Callable[[ir.Spec, ProofOptions], Verdict]
 _Attempt = Callable[["ModuleProof", ProofOptions], Verdict]
 Tick = Callable[[], None]
 
+_ONE_INSTANCE = "all constants are fixed, so this proof shows no more than a complete `quorate check`"
+
 
 def no_tick() -> None:
     pass
@@ -271,8 +273,9 @@ class ModuleProof:
         with self.errors_in_module():
             verdict = replace(verdict, notes=(*self._notes, *verdict.notes))
             verdict = self.verdict_translator().convert_verdict(verdict, has_liveness=has_liveness)
-            if verdict.size_limit and is_only_configured_instance(self.spec, self.runs, self.module):
-                verdict = replace(verdict, size_limit=f"{verdict.size_limit}, so this is no more than `quorate check`")
+            is_fixed = verdict.size_limit and is_only_configured_instance(self.spec, self.runs, self.module)
+            if is_fixed and any(result.status is Status.HOLDS for result in verdict.properties):
+                verdict = replace(verdict, notes=(*verdict.notes, _ONE_INSTANCE))
             return drop_false_suggestions(verdict, self.request)
 
     def drop_range_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> ProofPreview:
