@@ -81,6 +81,14 @@ def test_a_search_that_reaches_its_limit_is_not_a_proof(tmp_path, monkeypatch):
     assert searched(tmp_path, replaced(DIAL, ("(x * 3) % 26", "(x + 3) % 3000"))) is None
 
 
+@pytest.mark.every_commit
+@pytest.mark.parametrize("formula", ["[](x # 7) /\\ <>(x = 7)", "[][x' > x]_x", "x = 3", "[]<>(x = 7)"])
+def test_a_search_does_not_pass_with_a_false_property(formula, tmp_path):
+    text = replaced(DIAL, ("Inv ==", f"Claim == {formula}\nInv =="), ("INVARIANT", "PROPERTY Claim INVARIANT"))
+    verdict = searched(tmp_path, text)
+    assert verdict is None or verdict.outcome is api.Outcome.UNKNOWN
+
+
 def test_a_search_names_what_it_does_not_prove(tmp_path):
     text = replaced(DIAL, ("Inv ==", "Ends == <>(x = 7)\nInv =="), ("INVARIANT", "PROPERTY Ends INVARIANTS Low"))
     verdict = searched(tmp_path, text, without=["Low"])

@@ -46,7 +46,8 @@ def prove_by_search(
         searched = instance.check(limits, lambda _: tick(), Method(liveness=False, may_hunt=False))
         if searched.cut == "interrupted":
             raise KeyboardInterrupt
-        if _is_complete(searched) and not instance.warnings:
+        skipped = {x.name for x in instance.undecided_results(limits) if x.kind == "liveness"}
+        if _is_complete(searched) and skipped <= proof.runs.translation.unproved.keys() and not instance.warnings:
             verdict = _as_proof(searched, instance)
             return proof.verdict_translator()._add_unproved_liveness(verdict, is_open=has_liveness)
     return None

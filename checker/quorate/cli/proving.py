@@ -134,7 +134,8 @@ def _prove_module(proof: ModuleProof, request: ProofRequest, console: Console) -
 
     def new_verdict() -> Verdict:
         with _profiled_options(request, console) as options:
-            return prove_by_search(proof, options) or proof.prove_widest(options, attempt)
+            limited = replace(options, total=replace(options.total, memory=request.memory))
+            return prove_by_search(proof, limited) or proof.prove_widest(options, attempt)
 
     verdict, is_cached = _cached_or_new_verdict((digests(proof.sources), proof.request), request, new_verdict)
     _print_verdict(verdict, request, console)
