@@ -113,16 +113,12 @@ class Comparison:
     def _compare_initial_states(self) -> Sequence[Row]:
         """Compare the initial states of both sides, and return those from which to go on.
 
-        Samples are enough only for many states of a plain `Init`, and only if those of both sides agree.
+        If there are many, samples that agree are enough for a proof, and for a plain `Init`.
         """
         samples, interpreter = self._samples, self._interpreter
         try:
-            if not samples.has_all_initial and self._translation.start.is_plain:
-                sampled = interpreter.sample_initial(_INITIAL_SAMPLE_SIZE, random.Random(0))
-                rows = [*map(self._decode_state, sampled)]
-                is_sound = all(self._reference.is_initial(samples.named_state(row)) for row in rows)
-                if is_sound and all(self._is_surely_initial(row, sampled[0]) for row in samples.first_and_last_initial):
-                    return rows
+            if not samples.has_all_initial and (rows := self._compare_initial_samples()):
+                return rows
             expected = samples.all_initial_states(self._translation.model.behaviour().inits[0].expr.span)
             spec_rows = set()
             for state in islice(interpreter.initial(), len(expected) + 1):
@@ -136,11 +132,26 @@ class Comparison:
             raise self._difference("only one of them starts", row)
         return expected
 
-    def _is_surely_initial(self, row: Row, other: State) -> bool:
-        """Whether the spec surely has this initial state. The `other` one gives the values that are not chosen."""
+    def _compare_initial_samples(self) -> Sequence[Row]:
+        """Return some initial states of both sides, or none if samples are not enough to compare them.
+
+        A proof is valid if the spec has further initial states, so only those of the module are tested for it.
+        """
+        samples, is_for_proof = self._samples, self._spec.source.is_for_proof
+        if not (is_for_proof or self._translation.start.is_plain):
+            return []
+        if not all(map(self._is_surely_initial, samples.some_initial)):
+            return []
+        if is_for_proof:
+            return samples.some_initial
+        rows = [*map(self._decode_state, self._interpreter.sample_initial(_INITIAL_SAMPLE_SIZE, random.Random(0)))]
+        return rows if all(self._reference.is_initial(samples.named_state(row)) for row in rows) else []
+
+    def _is_surely_initial(self, row: Row) -> bool:
+        """Whether the spec surely has this initial state."""
         spec = self._interpreter.spec
-        domains = self._interpreter.domains(other)
-        values = [*other]
+        values = [*self._interpreter.initial_values(0)]
+        domains = self._interpreter.domains((*values,))
         with suppress(LookupError, EvaluationError):
             for number, variable in enumerate(spec.variables):
                 if variable.initial is None:

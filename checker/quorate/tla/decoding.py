@@ -29,6 +29,7 @@ from quorate.tla.translate.typed.types import (
     find_member,
 )
 from quorate.tla.values import Function, ModelValue, Value, entries, make_function
+from quorate.tla.write.ranges import without_sentinel
 from quorate.tla.write.spec import WrittenSpec
 from quorate.verdict import MapValue, RecordValue, SeqValue, SetValue, ShownValue
 
@@ -123,9 +124,16 @@ class Decoder:
                 return frozenset(encode(element, item_type, item) for element in value)
             case types.Seq(_, item), (Seq(item_type),), tuple() if len(value) <= domains.max_length(written):
                 return tuple(encode(element, item_type, item) for element in value)
+            case types.Option(item), _, _:
+                is_none = (sentinel := ty.sentinel(type_)) and value == sentinel.atom
+                return None if is_none else encode(value, without_sentinel(ty, type_), item)
             case types.Map(key, item), (Map() as member,), tuple() | Function():
-                keys = self._encoding_table(member.key, key, domains)
-                return tuple(encode(entries(value)[map_key], member.value, item) for map_key in keys)
+                keys, table = self._encoding_table(member.key, key, domains), entries(value)
+                is_partial = not ty.is_total(member)
+                return tuple(
+                    None if is_partial and map_key not in table else encode(table[map_key], member.value, item)
+                    for map_key in keys
+                )
             case types.Record(), (Record() | Tuple() as member,), tuple() | Function():
                 parts: dict[Value, Type] = dict(enumerate(components(member), 1))
                 parts |= (

@@ -28,12 +28,12 @@ from quorate.tla.errors import (
 from quorate.tla.loading import LAST_NUMBER, CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.tla.samples import Row, Samples
-from quorate.tla.translate.translation import TranslationOptions, translate, translate_until_stable
+from quorate.tla.translate.translation import Translation, TranslationOptions, translate, translate_until_stable
 from quorate.tla.values import Function, Value
 from quorate.tla.verdict_mapping import VerdictMapper
 from quorate.tla.write.expressions import Style
 from quorate.tla.write.ranges import Ranges
-from quorate.tla.write.spec import write_spec
+from quorate.tla.write.spec import WrittenSpec, write_spec
 from quorate.verdict import Verdict
 
 _MAX_SLACK, _MAX_OUTLIERS = 4, 16
@@ -45,7 +45,8 @@ _LIMIT_CODES = frozenset({"Q0105", "Q0108", "Q0417", "Q0508", "Q0612"})
 class Import:
     """A spec that agrees with its module in all sampled states. Raises SpecError, and Difference for its own faults.
 
-    For a proof, a long comparison is postponed. Nothing may be called proved until the spec `is_compared`.
+    For a proof, a long comparison is postponed. Nothing may be called proved until the spec `is_compared`. If
+    the translation for a proof has an abstraction, the exact spec is compared, and that of the abstraction is `loaded`.
     """
 
     loaded: LoadedSpec
@@ -195,13 +196,16 @@ class Import:
     def _guess_ranges(self) -> Ranges:
         """Guess the ranges of the variables from the sampled states.
 
-        An initial value outside of a range would be no error, so the ranges cover all initial states.
+        An initial value outside of a range would be no error, so the ranges cover all initial states. A proof is about
+        all ranges, so it needs only those of the states that are compared.
         """
         samples, translation = self._samples, self._translation
-        if not translation.start.is_plain:
+        if not (translation.start.is_plain or self._request.for_proof):
             samples.all_initial_states(self._model.behaviour().inits[0].expr.span)
         constants = translation.parameters.configured_numbers
         ranges = Ranges(translation.ty, map(samples.named_state, samples.seen), constants, self._slack)
+        if self._request.for_proof and not samples.has_all_initial:
+            ranges.cover(map(samples.named_state, samples.some_initial))
         ranges.cover({name: value} for name, values in translation.start.extremes.items() for value in values)
         starts = map(samples.named_state, samples.initial_states())
         ranges.tighten(
@@ -221,22 +225,28 @@ class Import:
                 self._translation = translate_until_stable(self._translation, self._choices)
                 self._ranges = self._guess_ranges()
                 continue
-            source = Source(
-                f"<translation of {self._request.path}>", written.text, is_for_proof=self._request.for_proof
-            )
-            self.runs = VerdictMapper(source, written, self._translation, self._samples)
             try:
                 with self._errors_in_module():
-                    source = replace(source, text=format_unchecked(source)) if self._is_for_user else source
-                    self.loaded = load_source(source)
+                    self._load_spec(written, self._translation)
                     meter = Meter(_WORK_BEFORE_PROOF) if self._may_postpone else None
                     self.is_compared = False
                     with suppress(TooCostly):
                         Comparison(self.loaded.spec, written, self._translation, self._samples, meter).run()
                         self.is_compared = True
+                    if abstraction := self._translation.abstraction:
+                        self._ranges.allow_negative(abstraction.start.signed)
+                        self._ranges.allow_any_value(abstraction.picked_types)
+                        written = write_spec(abstraction, self._ranges, self._style)
+                        assert not abstraction.ty.changed, "an abstraction has changed a type"
+                        self._load_spec(written, abstraction)
                     return
             except TranslationMismatch as mismatch:
                 self._correct_guess(mismatch)
+
+    def _load_spec(self, written: WrittenSpec, translation: Translation) -> None:
+        source = Source(f"<translation of {self._request.path}>", written.text, is_for_proof=self._request.for_proof)
+        self.runs = VerdictMapper(source, written, translation, self._samples)
+        self.loaded = load_source(replace(source, text=format_unchecked(source)) if self._is_for_user else source)
 
     def _correct_guess(self, mismatch: TranslationMismatch) -> None:
         """Change the guess that most likely causes an error. Raises Unsupported if none is left."""

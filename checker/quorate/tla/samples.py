@@ -22,7 +22,7 @@ _MAX_INITIAL, _MAX_INITIAL_ON_DEMAND = 10_000, 1_000_000
 """So many initial states are always listed, and so many on demand."""
 
 _SHORTEST_RUNS, _WALKS, _MAX_WALK_LENGTH = 12, 40, 60
-_WORK_FOR_LAST = 100_000
+_WORK_FOR_SOME = 100_000
 _MAX_STATES, _MAX_EFFORT = 200, 2_000_000
 """The samples end at so many states, or at this product of their number and the evaluator's work."""
 _BRIEF_WORK = 100_000
@@ -73,10 +73,11 @@ class Samples:
         return self._initial
 
     @cached_property
-    def first_and_last_initial(self) -> list[Row]:
-        """Some of the first initial states, and some of the last."""
-        last = self.reference.last_initial_states(_MAX_STATES, _WORK_FOR_LAST)
-        return [*self.initial_states()[:: 1 + len(self.initial_states()) // _MAX_STATES], *self._rows(last)]
+    def some_initial(self) -> list[Row]:
+        """Some of the first initial states, some of the last, and some random ones."""
+        last = self.reference.last_initial_states(_MAX_STATES, _WORK_FOR_SOME)
+        drawn = self.reference.random_initial_states(_MAX_STATES, _WORK_FOR_SOME, random.Random(0))
+        return [*self.initial_states()[:: 1 + len(self.initial_states()) // _MAX_STATES], *self._rows([*last, *drawn])]
 
     def successors(self, row: Row) -> list[Row]:
         if row not in self._successors:

@@ -14,7 +14,7 @@ from quorate.interpret.replay import span_place
 from quorate.source import Source, Span
 from quorate.tla.comparison import TranslationMismatch
 from quorate.tla.decoding import Decoder
-from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
+from quorate.tla.errors import Difference, PerhapsUndefined, Refusal, Undefined
 from quorate.tla.samples import Row, Samples
 from quorate.tla.shown import to_shown
 from quorate.tla.translate.behaviour.properties import Kind
@@ -28,6 +28,7 @@ from quorate.verdict.trace import ReadPart, Watched
 
 _Named = TypeVar("_Named", PropertyResult, Item)
 _RESERVED_NAMES = frozenset({NO_DEADLOCK.name, *ERROR_NAMES.values()})
+_WORK_FOR_STEP = 100_000
 
 _ADVICE = {
     NoteKind.DEADLOCK: "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration",
@@ -144,6 +145,22 @@ class VerdictMapper:
         ):
             raise Difference("a counterexample of the translation is not a run of the module")
 
+    def is_in_module(self, trace: Trace, *, is_start: bool) -> bool:
+        """Whether the module surely has what a counterexample to induction shows.
+
+        This is an initial state if it `is_start`, and otherwise a step, or a state in which a step is undefined.
+        """
+        before, *after = self._decode_states(trace)
+        try:
+            with self._reference.work_limit(_WORK_FOR_STEP):
+                if is_start:
+                    return self._reference.is_initial(self._samples.named_state(before))
+                return any(row in after for row in self._samples.successors(before))
+        except Undefined:
+            return not (is_start or after)
+        except (Refusal, RecursionError):
+            return False
+
     def _confirm_error(self, result: PropertyResult, run: Sequence[Row]) -> PropertyResult:
         """Return the result with the run up to where the module is undefined.
 
@@ -230,6 +247,11 @@ class VerdictMapper:
     @property
     def left_out_notes(self) -> list[str]:
         return [f"`{name}` of the module is left out" for name in sorted(self.translation.left_out)]
+
+    def rename_actions(self, text: str) -> str:
+        """Return a text with the module's names of actions. Several actions of the spec can come from one."""
+        actions = self.written.actions
+        return re.sub(r"\w+", lambda word: actions[word[0]].word if word[0] in actions else word[0], text)
 
     def with_module_name(self, named: _Named) -> _Named:
         return replace(named, name=self.property_names.get(named.name, named.name))

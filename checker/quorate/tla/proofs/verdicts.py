@@ -17,6 +17,7 @@ from quorate.source import SpecError
 from quorate.tla.comparison import TranslationMismatch
 from quorate.tla.errors import Difference, Refusal
 from quorate.tla.importer import Import
+from quorate.tla.proofs.gaps import describe_gaps, name_likely_cause
 from quorate.tla.proofs.instances import CounterexampleInstance
 from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.proofs.scope import describe_size_limit, module_scope
@@ -42,11 +43,16 @@ _UNDECIDED_ADVICE = "name a lemma with `--lemma`, or give the solver more work w
 _LEMMA_ADVICE = "name a lemma with `--lemma`, or let `quorate infer` find one"
 _NO_LIVENESS = "proofs of modules do not cover liveness"
 _MAY_BE_UNDEFINED = "a step may be undefined"
+_NEVER_ENABLED = re.compile(r"(\w+) is not enabled in any state .*")
 _UNDEFINED_ALIKE = ir.Call, ir.Unwrap, ir.At, ir.Suffix, ir.Append, ir.SeqLiteral
 
 
 def _advice(diagnosis: Diagnosis) -> str:
     return _LEMMA_ADVICE if diagnosis.cause == "premises" else _UNDECIDED_ADVICE
+
+
+def _describe_exclusion(error: Refusal) -> str:
+    return f"the module excludes its constants: {error.message}" + (f" at {error.span.place}" if error.span else "")
 
 
 class ModuleVerdicts:
@@ -93,16 +99,27 @@ class ModuleVerdicts:
         instances = [self._instance_of(x.trace) for x in original.properties if x.trace and x.name in real]
         unconfigured = [instance.unconfigured for instance in instances]
         other_sizes = dict.fromkeys(note for instance in instances for note in instance.describe_other_sizes())
+        obligations = [self.convert_obligation(o, is_real=o.property in real) for o in original.obligations]
+        for old, new in zip(original.obligations, obligations, strict=True):
+            if old.failure and not new.failure:
+                results = [
+                    replace(x, message=new.message) if x.name == new.property and x.status is Status.UNKNOWN else x
+                    for x in results
+                ]
+        notes = map(self._convert_note, self._merge_notes_about_actions(original.notes))
         verdict = replace(
             original,
             spec=self._runs.translation.model.modules.root.name,
             properties=tuple(results),
+            reason=self._runs.rename_actions(original.reason),
             sizes=self._settings_of(run) if run else (),
-            obligations=tuple(
-                self.convert_obligation(obligation, is_real=obligation.property in real)
-                for obligation in original.obligations
+            obligations=tuple(obligations),
+            notes=(
+                *self._runs.left_out_notes,
+                *describe_gaps(self._runs.translation),
+                *filter(None, notes),
+                *other_sizes,
             ),
-            notes=(*self._runs.left_out_notes, *filter(None, map(self._convert_note, original.notes)), *other_sizes),
             size_limit=describe_size_limit(
                 original.size_limit, self._spec, self._runs, self.printer, self._module, is_saved=self._request.is_saved
             ),
@@ -127,13 +144,13 @@ class ModuleVerdicts:
         """Whether a claim about the defined steps of the translation is one about those of the module.
 
         Other operations can be undefined only in the translation: `EXCEPT` outside the domain, a negative divisor, or
-        any that exceeds each bound under a quantifier that is cut.
+        any that exceeds each bound under a quantifier that is cut. An abstraction evaluates some parts earlier.
         """
         analysis = Analysis(self._spec)
         parts = walk_parts((self._spec.actions, self._spec.definitions))
         partial = (part for part in parts if isinstance(part, ir.Expr) and not analysis.is_total_root(part))
-        is_cut = self._runs.translation.numbers.has_cut_quantifier
-        return not is_cut and all(isinstance(part, _UNDEFINED_ALIKE) for part in partial)
+        may_differ = self._runs.translation.numbers.has_cut_quantifier or self._runs.translation.abstracted
+        return not may_differ and all(isinstance(part, _UNDEFINED_ALIKE) for part in partial)
 
     def _add_unproved_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
         """Add the liveness properties to a verdict: as undecided if they are `is_open`, or else as left out."""
@@ -152,11 +169,23 @@ class ModuleVerdicts:
         reason = f"no proof of {', '.join(places)}"
         return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, notes=(*verdict.notes, advice))
 
+    def _merge_notes_about_actions(self, notes: Sequence[str]) -> Iterator[str]:
+        """Yield the notes. An action of the module is never enabled only if that is true for each of its uses."""
+        disabled = {match[1] for match in map(_NEVER_ENABLED.fullmatch, notes) if match}
+        actions = self._runs.written.actions
+        for note in notes:
+            if not (match := _NEVER_ENABLED.fullmatch(note)):
+                yield note
+                continue
+            uses = [name for name, case in actions.items() if case.word == actions[match[1]].word]
+            if match[1] == uses[0] and disabled.issuperset(uses):
+                yield note
+
     def _convert_note(self, text: str) -> str:
         """Return the facts of a note, and its advice to add an assumption."""
 
         def parts(note: Note) -> Iterator[str]:
-            yield note.fact
+            yield self._runs.rename_actions(note.fact)
             if note.assumption:
                 yield (
                     "if the real system guarantees it, add to the module: "
@@ -187,6 +216,7 @@ class ModuleVerdicts:
         if (trace := result.trace) is None:
             is_unseen = result.status is Status.VIOLATED  # its run is not there to be replayed
             result = replace(result, status=Status.UNKNOWN, message="it may be violated") if is_unseen else result
+            result = replace(result, message=self._runs.rename_actions(result.message))
             return self._runs.rename_part(self._runs.with_module_name(result))  # type: ignore[no-any-return]
         instance = self._instance_of(trace)
         result = self._runs.with_module_name(self._replay(result, instance))
@@ -201,11 +231,13 @@ class ModuleVerdicts:
                 return result
             reason = "that depends on a quantifier over an infinite set, or on an assumption that cannot be evaluated"
         except Refusal as error:
-            reason = f"the module excludes its constants: {error.message}" + (
-                f" at {error.span.place}" if error.span else ""
-            )
+            reason = _describe_exclusion(error)
         except (Difference, TranslationMismatch):
-            reason = "it is not a run of the module"
+            steps = result.trace.steps if result.trace else ()
+            actions = {"", *(self._runs.rename_actions(step.action) for step in steps)}
+            if result.is_error:  # the undefined step is not in the run
+                actions.update(place.action for place in self._runs.translation.abstracted)
+            reason = f"it is not a run of the module{name_likely_cause(self._runs.translation, actions)}"
         message = f"a run of the translation violates it, but {reason}"
         return replace(result, status=Status.UNKNOWN, message=message, trace=None, clauses=())
 
@@ -213,15 +245,16 @@ class ModuleVerdicts:
 
     def obligation_name(self, name: str) -> str:
         """Return a name with the actions and lines of the module, and without the branches of the translation."""
-        actions = self._runs.written.actions
-        name = re.sub(r"\bline (\d+)", self._convert_line, re.sub(r" \[.*\]", "", name))
-        return re.sub(r"\w+", lambda word: actions[word[0]].word if word[0] in actions else word[0], name)
+        return self._runs.rename_actions(re.sub(r"\bline (\d+)", self._convert_line, re.sub(r" \[.*\]", "", name)))
 
     def convert_obligation(self, o: ObligationResult, *, is_real: bool = False) -> ObligationResult:
         """Return an obligation in the module's words. It keeps its run only if the module confirms that (`is_real`)."""
         runs = self._runs
         case = runs.written.actions.get(o.action)
         action = case.word if case else o.action
+        if not is_real and (doubt := self._doubt_counterexample(o, action)):
+            message = f"the translation has a counterexample to induction, but {doubt}"
+            o = replace(o, status=Status.UNKNOWN, message=message, failure=None, diagnosis=None)
         return replace(
             o,
             name=self.obligation_name(o.name),
@@ -229,10 +262,27 @@ class ModuleVerdicts:
             action=action,
             place=runs.rename_part(o.place),
             action_place=runs.rename_part(o.action_place),
-            message=runs.rename_part(o.message),
+            message=runs.rename_part(runs.rename_actions(o.message)),
             failure=o.failure and self._convert_failure(o.failure, is_real=is_real),
             diagnosis=o.diagnosis and replace(o.diagnosis, advice=_advice(o.diagnosis)),
         )
+
+    def _doubt_counterexample(self, o: ObligationResult, action: str) -> str:
+        """Return why an obligation's counterexample may not be one of the module, or the empty string.
+
+        It can break an assumption that the proof does not use, or have a value that only the abstraction allows.
+        """
+        translation, is_start = self._runs.translation, o.kind == "initially"
+        cause = name_likely_cause(translation, {action}) if action or is_start else ""
+        if not o.failure or not (cause or translation.unused_assumptions):
+            return ""
+        try:
+            replayer = self._instance_of(o.failure.trace).replayer()
+        except Refusal as error:
+            return _describe_exclusion(error)
+        if cause and not replayer.is_in_module(o.failure.trace, is_start=is_start):
+            return f"the module does not confirm it{cause}"
+        return ""
 
     def _convert_line(self, match: re.Match[str]) -> str:
         return f"line {span.line}" if (span := self._runs.origin(int(match[1]))) else "an expression"

@@ -8,6 +8,7 @@ from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import islice
+from random import Random
 
 from quorate.source import Span
 from quorate.tla.configuration import Configuration
@@ -171,6 +172,19 @@ class Evaluator:
                 states.extend(islice(self.initial_states(), count))
         finally:
             m.is_backwards = False
+        return states
+
+    def random_initial_states(self, count: int, work: int, chance: Random) -> list[State]:
+        """Return up to `count` initial states, each from random choices, as far as this work finds them."""
+        m, states = self._machine, list[State]()
+        m.chance = chance
+        try:
+            with self.work_limit(work), suppress(Refusal):
+                for number in range(count):
+                    m.is_backwards = number % 2 == 1
+                    states.extend(islice(self.initial_states(), 1))
+        finally:
+            m.chance, m.is_backwards = None, False
         return states
 
     def is_initial(self, state: State) -> bool:

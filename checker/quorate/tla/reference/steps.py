@@ -145,8 +145,9 @@ def _application_step(m: Machine, t: Term) -> Step:
 
 def _junction_step(m: Machine, t: Term) -> Step:
     steps = [compile_step(m, each) for each in t.parts]
-    join = run_in_sequence if t.kind == "\\land" else _run_alternatives
-    return lambda frame, assigned: join([(each, frame) for each in steps], assigned)
+    if t.kind == "\\land":
+        return lambda frame, assigned: run_in_sequence([(each, frame) for each in steps], assigned)
+    return lambda frame, assigned: _run_alternatives([(each, frame) for each in m.order_alternatives(steps)], assigned)
 
 
 def _quantifier_step(m: Machine, t: Term) -> Step:
@@ -166,7 +167,11 @@ def _quantifier_step(m: Machine, t: Term) -> Step:
         _set_new_state(m, assigned)
         if t.kind == "forall":
             return for_all([*listed_frames(frame)], len(frame), assigned)
-        frames = _restoring_state(m, lazy_frames(frame), assigned) if m.is_initial else listed_frames(frame)
+        frames = (
+            _restoring_state(m, m.order_alternatives(lazy_frames(frame)), assigned)
+            if m.is_initial
+            else listed_frames(frame)
+        )
         return _run_alternatives(((body, each) for each in frames), assigned)
 
     return run
@@ -203,9 +208,8 @@ def _assignment_step(m: Machine, t: Term) -> Step:
 
     def choices(name: str, frame: Frame, assigned: State) -> Iterator[State]:
         try:
-            for each in _restoring_state(
-                m, m.count_as_work((m.reversed_elements if m.is_backwards else m.elements)(code(frame))), assigned
-            ):
+            values = m.count_as_work((m.reversed_elements if m.is_backwards else m.elements)(code(frame)))
+            for each in _restoring_state(m, m.order_alternatives(values), assigned):
                 yield {**assigned, name: each}
         except Refusal as error:
             raise with_place(error, right) from None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from quorate.source import Span
@@ -16,6 +16,8 @@ from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.resolve.omissions import Omission, find_omissions
 from quorate.tla.translate.behaviour import properties
+from quorate.tla.translate.behaviour.abstraction import AbstractedPlace, Abstraction
+from quorate.tla.translate.behaviour.assumptions import translate_assumptions
 from quorate.tla.translate.behaviour.cases import Case, split_cases
 from quorate.tla.translate.behaviour.domains import find_domain_lemmas
 from quorate.tla.translate.behaviour.fairness import Conjunct, Fairness, FairnessMatcher
@@ -31,7 +33,7 @@ from quorate.tla.translate.operations.numbers import InfiniteSetChecker
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.statements import Statement, Verb, variables_written, walk_statements
 from quorate.tla.translate.typed.terms import TRUE, Term
-from quorate.tla.translate.typed.types import Types
+from quorate.tla.translate.typed.types import Type, Types
 from quorate.tla.values import Value
 
 _MAX_PASSES = 60
@@ -89,6 +91,12 @@ class Translation:
     unproved: dict[str, Span | None] = field(default_factory=dict)
     """The properties whose liveness a translation for a proof lacks."""
     domain_lemmas: list[str] = field(default_factory=list)
+    unused_assumptions: list[Span | None] = field(default_factory=list)
+    abstraction: Translation | None = None
+    """The translation that a proof uses in place of this one, if this has terms that proofs do not support."""
+    abstracted: list[AbstractedPlace] = field(default_factory=list)
+    picked_types: list[Type] = field(default_factory=list)
+    """The types of which an `abstraction` picks any value."""
 
     def find_omissions(self) -> list[Omission]:
         """Return the actions that may leave out a variable of a subscript."""
@@ -292,19 +300,11 @@ class _Pass:
     def _add_assumptions(self) -> None:
         """Add the assumptions that a proof can use. To leave one out only makes a proof more general."""
         parameters = self._result.parameters
-        for body in (assumption.body for assumption in self._model.assumptions):
-            for part in (Closure(expr, {}) for expr in (body.args if body.op is Op.AND else [body])):
-                fixed = parameters.fixed.copy()
-                helpers = self._result.ty.helpers.copy()
-                with suppress(Refusal):
-                    if any(parameters.term(setting) for setting in part.settings) and not part.expr.facts.recursions:
-                        term = self._formulas.formula(part)
-                        self._result.numbers.value(term, part.expr.span)
-                        is_useful = term is not TRUE and term.type and parameters.fixed.keys() == fixed.keys()
-                        self._result.assumptions += [(term, part.expr.span)] if is_useful else []
-                if parameters.fixed.keys() != fixed.keys():  # a cached term would hide that it fixes them
-                    parameters.fixed, self._result.ty.helpers = fixed, helpers
-                    self._formulas.calls.clear_caches()
+        for term, span in translate_assumptions(self._model, self._formulas, self._result.numbers):
+            if term:
+                self._result.assumptions.append((term, span))
+            else:
+                self._result.unused_assumptions.append(span)
         outside = self._model.unsubscripted_variables()
         self._result.assumptions += ((named_assumption(f"{name}_changes_only_in_steps"), None) for name in outside)
         if any(
@@ -332,7 +332,9 @@ class _Pass:
             raise BadConfiguration(message, None, "name one that the configuration or its specification has")
         if self._choices.for_proof:
             self._check_infinite_sets()
-        result.actions = [(case, schedule_statements(result.ty, statements)) for case, statements in result.actions]
+            result.abstraction = _abstract_unsupported_terms(result)
+        for each in filter(None, (result, result.abstraction)):
+            each.actions = [(case, schedule_statements(result.ty, statements)) for case, statements in each.actions]
         return result
 
     def _check_infinite_sets(self) -> None:
@@ -349,6 +351,17 @@ class _Pass:
             with _suggest_leaving_out(claim.origin, claim.span):
                 for goal in claim.goals:
                     uses.check_claim(goal.literal.formula, goal.span)
+
+
+def _abstract_unsupported_terms(exact: Translation) -> Translation | None:
+    """Return an over-approximation of a translation that is not yet scheduled, or None if it needs none."""
+    abstraction = Abstraction(exact.ty)
+    start = abstraction.abstract_start(exact.start)
+    actions = [abstraction.abstract_action(*action) for action in exact.actions]
+    if not (abstraction.places or abstraction.types):
+        return None
+    places = [*dict.fromkeys(abstraction.places)]
+    return replace(exact, start=start, actions=actions, abstracted=places, picked_types=abstraction.types)
 
 
 @contextmanager

@@ -70,9 +70,9 @@ class Declarations:
             self.sentinels[text] = sentinel.atom
         return _optional_text(text) if sentinel else text
 
-    def name(self, type_: Type) -> str:
+    def name(self, type_: Type, slot: Hashable = None) -> str:
         """Return a type as one word, and declare an alias if necessary."""
-        text = self.text(type_)
+        text = self.text(type_, slot)
         if text.isidentifier():
             return text
         return self._declare(text, self.label(type_), lambda name: f"type {name} = {text}")

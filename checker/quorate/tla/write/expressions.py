@@ -26,6 +26,7 @@ from quorate.tla.translate.typed.types import (
     Tuple,
     Type,
     Types,
+    find_member,
     has_union,
 )
 from quorate.tla.write import conversions, ordering
@@ -34,7 +35,7 @@ from quorate.tla.write.definitions import Definitions
 from quorate.tla.write.entries import common_changed_entry
 from quorate.tla.write.layout import Doc, Group, Mark, comma_list, flat_text
 from quorate.tla.write.names import Names, field_name
-from quorate.tla.write.ranges import Ranges, without_sentinel
+from quorate.tla.write.ranges import PICKED_SLOT, Ranges, without_sentinel
 from quorate.tla.write.scope import Code, Scope
 from quorate.tla.write.scope import Precedence as P
 
@@ -124,6 +125,8 @@ class ExpressionWriter:
         """Write a set after the `in` of a bound name."""
         if among.form is Form.NUMBERS:
             return self.types.infinite_type(is_signed=among.data)
+        if among.form is Form.ALL_VALUES:
+            return self.types.name(sets.item_type(among), PICKED_SLOT)
         if among.form is Form.RANGE:
             return Group(
                 self.code(among.args[0], INT).as_operand(P.SUM), "..", self.code(among.args[1], INT).as_operand(P.SUM)
@@ -132,11 +135,10 @@ class ExpressionWriter:
             return self.types.key_type_text(among.args[0].type[0])  # type: ignore[arg-type]
         if among.form is Form.SET and sets.static_domain(among) == Elements(values=frozenset({False, True})):
             return "Bool"
-        if among.form is Form.ALL_FUNCTIONS and isinstance(member := sets.item_type(among)[0], Map):
-            domain = sets.static_domain(among.args[0])
-            if self.ty.is_total(member) and (isinstance(domain, Interval) or self.ty.covers(domain, member.value)):
-                values = self._interval_text(domain) if isinstance(domain, Interval) else self.types.text(member.value)
-                return f"Map[{self.types.key_type_text(member)}, {values}]"
+        if functions.is_function_type(self.ty, among):
+            member, domain = find_member(sets.item_type(among), Map), sets.static_domain(among.args[0])
+            values = self._interval_text(domain) if isinstance(domain, Interval) else self.types.text(member.value)
+            return f"Map[{self.types.key_type_text(member)}, {values}]"
         return self.standalone_code(among).as_operand(P.SUM)
 
     def binding(self, name: Local, among: Term) -> Doc:

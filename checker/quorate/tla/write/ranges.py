@@ -31,6 +31,10 @@ class Part(Enum):
     LENGTH = auto()
 
 
+PICKED_SLOT = object()
+"""The slot of the numbers that an abstraction picks."""
+
+
 def key_slot(member: Map) -> Hashable:
     return Part.KEYS, member.key, member.value
 
@@ -77,6 +81,10 @@ class Ranges:
         """Let all numbers in these variables be negative, where they have no end."""
         for name in variables:
             self._signed.update([name], self._ty.all_members(self._ty.variable_type(name)))
+
+    def allow_any_value(self, types: Iterable[Type]) -> None:
+        """Let all numbers in a picked value of these types be negative. No obligation would notice a wrong guess."""
+        self._signed.update([PICKED_SLOT], *map(self._ty.all_members, types))
 
     def is_signed(self, slot: Hashable) -> bool:
         return slot in self._signed or (isinstance(slot, tuple) and slot[0] in self._signed)

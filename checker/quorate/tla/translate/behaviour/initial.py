@@ -45,7 +45,7 @@ class InitialStates:
     `extremes` has values for some of these, which together have the greatest and least numbers and lengths.
     It `is_plain` if each of them is chosen by a conjunct of its own, and has a simple type with known ranges.
     In a proof, the numbers of the `signed` variables have no least value, because a guess could exclude some.
-    `domains` has the `S` of each conjunct `f \\in [S -> T]`, for a proof.
+    `domains` has the `S` of each conjunct `f \\in [S -> T]`, for a proof. `spans` has the place of each value.
     """
 
     values: dict[str, Term] = field(default_factory=dict)
@@ -54,6 +54,7 @@ class InitialStates:
     is_plain: bool = True
     signed: set[str] = field(default_factory=set)
     domains: dict[str, Term] = field(default_factory=dict)
+    spans: dict[str, Span | None] = field(default_factory=dict)
 
 
 def translate_init(
@@ -79,14 +80,14 @@ def translate_init(
         variable = closure.parts[0].variable_name() if closure.op in (Op.EQUAL, Op.IN) else None
         if variable is None or variable in given:
             chosen = sorted(closure.variables({}, primed=False) - given)
-            valid = (_type_condition(ty, formulas.variable(name)) for name in chosen)
+            valid = (type_condition(ty, formulas.variable(name)) for name in chosen)
             condition = logic.conjunction([*valid, formulas.formula(closure)])
             start.is_plain &= not chosen
             given.update(chosen)
         elif closure.op is Op.IN:
             whole = formulas.variable(variable)
             condition = logic.conjunction(
-                [_solvable_membership(formulas, whole, closure.parts[1]), _type_condition(ty, whole)]
+                [_solvable_membership(formulas, whole, closure.parts[1]), type_condition(ty, whole)]
             )
             start.is_plain &= _is_plain_set(closure.parts[1])
             if (
@@ -101,6 +102,7 @@ def translate_init(
                 depend_on(extremes.settings, [variable] * bool(extremes.settings))
         elif (value := formulas.term(closure.parts[1])).reads <= start.values.keys():
             start.values[variable], condition = Substitution(before=start.values)(value), TRUE
+            start.spans[variable] = closure.expr.span
         else:
             condition = Term(Form.EQUAL, BOOL, (whole := formulas.variable(variable), value), whole.type)
         given.add(variable)
@@ -108,7 +110,7 @@ def translate_init(
     for name in {*variables} - start.values.keys():
         whole = formulas.variable(name)
         is_mixed = ty.mixes_kinds(whole.type) or any(map(has_varying_domain, ty.all_members(whole.type)))
-        start.is_plain &= not is_mixed and _type_condition(ty, whole) is TRUE
+        start.is_plain &= not is_mixed and type_condition(ty, whole) is TRUE
     if others := [x for x in {*variables} - {*start.values, *start.extremes} if ty.has_ranges(ty.variable_type(x))]:
         depend_on([setting for conjunct in conjuncts for setting in conjunct.settings], others)
         start.is_plain = False
@@ -125,7 +127,7 @@ def _is_plain_set(among: Closure) -> bool:
     return among.op in (Op.FUNCTIONS, Op.RECORDS, Op.PRODUCT, Op.SUBSETS) and all(map(_is_plain_set, among.parts))
 
 
-def _type_condition(ty: Types, place: Term) -> Term:
+def type_condition(ty: Types, place: Term) -> Term:
     """Return the condition that a value from `any` has its type.
 
     The written type also allows other domains, and fills empty parts.
@@ -136,17 +138,17 @@ def _type_condition(ty: Types, place: Term) -> Term:
         if isinstance(member, SetOf | Seq | Map) and not all(components(member)):
             return logic.equality(ty, one, sets.NO_ELEMENTS if isinstance(member, SetOf) else functions.NO_ENTRIES)
         if isinstance(member, SetOf):
-            return sets.for_all(one, partial(_type_condition, ty))
+            return sets.for_all(one, partial(type_condition, ty))
         if isinstance(member, Record | Tuple):
-            return logic.conjunction(_type_condition(ty, part) for part in functions.all_fields(ty, one))
+            return logic.conjunction(type_condition(ty, part) for part in functions.all_fields(ty, one))
         if not isinstance(member, Seq | Map):
             return TRUE
         keys = functions.domain_of(ty, one)
-        entries = sets.for_all(keys, lambda key: _type_condition(ty, functions.apply(ty, one, key)), "k")
+        entries = sets.for_all(keys, lambda key: type_condition(ty, functions.apply(ty, one, key)), "k")
         if isinstance(member, Seq) or ty.is_total(member):
             return entries
         if not isinstance(domain := member.domain, Elements):
-            return logic.conjunction([_type_condition(ty, keys), entries])
+            return logic.conjunction([type_condition(ty, keys), entries])
         values = [boolean(v) if isinstance(v, bool) else logic.atom(ty, v) for v in ty.order.sorted(domain.values)]
 
         def is_exact(key: Term) -> Term:
@@ -257,6 +259,8 @@ def _solvable_membership(formulas: Formulas, place: Term, choices: Closure) -> T
             )
         case Op.SUBSETS, SetOf():
             whole = formulas.set(parts[0])
+            if ty.for_proof and not whole.can_fail and ty.covers(sets.static_domain(whole), member.item):
+                return TRUE  # the states of a variable without a condition are never listed
             return Term(Form.SUBSET, BOOL, (place, whole), ty.join(place.type, whole.type))
         case Op.FLATTEN | Op.FUNCTIONS, Seq() if choices.is_lazy_set():
             formulas.set(choices)  # it must be finite

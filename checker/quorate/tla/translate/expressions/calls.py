@@ -32,10 +32,14 @@ class _Recursion:
 
 
 class CallTranslator:
-    """Translates the calls of one pass. `term` translates any expression."""
+    """Translates the calls of one pass. `term` translates any expression.
+
+    If it `keeps_settings_free`, a constant recursion is evaluated only if its settings are already fixed.
+    """
 
     def __init__(self, ty: Types, parameters: Parameters, term: Callable[[Closure], Term]) -> None:
         self._ty, self._parameters, self._term = ty, parameters, term
+        self.keeps_settings_free = False
         self._arguments: dict[Closure, Term] = {}
         self._named: dict[Hashable, tuple[Term, object]] = {}
         self._routines: dict[Hashable, tuple[Routine, object]] = {}
@@ -101,6 +105,9 @@ class CallTranslator:
 
     def fold_constant(self, closure: Closure) -> Term | None:
         """Return the literal for a constant expression if its value is small, or else None."""
+        is_free = self.keeps_settings_free and not closure.settings <= self._parameters.fixed.keys()
+        if is_free and closure.expr.facts.recursions:
+            return None
         value = self._parameters.values.value(closure)
         if value is None or len(repr(value)) > 20 * _MAX_LITERAL_SIZE:
             return None

@@ -31,7 +31,7 @@ from quorate.tla.translate.typed.terms import FALSE, TRUE, UNDEFINED, Choice, Fo
 from quorate.tla.translate.typed.types import BOOL, INT, Enum, SetOf, Types, find_member, is_inhabited
 
 _RELATIONS = {Op.SUBSET_EQ: Form.SUBSET, Op.INTERSECTION: Form.INTERSECT, Op.DIFFERENCE: Form.MINUS}
-_COMPUTED_STRING = "computed string\ud800"
+COMPUTED_STRING = "computed string\ud800"
 """In a type, this atom stands for all strings that an operation can give. No text file has its last character."""
 _INFINITE_SETS = {Op.NAT: "Nat", Op.INT: "Int", Op.STRINGS: "STRING", Op.SEQUENCES: "Seq"}
 _SETTING_HINT = "change the definition in its module, and not with `<-` in the configuration"
@@ -396,7 +396,7 @@ class Formulas(Context):
             ty.refusals.append(refusal)  # the term would lose its operands, and so seem equal to others
         strings = find_member(operand.type, Enum)
         type_ = (
-            INT if closure.op is Op.LENGTH else ty.join(of_sequences.type, (strings,), (ty.enum_of(_COMPUTED_STRING),))
+            INT if closure.op is Op.LENGTH else ty.join(of_sequences.type, (strings,), (ty.enum_of(COMPUTED_STRING),))
         )
         return Term(Form.IF, type_, (logic.has_member_type(operand, strings), UNDEFINED, of_sequences))
 

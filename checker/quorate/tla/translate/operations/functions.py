@@ -106,6 +106,14 @@ def all_functions(ty: Types, keys: Term, values: Term) -> Term:
     return Term(Form.ALL_FUNCTIONS, (SetOf((member,)),), (values, every))
 
 
+def is_function_type(ty: Types, among: Term) -> bool:
+    """Whether a set is `[S -> T]`, and has all values of a type. A bound name ranges over it without listing it."""
+    if among.form is not Form.ALL_FUNCTIONS or not isinstance(member := sets.item_type(among)[0], Map):
+        return False
+    domain = sets.static_domain(among.args[0])
+    return ty.is_total(member) and (isinstance(domain, Interval) or ty.covers(domain, member.value))
+
+
 def singleton(ty: Types, key: Term, value: Term) -> Term:
     """Return the function `key :> value`."""
     if not key.type or not value.type:

@@ -38,6 +38,7 @@ class Form(Enum):
     IMAGE = auto()  # bodies: a condition and an element
     SET, RANGE, SIZE, SUBSETS, UNION = auto(), auto(), auto(), auto(), auto()
     ALL_FUNCTIONS = auto()  # operands: the set of values, and the functions as a listed set
+    ALL_VALUES = auto()  # the type of its items, as the set of a bound name
     KEY_TYPE = auto()  # a Map; all keys that its type has
     HAS_KEY = auto()  # operands: a map that is not total, and one of those keys
     FIELD, WITH = auto(), auto()  # the name of a field, or the position in a tuple

@@ -1,0 +1,31 @@
+"""The words for what a proof does not know about its module: abstracted values and unused assumptions."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator
+
+from quorate.tla.translate.behaviour.abstraction import AbstractedPlace
+from quorate.tla.translate.translation import Translation
+
+
+def describe_gaps(translation: Translation) -> Iterator[str]:
+    """Yield the notes that each verdict about the translation has."""
+    yield from _describe_places(translation.abstracted)
+    for span in filter(None, translation.unused_assumptions):
+        yield f"the proof does not use the assumption at {span.place}, which has no translation for every size"
+
+
+def name_likely_cause(translation: Translation, actions: Container[str]) -> str:
+    """Return the end of a sentence about steps of these actions that the module lacks, or the empty string.
+
+    The empty name stands for `Init`.
+    """
+    causes = " and ".join(_describe_places(place for place in translation.abstracted if place.action in actions))
+    return causes and f", probably because {causes}"
+
+
+def _describe_places(places: Iterable[AbstractedPlace]) -> Iterator[str]:
+    texts = {place.text: place.fits for place in places}
+    for words, fits in (("does not know the value of", False), ("knows only the condition of", True)):
+        if names := ", ".join(text for text in texts if texts[text] is fits):
+            yield f"the proof {words} {names}"
