@@ -25,7 +25,10 @@ def name_likely_cause(translation: Translation, actions: Container[str]) -> str:
 
 
 def _describe_places(places: Iterable[AbstractedPlace]) -> Iterator[str]:
-    texts = {place.text: place.fits for place in places}
+    """Yield a sentence for each kind of abstraction. An operator is named once, with its first use."""
+    firsts: dict[tuple[str, bool], AbstractedPlace] = {}
+    for place in places:
+        firsts.setdefault((place.name if place.name.startswith("`") else place.text, place.fits), place)
     for words, fits in (("does not know the value of", False), ("knows only the condition of", True)):
-        if names := ", ".join(text for text in texts if texts[text] is fits):
+        if names := ", ".join(place.text for place in firsts.values() if place.fits is fits):
             yield f"the proof {words} {names}"

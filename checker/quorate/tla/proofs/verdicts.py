@@ -33,6 +33,7 @@ from quorate.verdict import (
     PropertyResult,
     Status,
     Trace,
+    Validation,
     Verdict,
 )
 from quorate.verdict.agenda import Item, Topic
@@ -127,12 +128,18 @@ class ModuleVerdicts:
             graph=original.graph and self._without_domain_lemmas(original.graph),
             scope=original.scope and module_scope(self._spec, self._runs, self.printer, self._module),
             agenda=self._runs.rename_part(tuple(map(self._runs.with_module_name, original.agenda))),
+            validation=original.validation and self._convert_validation(original.validation),
             stale_translations=self._module.stale_translations,
         )
         if original.assurance is Assurance.VIOLATED and not real:
             reason = "the module does not confirm a run of its translation"
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
         return self._add_unproved_liveness(verdict, is_open=has_liveness)
+
+    def _convert_validation(self, validation: Validation) -> Validation:
+        """Return it with the module's names for the untested paths, each of which may be only part of its action."""
+        names = (f"a branch of {self.obligation_name(path)}" for path in validation.untested)
+        return replace(validation, untested=tuple(dict.fromkeys(names)))
 
     def _without_domain_lemmas(self, graph: ProofGraph) -> ProofGraph:
         """Return the graph without the translation's lemmas among the unused ones, as the user cannot remove them."""

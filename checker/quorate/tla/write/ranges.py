@@ -85,6 +85,7 @@ class Ranges:
     def allow_any_value(self, types: Iterable[Type]) -> None:
         """Let all numbers in a picked value of these types be negative. No obligation would notice a wrong guess."""
         self._signed.update([PICKED_SLOT], *map(self._ty.all_members, types))
+        self._tight.add(PICKED_SLOT)  # a search tries all these values
 
     def is_signed(self, slot: Hashable) -> bool:
         return slot in self._signed or (isinstance(slot, tuple) and slot[0] in self._signed)

@@ -6,6 +6,9 @@ expression that binds the name gets any value of its type. No `pick` is empty, a
 module computes. So each step of the module remains, whatever negation or quantifier is around the term. A set
 `[S -> T]` loses nothing: it becomes a filter on a type.
 
+An operation on an arbitrary value gets a default, or no proof could show that it is defined. So the errors of such a
+formula are not covered.
+
 In `Init`, a condition with such a term is left out, and a variable with such a value starts with any. Properties and
 assumptions are never abstracted.
 """
@@ -23,20 +26,15 @@ from quorate.tla.translate.behaviour.initial import InitialStates, type_conditio
 from quorate.tla.translate.behaviour.unsupported import UnsupportedTerms, name_in_routine
 from quorate.tla.translate.expressions.formulas import COMPUTED_STRING
 from quorate.tla.translate.operations import functions, sets
+from quorate.tla.translate.operations.defaults import all_values, fitting_values, some_value, with_default
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.statements import Statement, Verb
 from quorate.tla.translate.typed.substitution import Substitution
-from quorate.tla.translate.typed.terms import FALSE, TRUE, UNDEFINED, Form, Local, Routine, Term, is_same_term, number
+from quorate.tla.translate.typed.terms import TRUE, UNDEFINED, Form, Local, Routine, Term, is_same_term, number
 from quorate.tla.translate.typed.types import (
     INT,
-    Boolean,
     Enum,
-    Integer,
-    Map,
-    Record,
     SetOf,
-    Sort,
-    Tuple,
     Type,
     Types,
 )
@@ -84,6 +82,7 @@ class Abstraction:
         self.types: list[Type] = []
         self._picks: list[Statement] = []
         self._picked: list[_PickedValue] = []
+        self._unknown: set[Local] = set()
         self._span: Span | None = None
         self._action = ""
         self._routine: Routine | None = None
@@ -114,7 +113,7 @@ class Abstraction:
             self._note_places(value)
             return TRUE
         self.places.append(AbstractedPlace(self._unsupported.name_of(choice), self._span, fits=True))
-        has_value, fitting = _fitting_values(choice)
+        has_value, fitting = fitting_values(choice)
         return logic.implication(has_value, sets.contains(self._ty, fitting, variable))
 
     def abstract_action(self, case: Case, statements: Sequence[Statement]) -> tuple[Case, list[Statement]]:
@@ -148,7 +147,7 @@ class Abstraction:
         last = self._picks[-1] if self._picks else None
         if last and choices.without_names.data is last.name and last.terms[0].form is Form.ALL_VALUES:
             del self._picks[-1], self._picked[earlier:]
-            return _all_values(sets.item_type(among))
+            return all_values(sets.item_type(among))
         return choices
 
     # --- terms --------------------------------------------------------------------------------------
@@ -186,9 +185,9 @@ class Abstraction:
             return self._filter_functions(sets.item_type(term), keys, values)
         if is_unsupported or term.form is Form.PRIMED:
             raise _NeedsAnyValue
-        if term.form is Form.LET and self._unsupported.names_in(term.args[1]):
+        if term.form is Form.LET and self._needs_inlining(term.args[1]):
             return self._abstract_body(term.args[1], {term.binds[0]: term.args[0]}, path, bound)
-        if term.form is Form.CALL and self._unsupported.names_in(term.data.body):
+        if term.form is Form.CALL and self._needs_inlining(term.data.body):
             outer, self._routine = self._routine, term.data
             try:
                 arguments = dict(zip(term.data.parameters, term.args, strict=True))
@@ -196,6 +195,9 @@ class Abstraction:
             finally:
                 self._routine = outer
         return self._abstract_operands(term, path, bound)
+
+    def _needs_inlining(self, body: Term) -> bool:
+        return bool(self._unsupported.names_in(body)) or (body.can_fail and not body.next)
 
     def _abstract_body(self, body: Term, values: dict[Local, Term], path: _Path, bound: frozenset[Local]) -> Term:
         if body.next:  # a prime could capture a value
@@ -209,7 +211,8 @@ class Abstraction:
             inner = bound.union(term.binds) if operands else bound
             is_type = self._unsupported.is_type_of_names(term, operand)
             operands.append(operand if is_type else self._abstract_term(operand, (*path, *tests), inner))
-        return replace(term, args=tuple(operands))
+        result = replace(term, args=tuple(operands))
+        return result if self._unknown.isdisjoint(result.free) else with_default(self._ty, result)
 
     def _filter_functions(self, type_: Type, keys: Term, values: Term) -> Term:
         """Return `[keys -> values]` as the values of its type that have these keys and entries."""
@@ -221,16 +224,16 @@ class Abstraction:
 
         self.types.append(type_)
         name = Local("f", type_)
-        return Term(Form.IMAGE, (SetOf(type_),), (_all_values(type_), is_member(name.term), name.term), binds=(name,))
+        return Term(Form.IMAGE, (SetOf(type_),), (all_values(type_), is_member(name.term), name.term), binds=(name,))
 
     def _pick_fitting_value(self, choice: Term, path: _Path) -> Term:
         """Pick a value for a `CHOOSE`. If none fits, the step remains and is undefined, so that the proof fails."""
         name = self._unsupported.name_of(choice)
         self.places.append(AbstractedPlace(name, self._span, self._action, fits=True, is_checked=True))
-        has_value, fitting = _fitting_values(self._abstract_operands(choice, path, frozenset()))
+        has_value, fitting = fitting_values(self._abstract_operands(choice, path, frozenset()))
         is_needed, other = logic.conjunction(path), UNDEFINED
         if is_needed is not TRUE:
-            other = Term(Form.IF, choice.type, (is_needed, UNDEFINED, _some_value(self._ty, choice.type)))
+            other = Term(Form.IF, choice.type, (is_needed, UNDEFINED, some_value(self._ty, choice.type)))
         others = Term(Form.SET, fitting.type, (other,))
         return self._pick(Term(Form.IF, fitting.type, (logic.conjunction([is_needed, has_value]), fitting, others)))
 
@@ -246,7 +249,8 @@ class Abstraction:
             return term
         self._note_places(term)
         self.types.append(term.type)
-        return self._pick(_all_values(term.type))
+        self._unknown |= (value := self._pick(all_values(term.type))).free
+        return value
 
     def _pick(self, among: Term) -> Term:
         name = Local("any_value", sets.item_type(among))
@@ -275,39 +279,3 @@ def _conditions_of_next_operand(form: Form, earlier: Sequence[Term]) -> Sequence
         case Form.IF, [test, _]:
             return [logic.negation(test)]
     return ()
-
-
-def _fitting_values(choice: Term) -> tuple[Term, Term]:
-    """Return the condition that a `CHOOSE` has a value, and the set of the values that fit."""
-    (name,), (among, test) = choice.binds, choice.args
-    fitting = Term(Form.IMAGE, (SetOf(name.type),), (among, test, name.term), binds=(name,))
-    return logic.quantifier(Form.EXISTS, name, among, test), fitting
-
-
-def _all_values(type_: Type) -> Term:
-    return Term(Form.ALL_VALUES, (SetOf(type_),))
-
-
-def _some_value(ty: Types, type_: Type) -> Term:
-    """Return a term for one value of a type."""
-    match member := type_[0] if type_ else Boolean():
-        case Boolean():
-            value = FALSE
-        case Integer():
-            value = number(0)
-        case Enum(atom):
-            value = logic.atom(ty, atom)
-        case Sort():
-            value = sets.choose_any(Local("some", (member,)), _all_values((member,)), TRUE)
-        case SetOf():
-            value = sets.NO_ELEMENTS
-        case Record(fields):
-            value = Term(Form.RECORD, (member,), tuple(_some_value(ty, ty.field_type(member, x)) for x in fields))
-        case Tuple(items):
-            value = Term(Form.TUPLE, (member,), tuple(_some_value(ty, item) for item in items))
-        case Map(key, item) if ty.is_total(member):
-            keys = Term(Form.KEY_TYPE, (SetOf(key),), data=member)
-            value = Term(Form.FUNCTION, (member,), (keys, _some_value(ty, item)), binds=(Local("key", key),))
-        case _:
-            value = functions.NO_ENTRIES
-    return logic.as_type(value, type_)
