@@ -66,3 +66,58 @@ def random_module_to_prove(seed):
     claims = "".join(f"I{number} == {terms.term('B', 2)}\n" for number in range(3))
     config = "-- CONSTANTS Node = {a, b} Home = a N = 2 Count <- Many INVARIANTS I0 I1 I2 CONSTRAINT Near"
     return f"{_START}Next == {steps}\n{claims}{config}"
+
+
+_ABSTRACTED_FORMS = {
+    "I": [
+        "n", "0", "1", "Wave(<I>)", "Mark(<I>).at", "Best(<R>).at", "(IF <B> THEN <I> ELSE <I>)",
+        "(Cardinality(r) % 2)",
+        "(IF r = {} THEN <I> ELSE (CHOOSE $ \\in r : TRUE).at)", "Twice(<I>)", "(2 ^ (n * n) % 2)", "f[<E>]",
+    ],
+    "E": ["Home", "Home", "(CHOOSE $ \\in Grow(<S>) \\cup {Home} : TRUE)", "Walk(<S> \\cup {Home})[1]"],
+    "S": [
+        "s", "{<E>}", "Grow(<S>)", "(<S> \\ <S>)", "{$ \\in Node : $ \\in Grow({$} \\cap s)}", "Best(<R>).by",
+        "(CHOOSE $ \\in SUBSET Node : $ # <S>)", "(LET $ == Grow(<S>) IN IF $ = s THEN {} ELSE $)",
+    ],
+    "R": ["(r \\cup {[at |-> <I>, by |-> {}]})", "{[at |-> 0, by |-> s], Mark(n)}"],
+    "B": [
+        "n >= 0", "Home \\in s", "<I> <= <I>", "<E> \\in <S>", "<S> \\subseteq <S>", "~(<B>)", "(<B> /\\ <B>)",
+        "(<B> \\/ <B>)", "(<B> => <B>)", "(\\A $ \\in <S> : Wave(f[$]) <= <I>)", "(\\E $ \\in s : $ \\in <S>)",
+        "(r # {} /\\ (CHOOSE $ \\in r : TRUE).by # <S>)", "~ENABLED (s' = <S> /\\ Home \\in s')",
+    ],
+}  # fmt: skip
+_ABSTRACTED_CHANGES = {
+    "n": ["n' = <I>", "\\E $ \\in <S> : n' = f[$]", "n' = <I> /\\ Wave(n') <= <I>"],
+    "s": ["s' = <S>", "s' \\in SUBSET Node /\\ (Grow(s))' # <S>"],
+    "f": ["f' = [f EXCEPT ![<E>] = <I>]", "f' \\in [Node -> {n, <I>}]", "f' = [$ \\in Node |-> Wave(f[$])]"],
+    "r": ["r' = {Best(<R>)}", "r' = {Mark(<I>)}"],
+}
+_ABSTRACTED_START = r"""CONSTANTS Node, Home
+ASSUME Home \in Node
+VARIABLES n, s, f, r
+RECURSIVE Wave(_), Mark(_), Grow(_), Walk(_)
+Wave(k) == IF k > 1 THEN Wave(k - 3) ELSE IF k = 0 THEN -1 ELSE IF k < 0 THEN 1 ELSE 0
+Mark(k) == IF k > 0 THEN Mark(k - 2) ELSE [at |-> k, by |-> s]
+Grow(S) == IF S = {} \/ Home \in S THEN S ELSE Grow(S \cup {Home})
+Walk(S) == IF S = {} THEN <<>> ELSE LET x == CHOOSE y \in S : TRUE IN <<x>> \o Walk(S \ {x})
+Best(R) == CHOOSE x \in R : \A y \in R : y.at <= x.at
+Twice(k) == IF k = 0 THEN Wave(k) ELSE -Wave(k)
+"""
+_STARTS = ["s = {}", "s = (CHOOSE t \\in SUBSET Node : Home \\in t)", "s \\in SUBSET Node /\\ Grow(s) = s"]
+_CLAIMS = ["n >= 0", "n <= 0", "Home \\notin s", "s # Node", "f[Home] >= 0", "\\A x \\in r : x.at >= 0", "f[Home] <= 0"]
+
+
+def random_module_to_abstract(seed):
+    """A text for `written`, whose steps have recursions and choices that proofs do not support."""
+    terms = RandomTerms(chance := Random(seed), _ABSTRACTED_FORMS)
+
+    def action(changed):
+        change = terms.filled(chance.choice(_ABSTRACTED_CHANGES[changed]), 1)
+        others = ", ".join(x for x in _ABSTRACTED_CHANGES if x != changed)
+        return f"({terms.term('B', 1)}) /\\ {change} /\\ UNCHANGED <<{others}>>"
+
+    start = f"n \\in 0..1 /\\ {chance.choice(_STARTS)} /\\ f = [x \\in Node |-> 0] /\\ r = {{}}"
+    steps = " \\/ ".join(f"({action(each)})" for each in chance.sample([*_ABSTRACTED_CHANGES], 2))
+    claims = "".join(f"I{number} == {claim}\n" for number, claim in enumerate(chance.sample(_CLAIMS, 3)))
+    config = "-- CONSTANTS Node = {a, b} Home = a INVARIANTS I0 I1 I2"
+    return f"{_ABSTRACTED_START}Init == {start}\nNext == {steps}\n{claims}{config}"

@@ -194,7 +194,8 @@ class Abstraction:
                 return self._abstract_body(term.data.body, arguments, path, bound)
             finally:
                 self._routine = outer
-        return self._abstract_operands(term, path, bound)
+        result = self._abstract_operands(term, path, bound)
+        return result if self._unknown.isdisjoint(result.free) else with_default(self._ty, result)
 
     def _needs_inlining(self, body: Term) -> bool:
         return bool(self._unsupported.names_in(body)) or (body.can_fail and not body.next)
@@ -211,8 +212,7 @@ class Abstraction:
             inner = bound.union(term.binds) if operands else bound
             is_type = self._unsupported.is_type_of_names(term, operand)
             operands.append(operand if is_type else self._abstract_term(operand, (*path, *tests), inner))
-        result = replace(term, args=tuple(operands))
-        return result if self._unknown.isdisjoint(result.free) else with_default(self._ty, result)
+        return replace(term, args=tuple(operands))
 
     def _filter_functions(self, type_: Type, keys: Term, values: Term) -> Term:
         """Return `[keys -> values]` as the values of its type that have these keys and entries."""
@@ -232,7 +232,9 @@ class Abstraction:
         self.places.append(AbstractedPlace(name, self._span, self._action, fits=True, is_checked=True))
         has_value, fitting = fitting_values(self._abstract_operands(choice, path, frozenset()))
         is_needed, other = logic.conjunction(path), UNDEFINED
-        if is_needed is not TRUE:
+        if not self._unknown.isdisjoint(fitting.free):
+            other = some_value(self._ty, choice.type)
+        elif is_needed is not TRUE:
             other = Term(Form.IF, choice.type, (is_needed, UNDEFINED, some_value(self._ty, choice.type)))
         others = Term(Form.SET, fitting.type, (other,))
         return self._pick(Term(Form.IF, fitting.type, (logic.conjunction([is_needed, has_value]), fitting, others)))
