@@ -78,6 +78,10 @@ PROVED = {
         module(r"n' = (IF Mark(n + 1).at < 0 THEN 1 ELSE 0) /\ UNCHANGED <<on, off>>", "n <= 1"),
         ("n <= 1", "n = 0"),
     ),
+    "a number in a chosen record": (
+        module(counts_if(r"(CHOOSE x \in {[at |-> n - 1, by |-> on]} : TRUE).at < 0"), "n <= 1"),
+        ("n <= 1", "n = 0"),
+    ),
     "an element of an unknown set": (
         module(r"LET x == CHOOSE y \in Fill(Node) : TRUE IN on' = on \ {x} /\ off' = off \cup {x} /\ n' = n"),
         (r"on \ {x}", "on"),
@@ -304,6 +308,8 @@ def test_the_abstraction_of_a_random_module_has_its_steps(first, tmp_path):
     counts = []
     for seed in range(first, first + 10):
         proof = ModuleProof(Request(written(tmp_path, random_module_to_abstract(seed))))
+        with solving_here():
+            proof.drop_range_guesses(BRIEF)
         counts.append(count_kept_steps(proof) if proof.runs.translation.abstracted else 0)
     assert sum(counts) > 20
 
