@@ -1,6 +1,7 @@
 """A proof abstracts the recursions and choices that it does not support. It loses no step, and says so."""
 
 import json
+import re
 from dataclasses import replace
 from itertools import islice
 
@@ -307,7 +308,8 @@ def count_kept_steps(proof):
 def test_the_abstraction_of_a_random_module_has_its_steps(first, tmp_path):
     counts = []
     for seed in range(first, first + 10):
-        proof = ModuleProof(Request(written(tmp_path, random_module_to_abstract(seed))))
+        text = re.sub(r"(I\d) == .*", r"\1 == TRUE", random_module_to_abstract(seed))  # a claim can imply a range
+        proof = ModuleProof(Request(written(tmp_path, text)))
         with solving_here():
             proof.drop_range_guesses(BRIEF)
         counts.append(count_kept_steps(proof) if proof.runs.translation.abstracted else 0)

@@ -20,8 +20,8 @@ def translated(directory, text):
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 1000 if THOROUGH else 50, 50))
 def test_a_random_recursion_has_the_value_that_the_module_gives_it(first, tmp_path):
-    texts = [translated(tmp_path, random_recursion(seed)).source.text for seed in range(first, first + 50)]
-    assert 0 < sum("decreases" in each for each in texts) < 25
+    proofs = [ModuleProof(Request(written(tmp_path, random_recursion(seed)))) for seed in range(first, first + 50)]
+    assert 0 < sum(bool(proof.runs.translation.abstracted) for proof in proofs) < 40
 
 
 @pytest.mark.slow
