@@ -71,7 +71,7 @@ def random_module_to_prove(seed):
 _ABSTRACTED_FORMS = {
     "I": [
         "n", "0", "1", "Wave(<I>)", "Mark(<I>).at", "Best(<R>).at", "(IF <B> THEN <I> ELSE <I>)",
-        "(Cardinality(r) % 2)",
+        "(Cardinality(r) % 2)", "Least({Wave(<I>), <I>})",
         "(IF r = {} THEN <I> ELSE (CHOOSE $ \\in r : TRUE).at)", "Twice(<I>)", "(2 ^ (n * n) % 2)", "f[<E>]",
     ],
     "E": ["Home", "Home", "(CHOOSE $ \\in Grow(<S>) \\cup {Home} : TRUE)", "Walk(<S> \\cup {Home})[1]"],
@@ -101,6 +101,7 @@ Mark(k) == IF k > 0 THEN Mark(k - 2) ELSE [at |-> k, by |-> s]
 Grow(S) == IF S = {} \/ Home \in S THEN S ELSE Grow(S \cup {Home})
 Walk(S) == IF S = {} THEN <<>> ELSE LET x == CHOOSE y \in S : TRUE IN <<x>> \o Walk(S \ {x})
 Best(R) == CHOOSE x \in R : \A y \in R : y.at <= x.at
+Least(K) == CHOOSE x \in K : \A y \in K : x <= y
 Twice(k) == IF k = 0 THEN Wave(k) ELSE -Wave(k)
 """
 _STARTS = ["s = {}", "s = (CHOOSE t \\in SUBSET Node : Home \\in t)", "s \\in SUBSET Node /\\ Grow(s) = s"]

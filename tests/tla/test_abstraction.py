@@ -38,7 +38,8 @@ BRIEF = replace(
 
 HEAD = r"""CONSTANT Node
 VARIABLES on, off, n
-RECURSIVE Fill(_), Mark(_)
+RECURSIVE Fill(_), Mark(_), Down(_)
+Down(k) == IF k < 0 THEN {k} ELSE {k} \cup Down(k - 2)
 Fill(S) == IF off \subseteq S THEN S ELSE Fill(S \cup off)
 Mark(k) == IF k > 0 THEN Mark(k - 2) ELSE [at |-> k]
 """
@@ -86,6 +87,13 @@ PROVED = {
     "an element of an unknown set": (
         module(r"LET x == CHOOSE y \in Fill(Node) : TRUE IN on' = on \ {x} /\ off' = off \cup {x} /\ n' = n"),
         (r"on \ {x}", "on"),
+    ),
+    "the least of an unknown set": (
+        module(
+            r"n' = (IF (CHOOSE x \in Down(n) : \A y \in Down(n) : x <= y) < 0 THEN 1 ELSE 0) /\ UNCHANGED <<on, off>>",
+            "n <= 1",
+        ),
+        ("n <= 1", "n = 0"),
     ),
     "a power": (
         module(r"n' = (IF 2 ^ n > 4 THEN 4 ELSE 2 ^ n) /\ UNCHANGED <<on, off>>", "n <= 4").replace("^ n", "^ (n * n)"),

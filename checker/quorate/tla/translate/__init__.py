@@ -13,6 +13,9 @@ model is translated again and again, until no type changes. Only the terms of th
 **A recursion that is a fold loses its recursion in the translation** (`expressions/recursions.py`). A spec can write
 `sum`, `max` and quantifiers directly, so the prover needs no induction over definitions.
 
+**A proof abstracts what it does not support** (`behaviour/abstraction.py`). This happens after the last pass, so the
+exact translation exists too, and is the one that is compared with the module.
+
 **A type has all values that a term can have,** because formulas are folded by types. So a recursive type is refused. To
 leave out its deep values instead would need a test at each fold. An operand that may have no value at all is put back
 after the fold (`typed/definedness.py`). So `f[k] \\in Int` becomes `isDefined(f[k])`.

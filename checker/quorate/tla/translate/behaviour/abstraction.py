@@ -177,7 +177,9 @@ class Abstraction:
         """Return the term with abstracted operands, or the pick for a `CHOOSE`. Raises _NeedsAnyValue."""
         is_unsupported = bool(self._unsupported.name_of(term))
         if is_unsupported and term.form is Form.CHOOSE and not bound:
-            return self._pick_fitting_value(term, path)
+            name = self._unsupported.name_of(term)
+            self.places.append(AbstractedPlace(name, self._span, self._action, fits=True, is_checked=True))
+            return self._pick_fitting_value(self._abstract_operands(term, path, bound), path)
         if is_unsupported and term.form is Form.SIZE and not bound:
             return self._pick_size(self._abstract_term(term.args[0], path), self._unsupported.name_of(term))
         if term.form is Form.ALL_FUNCTIONS and term.args[1].form is Form.CALL:
@@ -195,7 +197,11 @@ class Abstraction:
             finally:
                 self._routine = outer
         result = self._abstract_operands(term, path, bound)
-        return result if self._unknown.isdisjoint(result.free) else with_default(self._ty, result)
+        if self._unknown.isdisjoint(result.free):
+            return result
+        if result.form is Form.EXTREME and not bound:  # a proof does not know that an arbitrary set is finite
+            return self._pick_fitting_value(sets.choose_any(result.binds[0], result.args[0], TRUE), path)
+        return with_default(self._ty, result)
 
     def _needs_inlining(self, body: Term) -> bool:
         return bool(self._unsupported.names_in(body)) or (body.can_fail and not body.next)
@@ -228,16 +234,16 @@ class Abstraction:
 
     def _pick_fitting_value(self, choice: Term, path: _Path) -> Term:
         """Pick a value for a `CHOOSE`. If none fits, the step remains and is undefined, so that the proof fails."""
-        name = self._unsupported.name_of(choice)
-        self.places.append(AbstractedPlace(name, self._span, self._action, fits=True, is_checked=True))
-        has_value, fitting = fitting_values(self._abstract_operands(choice, path, frozenset()))
+        has_value, fitting = fitting_values(choice)
         is_needed, other = logic.conjunction(path), UNDEFINED
-        if not self._unknown.isdisjoint(fitting.free):
+        if is_unknown := not self._unknown.isdisjoint(fitting.free):
             other = some_value(self._ty, choice.type)
         elif is_needed is not TRUE:
             other = Term(Form.IF, choice.type, (is_needed, UNDEFINED, some_value(self._ty, choice.type)))
         others = Term(Form.SET, fitting.type, (other,))
-        return self._pick(Term(Form.IF, fitting.type, (logic.conjunction([is_needed, has_value]), fitting, others)))
+        value = self._pick(Term(Form.IF, fitting.type, (logic.conjunction([is_needed, has_value]), fitting, others)))
+        self._unknown.update(value.free if is_unknown else ())
+        return value
 
     def _pick_size(self, among: Term, name: str) -> Term:
         self.places.append(AbstractedPlace(name, self._span, self._action, is_checked=True))
