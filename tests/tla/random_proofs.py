@@ -73,6 +73,7 @@ _ABSTRACTED_FORMS = {
         "n", "0", "1", "Wave(<I>)", "Mark(<I>).at", "Best(<R>).at", "(IF <B> THEN <I> ELSE <I>)",
         "(Cardinality(r) % 2)", "Least({Wave(<I>), <I>})",
         "(IF r = {} THEN <I> ELSE (CHOOSE $ \\in r : TRUE).at)", "Twice(<I>)", "(2 ^ (n * n) % 2)", "f[<E>]",
+        "(([$ \\in <S> |-> Wave(f[$])] @@ f)[Home])",
     ],
     "E": ["Home", "Home", "(CHOOSE $ \\in Grow(<S>) \\cup {Home} : TRUE)", "Walk(<S> \\cup {Home})[1]"],
     "S": [

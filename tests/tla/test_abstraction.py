@@ -95,8 +95,16 @@ PROVED = {
         ),
         ("n <= 1", "n = 0"),
     ),
+    "a filter": (
+        module(r"on' = {x \in on : Fill({x}) # {}} /\ UNCHANGED <<off, n>>", start=r"on = {} /\ off = Node /\ n = 0"),
+        (r"{x \in on :", r"{x \in Node :"),
+    ),
+    "the domain of a function": (
+        module(r"off' = DOMAIN ([x \in off |-> Fill({x})] @@ <<>>) /\ UNCHANGED <<on, n>>"),
+        (r"[x \in off", r"[x \in on"),
+    ),
     "a power": (
-        module(r"n' = (IF 2 ^ n > 4 THEN 4 ELSE 2 ^ n) /\ UNCHANGED <<on, off>>", "n <= 4").replace("^ n", "^ (n * n)"),
+        module(r"n' = (IF 2 ^ (n * n) > 4 THEN 4 ELSE 2 ^ (n * n)) /\ UNCHANGED <<on, off>>", "n <= 4"),
         ("n <= 4", "n <= 3"),
     ),
     "a set of functions": (

@@ -26,7 +26,13 @@ from quorate.tla.translate.behaviour.initial import InitialStates, type_conditio
 from quorate.tla.translate.behaviour.unsupported import UnsupportedTerms, name_in_routine
 from quorate.tla.translate.expressions.formulas import COMPUTED_STRING
 from quorate.tla.translate.operations import functions, sets
-from quorate.tla.translate.operations.defaults import all_values, fitting_values, some_value, with_default
+from quorate.tla.translate.operations.defaults import (
+    all_values,
+    fitting_values,
+    some_value,
+    with_default,
+    with_same_set,
+)
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.statements import Statement, Verb
 from quorate.tla.translate.typed.substitution import Substitution
@@ -258,7 +264,9 @@ class Abstraction:
         self._note_places(term)
         self.types.append(term.type)
         self._unknown |= (value := self._pick(all_values(term.type))).free
-        return value
+        if not term.binds or self._unsupported.names_in(term.args[0]):
+            return value
+        return with_same_set(self._ty, term, value)
 
     def _pick(self, among: Term) -> Term:
         name = Local("any_value", sets.item_type(among))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.terms import FALSE, TRUE, Form, Local, Term, number
@@ -24,6 +26,21 @@ def with_default(ty: Types, term: Term) -> Term:
         case _:
             return term
     return logic.conditional(ty, is_defined, term, some_value(ty, term.type))
+
+
+def with_same_set(ty: Types, term: Term, value: Term) -> Term:
+    """Return a term that has the `value` if that is the one of this term, and else keeps the set of its bound name.
+
+    So a filter is still a subset of its set, and a function still has its domain.
+    """
+    name, among, body = term.binds[0], term.args[0], term.args[-1]
+    if term.form is Form.IMAGE and len(term.binds) == 1 and body.data is name:
+        return replace(term, args=(among, sets.contains(ty, value, name.term), body))
+    if term.form is Form.FUNCTION and not (isinstance(member := term.type[0], Map) and ty.is_total(member)):
+        has_key = sets.contains(ty, functions.domain_of(ty, value), name.term)
+        entry = logic.conditional(ty, has_key, functions.apply(ty, value, name.term), some_value(ty, body.type))
+        return replace(term, args=(among, entry))
+    return value
 
 
 def _has_fixed_keys(ty: Types, type_: Type) -> bool:
