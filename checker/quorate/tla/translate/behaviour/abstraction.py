@@ -17,7 +17,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import NamedTuple, TypeAlias
+from typing import Any, NamedTuple, TypeAlias
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -168,7 +168,7 @@ class Abstraction:
             is_implied = len(earlier.path) <= len(path) and all(map(is_same_term, earlier.path, path))
             if is_implied and is_same_term(earlier.term, term):
                 return earlier.value
-        logs = self._picks, self._picked, self.places, self.types
+        logs: tuple[list[Any], ...] = self._picks, self._picked, self.places, self.types
         lengths = [*map(len, logs)]
         try:
             value = self._abstract_parts(term, path, frozenset())
