@@ -17,8 +17,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from quorate.ci.settings import FILES, has_settings
-from quorate.ci.spec_files import is_tla_file, looks_like_configuration, looks_like_spec
-from quorate.source import has_spec_suffix, is_configuration, is_module
+from quorate.ci.spec_files import is_tla_file, looks_like_spec
+from quorate.pytest_paths import argument_paths
+from quorate.source import has_spec_suffix, is_module
 from quorate.support.checkout import distrust
 from quorate.support.units import seconds_of
 
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
     from quorate.api import Spec
 
 _HAS_PROJECT = pytest.StashKey[bool]()
-"""Whether pytest has come across settings, a spec or a file of TLA+. Only then is the tree walked again."""
+"""Whether pytest has come across settings, a spec or a module. Only then is the tree walked again."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -62,8 +63,6 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> None:
 def _indicates_project(path: Path) -> bool:
     if path.name in FILES:
         return has_settings(path.parent)
-    if is_configuration(path):
-        return path.name != "setup.cfg" and looks_like_configuration(path)
     return is_module(path) or (has_spec_suffix(path) and looks_like_spec(path))
 
 
@@ -87,12 +86,13 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
 def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> Generator[None, Any, Any]:
     """Add the tests for what `quorate ci` checks in the same paths."""
     here = session.config.invocation_params.dir
-    paths = [Path(os.path.abspath(here / text)) for text in session.config.args if os.path.exists(here / text)]
+    paths = [*filter(os.path.exists, argument_paths(session.config, (x for x in session.config.args if "::" not in x)))]
     folders = [path.resolve() for path in paths if path.is_dir()]
     around = {outer for folder in folders for outer in (folder, *folder.parents, here, *here.parents)}
     # pytest drops an argument that is below another one, even if it does not enter that folder.
     is_named = any(is_tla_file(path) or not session.isinitpath(path) for path in paths)
-    if is_named or _HAS_PROJECT in session.config.stash or any(map(has_settings, around)):
+    is_expected = _HAS_PROJECT in session.config.stash or session.config.getini("spec_paths")
+    if is_named or is_expected or any(map(has_settings, around)):
         from quorate.pytest_items import ProjectTests
 
         present = {(item.path, item.nodeid) for item in items}
@@ -117,8 +117,7 @@ def _distrust_checkout(node: pytest.Collector | pytest.Item) -> AbstractContextM
     """A block for the work of one node. Tests in Python keep the rules of the API."""
     if type(node).__module__ != "quorate.pytest_items":
         return nullcontext()
-    here = node.config.invocation_params.dir
-    return distrust([here, *(here / argument.partition("::")[0] for argument in node.config.args)])
+    return distrust([node.config.invocation_params.dir, *argument_paths(node.config, node.config.args)])
 
 
 @pytest.fixture(scope="session")
