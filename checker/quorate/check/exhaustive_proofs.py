@@ -49,7 +49,7 @@ def prove_by_search(
         skipped = {x.name for x in instance.undecided_results(limits) if x.kind == "liveness"}
         if _is_complete(searched) and skipped <= proof.runs.translation.unproved.keys() and not instance.warnings:
             verdict = _as_proof(searched, instance)
-            return proof.verdict_translator()._add_unproved_liveness(verdict, is_open=has_liveness)
+            return proof.verdict_translator().add_unproved_liveness(verdict, is_open=has_liveness)
     return None
 
 

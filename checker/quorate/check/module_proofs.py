@@ -272,7 +272,11 @@ class ModuleProof:
                 return self.run_prover(self.prepare_spec(options), options, prover, has_liveness=has_liveness)
         with self.errors_in_module():
             verdict = replace(verdict, notes=(*self._notes, *verdict.notes))
+            is_only_run = explore and verdict.violations and not verdict.obligations
             verdict = self.verdict_translator().convert_verdict(verdict, has_liveness=has_liveness)
+        if is_only_run and not verdict.violations and self.runs.translation.abstracted:  # other properties may hold
+            return self.run_prover(prepared, replace(options, explore=0.0), prover, has_liveness=has_liveness)
+        with self.errors_in_module():
             is_fixed = verdict.size_limit and is_only_configured_instance(self.spec, self.runs, self.module)
             if is_fixed and any(result.status is Status.HOLDS for result in verdict.properties):
                 verdict = replace(verdict, notes=(*verdict.notes, _ONE_INSTANCE))

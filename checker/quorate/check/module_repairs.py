@@ -87,7 +87,7 @@ def _find_widest_repair(
     if is_refuted(wide.verdict) or wide.verdict.cut or is_safety_proved(wide.repaired or wide.verdict):
         return wide
     with suppress(SpecError, Stopped):
-        if wide.verdict.violations or is_refused:
+        if wide.verdict.violations or is_refused or proof.runs.translation.abstracted:
             narrow = _find_assumptions_and_lemmas(proof.with_configured_sets(), options, search, enter)
         else:
             with enter("proving") as tick:

@@ -134,7 +134,7 @@ class ModuleVerdicts:
         if original.assurance is Assurance.VIOLATED and not real:
             reason = "the module does not confirm a run of its translation"
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason)
-        return self._add_unproved_liveness(verdict, is_open=has_liveness)
+        return self.add_unproved_liveness(verdict, is_open=has_liveness)
 
     def _convert_validation(self, validation: Validation) -> Validation:
         """Return it with the module's names for the untested paths, each of which may be only part of its action."""
@@ -159,7 +159,7 @@ class ModuleVerdicts:
         may_differ = self._runs.translation.numbers.has_cut_quantifier or self._runs.translation.abstracted
         return not may_differ and all(isinstance(part, _UNDEFINED_ALIKE) for part in partial)
 
-    def _add_unproved_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
+    def add_unproved_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
         """Add the liveness properties to a verdict: as undecided if they are `is_open`, or else as left out."""
         places = {name: span_place(span) if span else None for name, span in self._runs.translation.unproved.items()}
         items = tuple(Item(Topic.PROPERTY, name, at) for name, at in places.items())
