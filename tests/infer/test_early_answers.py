@@ -3,6 +3,7 @@
 import json
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import quorate
@@ -11,6 +12,7 @@ from quorate.cli.output import repair_progress
 from quorate.infer import partial_proofs
 from quorate.infer.answers import find_lemmas
 from quorate.infer.checkpoints import Checkpoints
+from quorate.infer.verifier import Verifier
 from quorate.prove.failures.inductive_part import retry_without_failed_properties
 from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.discharge import ProofOptions
@@ -19,8 +21,9 @@ from quorate.support.budget import Budget, Stopwatch
 from quorate.verdict import Status
 
 from tests.edits import replaced
-from tests.infer.test_repair_commands import LIGHTS
+from tests.infer.test_repair_commands import FALSE_LEMMA, LIGHTS
 from tests.prove.proving import spec
+from tests.tla.importing import written
 
 OPTIONS = ProofOptions(explore=0.0, cache=False, jobs=1)
 SQUARES = """
@@ -126,8 +129,8 @@ def test_an_interrupt_saves_what_was_shown_and_a_killed_run_is_resumed(
     with pytest.raises(SystemExit):
         run(["infer", "mixed.spec", "--jobs=1", "--no-hunt", "--no-cache"])
     shown = capsys.readouterr().err
-    assert shown.index("Asked: proved for every size") < shown.index("a new lemma is inductive: forall")
-    assert "Safe: proved for every size, with" in shown and "NotFifty: proved" not in shown
+    assert shown.index("Asked is proved for every size") < shown.index("a new lemma is inductive: forall")
+    assert "Safe is proved for every size, with" in shown and "NotFifty is proved" not in shown
     assert "In a state that satisfies all assumptions" in shown
     ending = KeyboardInterrupt
     assert run(["infer", "mixed.spec", "--jobs=1", "--no-hunt", "--resume", "--write"]) == 130
@@ -163,6 +166,73 @@ def test_only_long_and_steady_growth_is_divergence(monkeypatch, counts, seconds,
     partial = partial_proofs.PartialProof(type("Verifier", (), {"options": replace(OPTIONS, total=Budget())}))
     partial._open_clauses = counts
     assert partial.has_diverged is expected
+
+
+BEYOND = """
+spec Beyond
+sort Node
+assume forall u, v, w in Node: u == v or v == w or u == w
+type Count = 0..1000000
+state lit: Set[Node] = {}
+state n: Count = 0
+action add(x in Node)
+    lit := lit union {x}
+action inc
+    n := n + 1
+invariant AtMostTwo
+    n >= 0 and forall x, y, z in lit: x == y or y == z or x == z
+instance two
+    Node = 2
+    constraint n <= 3
+"""
+MODULE = r"""CONSTANTS Car, Most
+VARIABLES asked, gone, red, side, area
+Init == asked = {} /\ gone = {} /\ red = FALSE /\ side = 0 /\ area = 0
+Ask == ~red /\ (\E c \in Car : asked' = asked \cup {c}) /\ UNCHANGED <<gone, red, side, area>>
+Go == (\E c \in asked : gone' = gone \cup {c}) /\ UNCHANGED <<asked, red, side, area>>
+Stop == asked = {} /\ red' = TRUE /\ UNCHANGED <<asked, gone, side, area>>
+Grow == side < Most /\ area' = area + 2 * side + 1 /\ side' = side + 1 /\ UNCHANGED <<asked, gone, red>>
+Next == Ask \/ Go \/ Stop \/ Grow
+Safe == red => gone = {}
+NotFifty == area # 50
+-- CONSTANTS Car = {a, b} Most = 9 INVARIANTS Safe NotFifty"""
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_a_partial_answer_states_its_limits(folder, capsys):
+    Path("beyond.spec").write_text(BEYOND)
+    assert run(["infer", "beyond.spec", "--jobs=1", "--no-hunt", "-q", "--json=out.json"]) == 4
+    line = " ".join(capsys.readouterr().out.split())
+    assert "AtMostTwo is proved, but the range" in line and "at most two elements of Node" in line
+    assert json.loads(Path("out.json").read_text())["repairs"][0]["proved_properties"] == []
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_a_late_violation_replaces_the_partial_proof(monkeypatch, checkpoints_at_once):
+    text = replaced(FALSE_LEMMA, ("    Car = 2\n", "    Car = 2\n    check NobodyAsks, Safe\n"))
+    look = Verifier.look_for_violations
+    monkeypatch.setattr(Verifier, "look_for_violations", lambda *_: None)
+    monkeypatch.setattr(Verifier, "hunt", lambda self, **_: look(self, [Mock(property="NobodyAsks")], 1000))
+    found = find_lemmas(spec(text), OPTIONS, None)
+    assert found.repaired is None and [p.name for p in found.verdict.violations] == ["NobodyAsks"]
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_an_unfinished_proof_of_a_module_is_shown_and_saved_but_replaces_none(folder, capsys, checkpoints_at_once):
+    arguments = ["infer", str(module := written(folder, MODULE)), "--jobs=1", "--no-hunt", "--write"]
+    assert run(arguments) == 4
+    shown = " ".join(capsys.readouterr().err.split())
+    assert "a new lemma is inductive: red => asked = {}" in shown and "Safe is proved" in shown
+    assert "Safe is not preserved by Go" in shown and "Proved.tla --write" in shown
+    saved = Path(module).with_stem(Path(module).stem + "Proved")
+    assert holding(quorate.load(saved).prove(hunt=False)) == {"Safe", "Lemmas"}
+    before = saved.stat().st_mtime_ns
+    assert run(arguments) == 4 and saved.stat().st_mtime_ns == before
 
 
 def test_checkpoints_get_rarer_and_one_is_shortly_before_the_limit(monkeypatch):

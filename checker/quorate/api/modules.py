@@ -83,7 +83,7 @@ class Module(Spec):
     def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:
         from quorate.check.module_repairs import repair_module
 
-        return repair_module(self._load_proof(), options, search)
+        return repair_module(self._load_proof(), options, lambda spec, _: search(spec))
 
     def _load_proof(self) -> ModuleProof:
         from quorate.check.module_proofs import ModuleProof

@@ -265,11 +265,8 @@ class ModuleProof:
             verdict = prover(
                 prepared, replace(options, failures=None, explore=explore)
             )  # a stored run lacks its instance
-        if not self.is_compared and any(result.status is Status.HOLDS for result in verdict.properties):
-            text_before = self.spec.source.text
-            self._import.finish_comparison()
-            if self.spec.source.text != text_before:
-                return self.run_prover(self.prepare_spec(options), options, prover, has_liveness=has_liveness)
+        if any(result.status is Status.HOLDS for result in verdict.properties) and not self.confirm_translation():
+            return self.run_prover(self.prepare_spec(options), options, prover, has_liveness=has_liveness)
         with self.errors_in_module():
             verdict = replace(verdict, notes=(*self._notes, *verdict.notes))
             is_only_run = explore and verdict.violations and not verdict.obligations
@@ -281,6 +278,13 @@ class ModuleProof:
             if is_fixed and any(result.status is Status.HOLDS for result in verdict.properties):
                 verdict = replace(verdict, notes=(*verdict.notes, _ONE_INSTANCE))
             return drop_false_suggestions(verdict, self.request)
+
+    def confirm_translation(self) -> bool:
+        """Finish the comparison with the module, and return whether the `spec` has stayed the same."""
+        text_before = self.spec.source.text
+        if not self.is_compared:
+            self._import.finish_comparison()
+        return self.spec.source.text == text_before
 
     def drop_range_guesses(self, options: ProofOptions, tick: Tick = no_tick) -> ProofPreview:
         """Drop each guess that a variable has only natural numbers, unless it is easy to prove.

@@ -11,11 +11,18 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import replace
+from functools import partial
 from itertools import count
 from typing import Literal, TypeAlias
 
 from quorate.check.algorithms import decide_with_algorithm
 from quorate.check.exhaustive_proofs import prove_by_search
+from quorate.check.module_answers import (
+    TranslationCorrected,
+    translate_checkpoint,
+    translate_result,
+    verdict_without_repair,
+)
 from quorate.check.module_proofs import ModuleProof, Tick, is_refuted, is_safety_proved, no_tick
 from quorate.check.weaker_assumptions import propose_weaker_assumptions
 from quorate.language import ir
@@ -35,14 +42,17 @@ from quorate.tla.proofs.assumptions import (
 )
 from quorate.tla.proofs.saved import Additions
 from quorate.tla.request import ModuleOptions
-from quorate.verdict import Assurance, ProofGraph, Status, Verdict
+from quorate.verdict import Assurance, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import NewLemma, ProofRepair
 
 Stage: TypeAlias = Literal["checking", "proving", "weakening"]
+LemmaSearch: TypeAlias = Callable[[ir.Spec, Callable[[ProofRepair], ProofRepair] | None], ProofRepair]
+"""Finds the lemmas of a translation. With a function that translates its results so far, it may show these."""
 _EnterStage: TypeAlias = Callable[[Stage], AbstractContextManager[Tick]]
 
-_TRIAL_SECONDS = 2.0  # of work for each obligation of a proof without an assumption
+_TRIAL_SECONDS = 2.0  # of work for each obligation of a proof that may fail
+_PARTIAL_SECONDS = 30.0  # the most for a proof with the lemmas of an unfinished search
 _LIBRARY_OPERATORS = {
     "Integers": r"\bInt\b|(?<![\w)\]] )-\s*[\w(]",
     "Naturals": r"\bNat\b|\.\.|\\div|[+*%]| (?:[<>]=?|-) ",
@@ -55,10 +65,10 @@ _LIBRARY_OPERATORS = {
 def repair_module(
     proof: ModuleProof,
     options: ProofOptions,
-    search: Callable[[ir.Spec], ProofRepair],
+    search: LemmaSearch,
     enter: _EnterStage = lambda _: nullcontext(no_tick),
 ) -> ProofRepair:
-    """Return what the module lacks. `search` finds the lemmas of a spec. Raises SpecError and Stopped."""
+    """Return what the module lacks. Raises SpecError and Stopped."""
     with enter("checking") as tick:
         if searched := prove_by_search(proof, options, tick):
             return ProofRepair(searched, proof.sources[0].text, seconds=searched.seconds)
@@ -70,7 +80,7 @@ def repair_module(
 
 
 def _find_widest_repair(
-    proof: ModuleProof, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair], enter: _EnterStage
+    proof: ModuleProof, options: ProofOptions, search: LemmaSearch, enter: _EnterStage
 ) -> ProofRepair:
     """Search for a repair, or else prove with the configured sets. After a false lemma or a refusal, search there."""
     if not proof.has_identifier_sorts:
@@ -102,7 +112,7 @@ def _find_widest_repair(
 
 
 def _find_assumptions_and_lemmas(
-    proof: ModuleProof, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair], enter: _EnterStage
+    proof: ModuleProof, options: ProofOptions, search: LemmaSearch, enter: _EnterStage
 ) -> ProofRepair:
     """Search for a repair, and again with more assumptions while other constants than the configured ones prevent it.
 
@@ -151,22 +161,31 @@ def _find_repair(
     proof: ModuleProof,
     proposals: Sequence[Proposal],
     options: ProofOptions,
-    search: Callable[[ir.Spec], ProofRepair],
+    search: LemmaSearch,
     enter: _EnterStage,
 ) -> ProofRepair:
     """Search for lemmas under all proposed assumptions, and prove the module with them and with the needed ones."""
     with enter("checking") as tick:
         assumed = proof.with_formulas(assumptions=[proposal.formula for proposal in proposals])
-        assumed.drop_range_guesses(options, tick)
-    repair = search(assumed.spec)
+    repair = _search_lemmas(assumed, options, search, enter)
     with assumed.errors_in_module():
-        unrepaired = _translate_result(repair, assumed)
+        unrepaired = translate_result(repair, assumed)
         clauses = _new_clauses(repair, assumed)
     if repair.false_lemmas or not (repair.repaired or repair.proved):
         return unrepaired
     lines = assumed.verdict_translator().printer.conjunction(clauses)
     prover = _RepairProver(proof, lines, replace(options, hasty=repair.proved), derives=bool(repair.proofs))
     verdict, assumptions = None, assumed.request.assumptions
+    if repair.repaired and repair.is_unfinished:
+        with suppress(Stopped, SpecError), enter("proving") as tick:
+            verdict = prover.prove(assumptions, partial_proof_options(options), tick)
+        if verdict and is_refuted(verdict):
+            return replace(unrepaired, verdict=verdict)
+        if not (verdict and has_proved_lemmas(verdict, prover.lemmas)):
+            return unrepaired
+        verdict = replace(verdict, cut=repair.verdict.cut or verdict.cut)
+        texts = tuple(map(assumed.verdict_translator().formula_in_tla, repair.proved_clauses))
+        return replace(_with_repair(unrepaired, verdict, prover.lemmas, assumptions), proved_clauses=texts)
     with suppress(Stopped, SpecError), enter("weakening") as tick:
         for weaker in propose_weaker_assumptions(assumed, repair, proposals, prover.brief, prover.hints, tick):
             if verdict := prover.try_assumptions(weaker, tick):
@@ -186,13 +205,40 @@ def _find_repair(
         return replace(unrepaired, verdict=verdict)
     if not (prover.lemmas or assumptions):
         return replace(unrepaired, verdict=verdict, candidates=())
+    return _with_repair(unrepaired, verdict, prover.lemmas, assumptions)
+
+
+def _search_lemmas(assumed: ModuleProof, options: ProofOptions, search: LemmaSearch, enter: _EnterStage) -> ProofRepair:
+    """Search in the translation. One that differs from its algorithm has no early answers: both need a proof."""
+    translate = None if assumed.module.stale_translations else partial(translate_checkpoint, assumed=assumed)
+    while True:
+        with enter("checking") as tick:
+            assumed.drop_range_guesses(options, tick)
+        with suppress(TranslationCorrected):
+            return search(assumed.spec, translate)
+
+
+def _with_repair(
+    unrepaired: ProofRepair, verdict: Verdict, lemmas: tuple[NewLemma, ...], assumptions: Sequence[str]
+) -> ProofRepair:
+    without = verdict_without_repair(verdict)
+    return replace(unrepaired, verdict=without, repaired=verdict, lemmas=lemmas, assumptions=(*assumptions,))
+
+
+def partial_proof_options(options: ProofOptions) -> ProofOptions:
+    """Return the options for a proof that is known to fail, and should show all that it can."""
+    timeout, total = min(options.timeout, _TRIAL_SECONDS), Budget(_PARTIAL_SECONDS, options.total.memory)
+    budget = replace(options.budget, explore=0.0, suggest=0.0)
     return replace(
-        unrepaired,
-        verdict=_without_repair(verdict),
-        repaired=verdict,
-        lemmas=prover.lemmas,
-        assumptions=(*assumptions,),
+        options, timeout=timeout, total=total, explore=0.0, budget=budget, hasty=True, finds_inductive_part=True
     )
+
+
+def has_proved_lemmas(verdict: Verdict, lemmas: Sequence[NewLemma]) -> bool:
+    """Return whether these lemmas hold. Unless they have their names in the verdict, all lemmas must."""
+    rows = [result for result in verdict.properties if result.kind == "lemma"]
+    named = [result for result in rows if result.name in {lemma.name for lemma in lemmas}]
+    return {result.status for result in named or rows} == {Status.HOLDS}
 
 
 def _new_clauses(repair: ProofRepair, assumed: ModuleProof) -> list[ir.Expr]:
@@ -200,57 +246,6 @@ def _new_clauses(repair: ProofRepair, assumed: ModuleProof) -> list[ir.Expr]:
     names = {lemma.name for lemma in repair.lemmas}
     properties = reload_with_warnings(assumed.spec, "declared", repair.text).written.properties if names else ()
     return [clause for claim in properties if claim.name in names for clause in claim.clauses]
-
-
-def _translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
-    """Return the result of the search in the words of the module, without its repair."""
-    verdicts = assumed.verdict_translator()
-    verdict = repair.verdict
-    if repair.repaired:  # its notes and messages are about that repair
-        rows = (
-            replace(result, message="") if result.status is Status.UNKNOWN else result for result in verdict.properties
-        )
-        verdict = replace(verdict, properties=tuple(rows), notes=(), reason="")
-    if not assumed.is_compared:
-        rows = (
-            replace(result, status=Status.UNKNOWN) if result.status is Status.HOLDS else result
-            for result in verdict.properties
-        )
-        verdict = replace(verdict, properties=tuple(rows))
-    if assumed.request.assumptions and not verdict.violations:
-        note = f"the search has assumed {' and '.join(assumed.request.assumptions)}, as in the configuration"
-        verdict = replace(verdict, notes=(*verdict.notes, note))
-    return ProofRepair(
-        verdicts.convert_verdict(verdict),
-        assumed.sources[0].text,
-        candidates=tuple(map(verdicts.formula_in_tla, repair.candidates)),
-        stuck=verdicts.obligation_name(repair.stuck),
-        counterexamples=repair.counterexamples,
-        seconds=repair.seconds,
-        undecided=tuple(map(verdicts.obligation_name, repair.undecided)),
-    )
-
-
-def _without_repair(repaired: Verdict) -> Verdict:
-    """Return the verdict about the module without its repair, in which every property is undecided."""
-    without_lemmas = (result for result in repaired.properties if result.kind != "lemma")
-    rows = tuple(
-        replace(result, status=Status.UNKNOWN, message="", trace=None, clauses=()) for result in without_lemmas
-    )
-    names = {result.name for result in repaired.properties} - {result.name for result in rows}
-    return Verdict(
-        repaired.spec,
-        repaired.instance,
-        repaired.engine,
-        Assurance.INCONCLUSIVE,
-        rows,
-        reason="a repair was found, but it is not in the module",
-        seconds=repaired.seconds,
-        seed=repaired.seed,
-        graph=ProofGraph(),
-        stale_translations=repaired.stale_translations,
-        agenda=tuple(item for item in repaired.agenda if item.name not in names),
-    )
 
 
 class _RepairProver:

@@ -72,8 +72,8 @@ class Projects:
         self.places: list[_Place] = []
         self._home = self._add_project(find_settings(start, named))
         self._by_directory = {start.resolve(): self._home, self._home.settings.root.resolve(): self._home}
-        file = None if self._is_named else self._home.settings.file
-        is_enclosed = file and any(file.parent.resolve().is_relative_to(path.resolve()) for path in self._paths)
+        own = None if self._is_named else self._home.settings.file
+        is_enclosed = own and any(own.parent.resolve().is_relative_to(path.resolve()) for path in self._paths)
         if edited or with_start or is_enclosed or not paths:
             self._add_whole(self._home)
         for file in edited:

@@ -31,7 +31,7 @@ from quorate.report.text.repair import answer, needs_only_rankings, report
 from quorate.report.text.style import named_answer
 from quorate.report.text.trace import View
 from quorate.source import Source, SpecError, digests
-from quorate.support.budget import Stopped
+from quorate.support.budget import Budget, Stopped
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
@@ -94,7 +94,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
         results.append(search.write_and_print(repair, settled, printed=not formats.uses_stdout))
         repair = results[-1].repair or repair
         settled.update(os.path.realpath(source.name) for source in search.loaded.sources)
-        advice[path] = None if results[-1].verdict is None else search.advice(repair)
+        advice[results[-1].file] = None if results[-1].verdict is None else search.advice(repair)
         is_written = repair.repaired is not None and results[-1].verdict is repair.repaired
         repairs.append(repair_to_json(repair, results[-1].file if is_written else path, is_written))
         if repair.verdict.cut == "interrupted":
@@ -130,6 +130,8 @@ class _FileSearch:
     def __init__(self, path: str, loaded: LoadedSpec, request: RepairRequest, console: Console) -> None:
         self.path, self.loaded, self.request, self.console = path, loaded, request, console
         self.store, self.early = Store(directory("repairs")), EarlyAnswers()
+        self.budget: Budget | None = None
+        """The time for all searches in the file, from the start of the first."""
         self.candidates_key = digest("candidates", os.path.realpath(path))
         sources = (*loaded.sources, *loaded.spec.source.invariants)
         inputs = digests(sources), request.solver["seed"], request.solver["timeout"], request.solver["hunt"]
@@ -150,15 +152,19 @@ class _FileSearch:
         return proof_options(**self.request.solver, smt2=None, profile=False, suggest=True)
 
     def _search(self, options: ProofOptions) -> ProofRepair:
-        return self._search_in(self.loaded.spec, options)
+        return self._search_in(self.loaded.spec, lambda so_far: so_far, options)
 
-    def _search_in(self, spec: ir.Spec, options: ProofOptions) -> ProofRepair:
+    def _search_in(
+        self, spec: ir.Spec, translate: Callable[[ProofRepair], ProofRepair] | None, options: ProofOptions
+    ) -> ProofRepair:
+        """Searches in a spec or a translation. Results so far are shown if there is a way to `translate` them."""
         from quorate.infer.answers import find_lemmas
 
         stored = self.store.get(self.candidates_key) if self.request.resume else None
         if self.request.resume and stored is None:
             self.console.note(f"{self.path} has no unfinished search, so a new one starts", "soft")
-        total = self.request.total or _DEFAULT_TOTAL_SECONDS
+        self.budget = self.budget or Budget(self.request.total or _DEFAULT_TOTAL_SECONDS)
+        total = self.budget.seconds_left
         with (
             LemmaSearchProgress(self.console, spec.name, self.request.memory) as line,
             ResourceGuard(total, tick=line.refresh),
@@ -168,7 +174,8 @@ class _FileSearch:
 
             def on_checkpoint(so_far: ProofRepair) -> None:
                 self._store_candidates(so_far)
-                self.early.print_news(so_far, line)
+                if translate is not None:
+                    self.early.print_news(translate(so_far), line)
 
             found = find_lemmas(
                 spec, options, total, candidates, line, hunt=hunt, guesses=guesses, on_checkpoint=on_checkpoint
@@ -254,36 +261,43 @@ class _ModuleSearch(_FileSearch):
             yield line.limits.check
 
     def _write_repair(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
-        """Saves a complete proof. The verdict is that of the new module, which stays only if it is proved."""
+        """Saves a proof. The verdict is that of the new module, which stays only if it proves what the repair has.
+
+        An unfinished proof replaces no other.
+        """
         from quorate.check.module_repairs import additions_to_save
 
-        if not found.proved:
+        own, path = self.proof.request, saved.saved_path(self.proof.request)
+        if not (found.proved or (found.is_unfinished and (own.is_saved or not path.exists()))):
             return "", found
-        own, additions = self.proof.request, additions_to_save(self.proof, found, self.request.choice)
+        additions = additions_to_save(self.proof, found, self.request.choice)
         _require_savable(own)
-        path = saved.saved_path(own)
         before = path.read_bytes() if path.exists() else None
         if own.is_saved and before is not None:
             save_bytes(apply_changes(before, saved.proof_insertions(own.path, additions)), str(path))
         else:
             save_bytes(saved.new_proof_text(path, own, additions).encode(), str(path))
         try:
-            return str(path), replace(found, repaired=self._prove_saved(str(path)))
+            return str(path), replace(found, repaired=self._prove_saved(str(path), found))
         except BaseException:
             path.unlink() if before is None else save_bytes(before, str(path))
             raise
 
-    def _prove_saved(self, path: str) -> Verdict:
-        """Raises SpecError (Q0715) unless the proof succeeds."""
+    def _prove_saved(self, path: str, found: ProofRepair) -> Verdict:
+        """Raises SpecError (Q0715) unless the proof succeeds. After an unfinished search, the lemmas are enough."""
         from quorate.check.module_proofs import ModuleProof
+        from quorate.check.module_repairs import has_proved_lemmas, partial_proof_options
 
         unsaved = tuple(each for each in self.proof.request.lemmas if each not in self.request.choice.lemmas)
         request = replace(self.proof.request, path=path, lemmas=unsaved, keeps_limits=False, is_saved=False)
         try:
             with self._run_stage("proving") as tick:
-                verdict = ModuleProof(saved.with_saved_options(request)).prove(self._options(), tick)
+                proof, options = ModuleProof(saved.with_saved_options(request)), self._options()
+                verdict = proof.prove(options if found.proved else partial_proof_options(options), tick)
             if verdict.assurance is Assurance.PROVED:
                 return verdict
+            if not found.proved and has_proved_lemmas(verdict, found.lemmas):
+                return replace(verdict, cut=found.verdict.cut or verdict.cut)
             reason = verdict.reason
         except SpecError as error:
             reason = error.diagnostics[0].message
@@ -294,8 +308,11 @@ class _ModuleSearch(_FileSearch):
 
     def advice(self, found: ProofRepair) -> NextCommand | None:
         own = self.proof.request
-        if found.repaired is None:
+        if found.repaired is None or (found.is_unfinished and not self.request.write):
             return super().advice(found)
+        if found.is_unfinished:
+            words = ["infer", str(saved.saved_path(own)), "--write"]
+            return NextCommand("search for what is still missing", words)
         if found.proved and not own.invariants:
             return NextCommand("save this in a module that extends yours", command_line.arguments_with("--write"))
         added = [("--lemma", each.name) for each in found.lemmas]

@@ -38,13 +38,12 @@ def find_lemmas(
     *,
     hunt: bool = False,
     guesses: Source | None = None,
-    repeats_proof: bool = True,
     on_checkpoint: Callable[[ProofRepair], None] = lambda _: None,
 ) -> ProofRepair:
     """Search for at most `total` seconds, starting from the `candidates` of an earlier search, and from `guesses`.
 
     `on_checkpoint` gets the result so far, now and then. An interrupt ends the search with the last of these. For
-    `hunt` and `repeats_proof`, see `RepairOptions`. Raises SpecError like `prove`.
+    `hunt`, see `RepairOptions`. Raises SpecError like `prove`.
     """
     known, in_transit = _parse_candidates(spec, candidates)
     budget, left_out = Budget(total), Guesses()
@@ -53,7 +52,7 @@ def find_lemmas(
         whole, clauses = file.clauses(file.screen_guesses(options.seed, budget.sub_budget(_SCREENING_SECONDS), tick))
         known, left_out = (*known, *_clauses_without_new_state(spec, whole, clauses)), file.found
         in_transit |= bool(transit_variables(whole))
-    search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt, repeats_proof)
+    search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt)
 
     def to_answer(found: Repair) -> ProofRepair:
         return replace(_repair_as_text(spec, found), seconds=budget.clock.seconds, guesses=left_out)

@@ -63,8 +63,9 @@ def repair(
     """
     session = _Session(spec, options, progress, on_checkpoint)
     try:
-        with suppress(WrongProtocol):
-            session.run()
+        session.run()
+    except WrongProtocol:
+        session.discard_partial_proof()
     except STOPS as stop:
         return session.result(cause_of(stop))
     return session.result("")
@@ -90,7 +91,7 @@ class _Session:
         on_checkpoint: Callable[[Repair], None],
     ) -> None:
         self.spec, self.options, self.clock = spec, options.proof, Stopwatch()
-        self.repeats_proof, self.on_checkpoint = options.repeats_proof, on_checkpoint
+        self.on_checkpoint = on_checkpoint
         self.now = RepairProgress("checking")
         self.verifier = Verifier(spec, options, lambda: progress(self.now))
         self.checkpoints, self.partial = Checkpoints(self.verifier.options.total), PartialProof(self.verifier)
@@ -124,7 +125,7 @@ class _Session:
             unproved=unproved,
             proved_clauses=tuple(clause.formula for clause in proved),
             undecided=self.undecided if unproved else (),
-            blocker=self.search and find_blocker(self.search),
+            blocker=find_blocker(self.search) if self.search else None,
             stuck=self.stuck,
             has_diverged=self.has_diverged,
             cut=cut,
@@ -206,7 +207,10 @@ class _Session:
                 if self.verifier.verdict.assurance is not Assurance.PROVED and self.verifier.patch is None:
                     self.explain_failures()
                 return
-            self.failing, self.search, self.partial = (), None, PartialProof(self.verifier)
+            self.discard_partial_proof()
+
+    def discard_partial_proof(self) -> None:
+        self.failing, self.search, self.partial = (), None, PartialProof(self.verifier)
 
     def explain_failures(self) -> None:
         self.now = replace(self.now, stage="proving", subject="")
@@ -297,7 +301,7 @@ class _Session:
         if failing := self.verifier.failing_obligations(patch, effort):
             return failing
         self.on_checkpoint(self.result(""))
-        return self.verifier.fragile_obligations() if self.repeats_proof else ()
+        return () if self.spec.source.is_for_proof else self.verifier.fragile_obligations()  # a module is proved again
 
     def original_labels(self, failing: _Failing) -> set[tuple[str, str]]:
         """The subjects and actions of the obligations, unless they belong to new lemmas."""

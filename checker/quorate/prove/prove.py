@@ -185,7 +185,9 @@ def _find_warnings(discharger: Discharger, starts: InitialStateSearch, accepted:
     )
     is_trial = options.hasty and (not is_safe or plan.spec.source.is_for_proof)  # a module is proved again as text
     if discharger.cut or is_trial:
-        return find_scope_warnings(plan, starts) if accepted.proved else ProofWarnings()
+        may_relax_ranges = options.portfolio and not discharger.cut
+        may_hold = accepted.proved or accepted.until_undefined or may_relax_ranges
+        return find_scope_warnings(plan, starts) if may_hold else ProofWarnings()
     warnings = find_scope_warnings(plan, starts)
     with closing(Discharger(plan, options, HintCache(None))) as fresh:  # what a scope has learnt depends on the cache
         try:

@@ -106,9 +106,13 @@ class ProofRepair:
 
     @property
     def proved_properties(self) -> tuple[PropertyResult, ...]:
-        """The properties of `text` that are proved, also if others are not. Lemmas are left out."""
+        """The properties of `text` that are proved, also if others are not. Lemmas are left out.
+
+        There are none if an algorithm and its translation differ, because the verdict is about only one of them.
+        """
         verdict = self.repaired or self.verdict
-        properties = verdict.properties if scope_of_holding(verdict) is Assurance.PROVED else ()
+        is_proof = scope_of_holding(verdict) is Assurance.PROVED and not self.verdict.stale_translations
+        properties = verdict.properties if is_proof else ()
         return tuple(p for p in properties if p.status is Status.HOLDS and p.kind != "lemma")
 
     @property

@@ -9,7 +9,7 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.progress import FIRST_PLAIN_SECONDS, ProgressLine
 from quorate.cli.proof_limits import ProofLimits
 from quorate.report.stored_names import strip_branch
-from quorate.report.text.repair import first_counterexample, proved_property_lines
+from quorate.report.text.repair import first_counterexample, inductive_lemma_lines, proved_property_lines
 from quorate.report.text.style import format_seconds
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.plurals import count
@@ -60,8 +60,7 @@ class EarlyAnswers:
     def print_news(self, found: ProofRepair, line: ProgressLine) -> None:
         if self._clock.seconds < FIRST_PLAIN_SECONDS:
             return
-        lemmas = (f"a new lemma is inductive: {clause}" for clause in found.proved_clauses)
-        for text in (*lemmas, *proved_property_lines(found, self._names)):
+        for text in (*inductive_lemma_lines(found), *proved_property_lines(found, self._names)):
             if text not in self._lines:
                 self._lines.add(text)
                 line.print_permanent(text)

@@ -29,7 +29,7 @@ def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
         "file": file,
         "written": written,
         "proved": found.proved,
-        "proved_properties": [p.name for p in properties if p.status is Status.HOLDS],
+        "proved_properties": [p.name for p in properties if p.status is Status.HOLDS and p not in verdict.qualified],
         "false_lemmas": [lemma.name for lemma in found.false_lemmas],
         "false_guesses": encode(found.guesses.false),
         "unused_guesses": encode(found.guesses.unused),

@@ -49,7 +49,7 @@ def first_counterexample(verdict: Verdict, style: Style, view: View = DEFAULT_VI
     return next((proof.render_failure(o, style, view) for o in explained), "")
 
 
-def proved_property_lines(found: ProofRepair, known: Collection[str]) -> Iterator[str]:
+def proved_property_lines(found: ProofRepair, known: Collection[str] = ()) -> Iterator[str]:
     """The proved properties other than the `known` ones, with their scope and the changes that they may need."""
     verdict, by_scope = found.repaired or found.verdict, dict[str, list[str]]()
     for p in found.proved_properties:
@@ -57,7 +57,17 @@ def proved_property_lines(found: ProofRepair, known: Collection[str]) -> Iterato
             by_scope.setdefault(proof.status_cell(p, verdict)[0], []).append(p.name)
     changes = f", with {summarise_changes(found)}" if found.repaired else ""
     limit = f"; {verdict.size_limit}" if verdict.size_limit else ""
-    yield from (f"{', '.join(names)}: {scope}{changes}{limit}" for scope, names in by_scope.items())
+    yield from (
+        f"{', '.join(names)} {'are' if names[1:] else 'is'} {scope}{changes}{limit}"
+        for scope, names in by_scope.items()
+    )
+
+
+def inductive_lemma_lines(found: ProofRepair) -> Iterator[str]:
+    """The clauses that an unfinished search has proved, with the limits of their proof."""
+    verdict = found.repaired or found.verdict
+    limits = "".join(dict.fromkeys(f", but {p.message}" for p in verdict.qualified))
+    return (f"a new lemma is inductive{limits}: {clause}" for clause in found.proved_clauses)
 
 
 def advice(found: ProofRepair) -> Iterator[str]:
@@ -97,9 +107,8 @@ def _answer(found: ProofRepair, written: str) -> Cell:
         violation = f"a run violates {', '.join(wrong)}{proof.settings_phrase(verdict.unconfigured)}"
         return printable(f"{word}: not repaired: {violation}, so no lemma can help"), "bad"
     if found.repaired is None:
-        proved = ", ".join(p.name for p in found.proved_properties)
-        state = f"partly proved: {proved}; for the rest," if proved else "not repaired:"
-        return printable(f"{word}: {state} {_failure_reason(found)}"), "warn"
+        proved = "".join(f"; {line}" for line in proved_property_lines(found))
+        return printable(f"{word}: {'' if proved else 'not repaired: '}{_failure_reason(found)}{proved}"), "warn"
     if found.proved:
         proved, _ = proof.proved_cell(found.repaired)
         return printable(f"{word}: repair found: with {summarise_changes(found)}, the spec is {proved}"), "warn"
@@ -107,7 +116,7 @@ def _answer(found: ProofRepair, written: str) -> Cell:
     open_ += found.repaired.open_ranges
     if found.repaired.open_ranges and not found.repaired.is_safe_without_ranges:
         open_.append("the absence of errors")
-    names = ", ".join(open_) or "the spec"
+    names = ", ".join(open_) or "the absence of errors"
     done = f"{written} now has" if written else "even with"
     text = f"{word}: partly repaired: {done} {summarise_changes(found)}; still not proved: {names}"
     return printable(f"{text}; {_failure_reason(found)}" if found.is_unfinished else text), "warn"
@@ -162,9 +171,9 @@ def _failure_reason(found: ProofRepair) -> str:
             return "a liveness property needs a ranking; its proof may then need more lemmas"
         case _ if any(o.name == found.stuck and o.status is Status.UNKNOWN for o in verdict.obligations):
             return f"the solver did not decide `{found.stuck}`, and no candidate helped"
-        case _ if found.stuck:
+        case _ if found.stuck and not verdict.violations:
             return f"the search found no lemmas that prove `{found.stuck}`"
-        case _ if false := found.verdict.violations:
+        case _ if false := verdict.violations:
             return f"a run violates {', '.join(p.name for p in false)}; correct or delete what is false"
         case _:
             return "the search found no lemmas that complete the proof"

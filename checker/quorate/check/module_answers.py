@@ -1,0 +1,93 @@
+"""The results of a search for lemmas in a translation, in the words of its module."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.check.module_proofs import ModuleProof
+from quorate.verdict import Assurance, ProofGraph, Status, Verdict
+from quorate.verdict.repair import ProofRepair
+
+
+class TranslationCorrected(Exception):
+    """The comparison with the module has changed the translation in which a search runs."""
+
+
+def translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
+    """Return the result of the search in the words of the module, without its repair."""
+    verdicts = assumed.verdict_translator()
+    verdict = repair.verdict
+    if repair.repaired:  # its notes and messages are about that repair
+        rows = (
+            replace(result, message="") if result.status is Status.UNKNOWN else result for result in verdict.properties
+        )
+        verdict = replace(verdict, properties=tuple(rows), notes=(), reason="")
+    if not assumed.is_compared:
+        rows = (
+            replace(result, status=Status.UNKNOWN) if result.status is Status.HOLDS else result
+            for result in verdict.properties
+        )
+        verdict = replace(verdict, properties=tuple(rows))
+    if assumed.request.assumptions and not verdict.violations:
+        note = f"the search has assumed {' and '.join(assumed.request.assumptions)}, as in the configuration"
+        verdict = replace(verdict, notes=(*verdict.notes, note))
+    if blocker := repair.blocker:
+        obligation, step = verdicts.obligation_name(blocker.obligation), verdicts.obligation_name(blocker.step)
+        clause = blocker.clause and verdicts.formula_in_tla(blocker.clause)
+        blocker = replace(blocker, obligation=obligation, clause=clause, step=step)
+    return ProofRepair(
+        verdicts.convert_verdict(verdict),
+        assumed.sources[0].text,
+        candidates=tuple(map(verdicts.formula_in_tla, repair.candidates)),
+        stuck=verdicts.obligation_name(repair.stuck),
+        counterexamples=repair.counterexamples,
+        seconds=repair.seconds,
+        blocker=blocker,
+        has_diverged=repair.has_diverged,
+        undecided=tuple(map(verdicts.obligation_name, repair.undecided)),
+    )
+
+
+def translate_checkpoint(so_far: ProofRepair, assumed: ModuleProof) -> ProofRepair:
+    """Return the properties and clauses that a running search has proved, and its open obligations.
+
+    Nothing is called proved before the translation is compared with the module. Raises TranslationCorrected.
+    """
+    if (so_far.proved_properties or so_far.proved_clauses) and not assumed.confirm_translation():
+        raise TranslationCorrected
+    verdict, new = so_far.repaired or so_far.verdict, {lemma.name for lemma in so_far.lemmas}
+    verdict = replace(
+        verdict,
+        properties=tuple(result for result in verdict.properties if result.name not in new),
+        obligations=tuple(o for o in verdict.obligations if o.property not in new),
+        graph=None,
+        agenda=(),
+    )
+    with assumed.errors_in_module():
+        verdicts = assumed.verdict_translator()
+        verdict, clauses = verdicts.convert_verdict(verdict), map(verdicts.formula_in_tla, so_far.proved_clauses)
+        repaired = verdict if so_far.lemmas else None
+        return ProofRepair(verdict, "", repaired, lemmas=so_far.lemmas, proved_clauses=tuple(clauses))
+
+
+def verdict_without_repair(repaired: Verdict) -> Verdict:
+    """Return the verdict about the module without its repair, in which every property is undecided."""
+    without_lemmas = (result for result in repaired.properties if result.kind != "lemma")
+    rows = tuple(
+        replace(result, status=Status.UNKNOWN, message="", trace=None, clauses=()) for result in without_lemmas
+    )
+    names = {result.name for result in repaired.properties} - {result.name for result in rows}
+    return Verdict(
+        repaired.spec,
+        repaired.instance,
+        repaired.engine,
+        Assurance.INCONCLUSIVE,
+        rows,
+        reason="a repair was found, but it is not in the module",
+        seconds=repaired.seconds,
+        cut=repaired.cut,
+        seed=repaired.seed,
+        graph=ProofGraph(),
+        stale_translations=repaired.stale_translations,
+        agenda=tuple(item for item in repaired.agenda if item.name not in names),
+    )
