@@ -199,3 +199,11 @@ def test_a_missing_module_in_the_paths_is_an_error(path, root, capsys):
 def test_the_folder_of_the_settings_stands_for_the_whole_project(root):
     write_project(root, listed_in("../beside"))
     assert run_pytest(".").returncode == run(["ci", "."]) == 1
+
+
+def test_linked_settings_apply_to_the_folder_of_the_link(root, monkeypatch):
+    write_project(root, {"a/quorate.toml": 'time-limit = "1m"\n', "b/bug.spec": BUG})
+    (root / "b/quorate.toml").symlink_to("../a/quorate.toml")
+    assert run(["ci"]) == 1
+    monkeypatch.chdir("b")
+    assert run_pytest().returncode == run(["ci"]) == 1

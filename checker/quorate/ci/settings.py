@@ -219,7 +219,7 @@ def read_settings(path: Path, table: Mapping[str, Any]) -> ProjectSettings:
     if problems:
         raise SpecError(problems)
     limits = JobLimits(**{name: values.pop(name) for name in map(_field_name, _LIMITS) if name in values})
-    return ProjectSettings(path.resolve().parent, path, limits=limits, overrides=tuple(overrides), **values)
+    return ProjectSettings(path.parent.resolve(), path, limits=limits, overrides=tuple(overrides), **values)
 
 
 def _module_table(path: Path, table: Mapping[str, Any], problems: list[Diagnostic]) -> ModuleTable:
