@@ -14,19 +14,18 @@ from typing import Any
 import pytest
 
 from quorate.ci.checked import JobVerdict
-from quorate.ci.git_changes import is_affected
 from quorate.ci.job_results import is_failure, job_result
 from quorate.ci.jobs import Job
 from quorate.ci.model_jobs import plan_models
 from quorate.ci.models import ProjectModel
 from quorate.ci.plan import plan_specs
-from quorate.ci.projects import Project, Projects
+from quorate.ci.projects import Project, Projects, is_within
 from quorate.ci.run_job import job_agenda, open_checker, perform_job
 from quorate.ci.settings import ProjectSettings, has_settings
 from quorate.ci.spec_files import is_tla_file, shown_path
 from quorate.language import ir
 from quorate.language.load import load
-from quorate.pytest_paths import argument_paths, spec_paths
+from quorate.pytest_paths import argument_paths, spec_paths, whole_paths
 from quorate.report.cases import NOT_DECIDED, Case, cases_of_result, overall_case, result_statistics
 from quorate.report.formats.cache import VerdictCache, untrusted_cache_warnings
 from quorate.report.results import Result
@@ -53,7 +52,8 @@ class SharedResults:
     def __init__(self, config: pytest.Config) -> None:
         here, limits = config.invocation_params.dir, {"timeout": config.getoption("--spec-timeout")}
         is_whole = config.args_source is config.ArgsSource.INVOCATION_DIR and has_settings(here)
-        self.spec_paths: list[Path] = [] if config.args_source is config.ArgsSource.ARGS else spec_paths(config)
+        given = argument_paths(config, config.args) if config.args_source is config.ArgsSource.ARGS else None
+        self.spec_paths = [x for x in spec_paths(config) if given is None or any(map(x.is_relative_to, given))]
         """The folders that are searched besides the paths of pytest."""
         self.projects_at = cache(
             lambda *paths: Projects(
@@ -151,7 +151,7 @@ class ProjectTests(_Collector):
     """
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Collector]:
-        given = argument_paths(self.config, (text for text in self.config.args if "::" not in text))
+        given = whole_paths(self.session)
         paths = [x for x in given if x.is_dir() or (x.is_file() and (is_tla_file(x) or has_spec_suffix(x)))]
         if not (paths or session.spec_paths):
             return
@@ -160,8 +160,8 @@ class ProjectTests(_Collector):
         among = frozenset(x.resolve() for x in (*places, *filter(os.path.isfile, paths))) if places else None
         checks = _checks_by_file(projects, among)
         unvisited = frozenset(x.resolve() for x in paths if not self.session.isinitpath(x))
-        covered = (x for x, owner in projects.specs if owner.settings.file or is_affected(x, unvisited))
-        specs = {Path(os.path.abspath(x)) for x in covered if among is None or is_affected(x, among)}
+        covered = (x for x, owner in projects.specs if owner.settings.file or is_within(x, unvisited))
+        specs = {Path(os.path.abspath(x)) for x in covered if among is None or is_within(x, among)}
         ignored = argument_paths(self.config, self.config.getoption("ignore") or ())
         ignored = [place for place in ignored if not any(path.is_relative_to(place) for path in paths)]
         for file in sorted((specs - session.collected_specs) | checks.keys()):

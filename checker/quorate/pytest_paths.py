@@ -18,6 +18,13 @@ def argument_paths(config: pytest.Config, arguments: Iterable[str]) -> list[Path
     return [Path(os.path.abspath(config.invocation_params.dir / place)) for place in places]
 
 
+def whole_paths(session: pytest.Session) -> list[Path]:
+    """Return the existing paths that are checked as a whole. One with `::` counts if pytest has dropped it."""
+    config = session.config
+    paths = ((text, path) for text in config.args for path in argument_paths(config, [text]) if path.exists())
+    return [path for text, path in paths if "::" not in text or not session.isinitpath(path)]
+
+
 def spec_paths(config: pytest.Config) -> list[Path]:
     """Return the folders of the setting `spec_paths`, without `..`."""
     return [Path(os.path.abspath(path)) for path in config.getini("spec_paths")]

@@ -18,7 +18,7 @@ import pytest
 
 from quorate.ci.settings import FILES, has_settings
 from quorate.ci.spec_files import is_tla_file, looks_like_spec
-from quorate.pytest_paths import argument_paths, spec_paths
+from quorate.pytest_paths import argument_paths, spec_paths, whole_paths
 from quorate.source import has_spec_suffix, is_module
 from quorate.support.checkout import distrust
 from quorate.support.units import seconds_of
@@ -86,7 +86,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
 def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.Item]) -> Generator[None, Any, Any]:
     """Add the tests for what `quorate ci` checks in the same paths."""
     here = session.config.invocation_params.dir
-    paths = [*filter(os.path.exists, argument_paths(session.config, (x for x in session.config.args if "::" not in x)))]
+    paths = whole_paths(session)
     folders = [path.resolve() for path in paths if path.is_dir()]
     around = {outer for folder in folders for outer in (folder, *folder.parents, here, *here.parents)}
     # pytest drops an argument that is below another one, even if it does not enter that folder.

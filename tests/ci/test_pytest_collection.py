@@ -207,3 +207,18 @@ def test_linked_settings_apply_to_the_folder_of_the_link(root, monkeypatch):
     assert run(["ci"]) == 1
     monkeypatch.chdir("b")
     assert run_pytest().returncode == run(["ci"]) == 1
+
+
+def test_spec_paths_include_the_links_in_them(root):
+    settings = "[pytest]\ntestpaths = tests\nspec_paths = specs\n"
+    files = {"pytest.ini": settings, "tests/test_a.py": PASSING["test_a.py"], "specs/empty.txt": ""}
+    write_project(root, files | {"shared/bug.spec": BUG, "shared/Small.cfg": SAFE})
+    for name in ("bug.spec", "Small.cfg"):
+        (root / "specs" / name).symlink_to(f"../shared/{name}")
+    assert collect() == {"tests/test_a.py::test_a", "specs/bug.spec::only", "specs/Small.cfg::listed"}
+
+
+@pytest.mark.parametrize(("options", "more"), [("spec_paths = build", []), ("", ["build/bug.spec::only"])])
+def test_a_folder_around_a_named_one_does_not_hide_it(options, more, root):
+    write_project(root, {"pytest.ini": f"[pytest]\n{options}\n", "build/bug.spec": BUG})
+    assert collect(".", *more) == {"build/bug.spec::only"}

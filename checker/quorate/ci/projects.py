@@ -91,7 +91,7 @@ class Projects:
 
     def owners(self, file: Path) -> list[Project]:
         """Return the projects that check a file: those whose places have it, or else the one around it."""
-        found = self._assign(self.places, lambda place: [str(file)] * is_affected(file, frozenset([place.resolve()])))
+        found = self._assign(self.places, lambda place: [str(file)] * is_within(file, frozenset([place.resolve()])))
         return [project for _, project in found] or [self.project_around(file)]
 
     def _project_in(self, directory: Path) -> Project:
@@ -193,7 +193,7 @@ class Projects:
         used = _UsedConfigurations([*listed, *(model for model, _ in self.models)])
         for config, project in self._configurations:
             files = config, _module_of(config)
-            is_wanted = among is None or any(is_affected(file, among) for file in files)
+            is_wanted = among is None or any(is_within(file, among) for file in files)
             if is_wanted and config not in used and not any(map(project.settings.skips, files)):
                 yield invalid_result([_unlisted_error(config, project.settings)], config), project
 
@@ -210,10 +210,14 @@ def _model_directories(project: Project) -> list[Path]:
     return sorted({Path(file).parent for request in requests for file in (request.path, request.config_path)})
 
 
+def is_within(file: str | Path, places: frozenset[Path]) -> bool:
+    """Return whether a path enters one of these resolved places, even if a link leads out again."""
+    path = Path(os.path.abspath(file))
+    return any(is_affected(part, places) for part in (path, *path.parents))
+
+
 def _is_in(model: ProjectModel, places: frozenset[Path]) -> bool:
-    """Return whether the path of the module or the configuration enters a place, even if a link leads out again."""
-    files = (Path(os.path.abspath(file)) for file in (model.request.path, model.request.config_path))
-    return any(is_affected(part, places) for file in files for part in (file, *file.parents))
+    return is_within(model.request.path, places) or is_within(model.request.config_path, places)
 
 
 class _UsedConfigurations:
@@ -221,12 +225,12 @@ class _UsedConfigurations:
 
     def __init__(self, models: Sequence[ProjectModel]) -> None:
         self._names = {_resolve_directory(model.request.config_path) for model in models}
-        self._configs = {os.path.realpath(model.request.config_path) for model in models}
-        self._modules = {os.path.realpath(model.request.path) for model in models}
+        self._pairs = {(os.path.realpath(x.request.path), os.path.realpath(x.request.config_path)) for x in models}
+        self._configs = {config for _, config in self._pairs}
 
     def __contains__(self, config: str) -> bool:
-        module = os.path.realpath(_module_of(config))
-        is_alias = os.path.realpath(config) in self._configs and (module in self._modules or not os.path.isfile(module))
+        module, file = os.path.realpath(_module_of(config)), os.path.realpath(config)
+        is_alias = (module, file) in self._pairs if os.path.isfile(module) else file in self._configs
         return is_alias or _resolve_directory(Path(config)) in self._names
 
 
