@@ -154,6 +154,15 @@ def test_a_choice_without_a_value_removes_no_step(step, tmp_path):
     assert all(result.status is not Status.HOLDS for result in verdict.properties)
 
 
+@pytest.mark.parametrize(
+    "formula", [r"\E f \in [Node -> 0..(k + 1)] : \A x \in Node : f[x] > k", "[Node -> {k + 1}] # {}"]
+)
+def test_functions_that_grow_with_a_name_from_nat_remove_no_step(formula, tmp_path):
+    step = rf"n > 5 /\ (\A k \in Nat : {formula}) /\ off' = on /\ UNCHANGED <<on, n>>"
+    text = module(rf"({step}) \/ (n < 9 /\ n' = n + 1 /\ UNCHANGED <<on, off>>)")
+    assert prove(tmp_path, text, BRIEF).assurance is not Assurance.PROVED
+
+
 def test_a_property_is_not_abstracted(tmp_path):
     with pytest.raises(SpecError, match="do not support recursion"):
         prove(tmp_path, module(MOVE, "Fill(on) = Node"))

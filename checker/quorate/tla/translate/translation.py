@@ -355,7 +355,7 @@ class _Pass:
 
 def _abstract_unsupported_terms(exact: Translation) -> Translation | None:
     """Return an over-approximation of a translation that is not yet scheduled, or None if it needs none."""
-    abstraction = Abstraction(exact.ty)
+    abstraction = Abstraction(exact.ty, has_cut_quantifier=exact.numbers.has_cut_quantifier)
     start = abstraction.abstract_start(exact.start)
     actions = [abstraction.abstract_action(*action) for action in exact.actions]
     if not (abstraction.places or abstraction.types):

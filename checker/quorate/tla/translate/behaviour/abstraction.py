@@ -4,7 +4,8 @@ In a step, a `pick` before the statement gives such a term its value: any that f
 for the size of a set that is not empty, and otherwise any of its type. If the term depends on a bound name, the whole
 expression that binds the name gets any value of its type. No `pick` is empty, and each can take the value that the
 module computes. So each step of the module remains, whatever negation or quantifier is around the term. A set
-`[S -> T]` loses nothing: it becomes a filter on a type.
+`[S -> T]` becomes a filter on a type, and loses nothing. The type ends at the same bound as `Nat`, so this is not done
+if the module has a cut quantifier (see `numbers`): a function could grow with its bound name.
 
 An operation on an arbitrary value gets a default, or no proof could show that it is defined. So the errors of such a
 formula are not covered.
@@ -82,7 +83,8 @@ class _NeedsAnyValue(Exception):
 class Abstraction:
     """Abstracts the parts of one translation. It collects the `places`, and the `types` of which it picks any value."""
 
-    def __init__(self, ty: Types) -> None:
+    def __init__(self, ty: Types, *, has_cut_quantifier: bool) -> None:
+        self._may_filter_types = not has_cut_quantifier
         self._ty, self._unsupported = ty, UnsupportedTerms(ty)
         self.places: list[AbstractedPlace] = []
         self.types: list[Type] = []
@@ -188,7 +190,7 @@ class Abstraction:
             return self._pick_fitting_value(self._abstract_operands(term, path, bound), path)
         if is_unsupported and term.form is Form.SIZE and not bound:
             return self._pick_size(self._abstract_term(term.args[0], path), self._unsupported.name_of(term))
-        if term.form is Form.ALL_FUNCTIONS and term.args[1].form is Form.CALL:
+        if term.form is Form.ALL_FUNCTIONS and term.args[1].form is Form.CALL and self._may_filter_types:
             keys, values = (self._abstract_term(part, path, bound) for part in term.args[1].args)
             return self._filter_functions(sets.item_type(term), keys, values)
         if is_unsupported or term.form is Form.PRIMED:
