@@ -1,32 +1,39 @@
 """`python -m bench.inference`: how often `quorate infer` finds the lemmas that a spec lacks.
 
-Each case is a whole command with one solver process and an empty cache.
+Each case is a whole command with one solver process and an empty cache. Limits are in CPU seconds.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
+from itertools import islice
+from math import ceil
 from pathlib import Path
 from random import Random
-from shutil import copytree
+from shutil import copy, copytree
 from tempfile import TemporaryDirectory
 
 import click
 from quorate.infer.text.patch import Premises, make_patch
 from quorate.language import ir
-from quorate.language.load import load
+from quorate.language.load import load, reload
+from quorate.language.syntax import tree
+from quorate.language.syntax.parser import parse
+from quorate.source import SpecError
 
-from bench.measure import Failed, baseline_option, python, run, time_limit
+from bench.measure import Failed, Finished, baseline_option, python, run, time_limit
 from bench.proofs import from_empty_cache
 
 ROOT = Path(__file__).parent.parent
 SPECS, PROTOCOLS, EDITS = ROOT / "specs", ROOT / "bench" / "protocols", ROOT / "bench" / "edits"
 DESIGNS = ROOT / "bench" / "designs"
 
-LARGE = ("paxos", "raft", "viewstamped_replication", "zab")
-DRAWN, SEED = 60, 1
+MAX_REMOVED = 3
+PATIENCE = 10
+"""The elapsed time that a command gets, as a multiple of its CPU time. The machine may be busy."""
 
 SAFETY = ("ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety")
 INSIGHTS = ("AckedIsKept", "VoterAsksForIt", "LaterLeaderHasIt", "LaterLeadersHaveIt", "CommitIsCommitted")
@@ -35,30 +42,44 @@ RAFT_PARTS = ("election", "matching", "no_helpers", "insights", "four")
 
 @dataclass(frozen=True)
 class Case:
-    """A spec that is proved in a copy of the gallery, so it can extend those specs. `search`: it lacks lemmas."""
+    """A spec that is proved in a copy of the gallery and of its other `bases`. `search`: it lacks lemmas."""
 
     name: str
     text: str
     search: bool = True
     seed: int = 0
+    bases: tuple[Path, ...] = ()
 
 
-@dataclass(frozen=True)
-class Deletion:
-    """A spec of the gallery without one lemma, or without all lemmas and all `proof` lines."""
+def without_proof(name: str) -> Case:
+    """A spec of the gallery without its lemmas, `proof` lines and comments."""
+    spec = _loaded(name)
+    lemmas = _lemmas(spec)
+    lines = [Premises(p.name, (), p.action) for p in (*spec.proofs, *spec.step_proofs) if p.name not in lemmas]
+    return Case(name, _without_comments(make_patch(spec, [], lines, lemmas).text))
 
-    spec: str
-    lemma: str = ""
 
-    def case(self) -> Case:
-        return Case(f"{self.spec}, {self.lemma}" if self.lemma else self.spec, self.text())
+def without_clauses(spec: ir.Spec, chance: Random) -> Case:
+    """A spec without some clauses of the lemmas in its own file. No `proof` names a lemma that loses all."""
+    clauses = _lemma_clauses(spec)
+    removed = chance.sample(sorted(clauses), min(len(clauses), chance.randint(1, MAX_REMOVED)))
+    emptied = {name for name, _ in removed} - {name for name, _ in clauses.keys() - removed}
+    spans = [clauses[name, number].span for name, number in removed if name not in emptied]
+    lines = {line for span in spans for line in range(span.line, span.end_line + 1)}
+    text = "\n".join(line for number, line in enumerate(spec.source.lines, 1) if number not in lines)
+    text = make_patch(reload(spec, "declared", text), [], [], sorted(emptied)).text
+    title = ", ".join((Path(spec.source.name).stem, *(f"{name} {number}" for name, number in sorted(removed))))
+    return Case(title, _without_comments(text) + "\n", bases=tuple(Path(base.name) for base in spec.bases))
 
-    def text(self) -> str:
-        """The spec without comments. No `proof` names a deleted lemma."""
-        spec = _loaded(self.spec)
-        gone = [self.lemma] if self.lemma else _lemmas(spec)
-        lines = [] if self.lemma else [p for p in (*spec.proofs, *spec.step_proofs) if p.name not in gone]
-        return _without_comments(make_patch(spec, [], [Premises(p.name, (), p.action) for p in lines], gone).text)
+
+def _lemma_clauses(spec: ir.Spec) -> dict[tuple[str, int], tree.ExprTree]:
+    """The clauses by their lemma and number."""
+    return {
+        (item.name.text, number): clause
+        for item in parse(spec.source)[0].items
+        if isinstance(item, tree.PropertyItem) and item.kind == "lemma" and item.name
+        for number, clause in enumerate(item.clauses, 1)
+    }
 
 
 def _without_comments(text: str) -> str:
@@ -73,17 +94,22 @@ def _lemmas(spec: ir.Spec) -> list[str]:
     return [p.name for p in spec.properties if p.kind == "lemma"]
 
 
-def drawn() -> list[Deletion]:
-    """The draw is in random order, so each part of it is a random sample too."""
-    return Random(SEED).sample([Deletion(name, lemma) for name in LARGE for lemma in _lemmas(_loaded(name))], DRAWN)
+def draw_removals(paths: Iterable[Path], seed: int) -> Iterator[Case]:
+    """Cases without end. Each round takes all specs with lemmas in random order, so each part is a sample too."""
+    chance = Random(seed)
+    specs = [spec for path in paths if _lemma_clauses(spec := load(path).spec)]
+    while specs:
+        for spec in chance.sample(specs, len(specs)):
+            with suppress(SpecError):  # a `proof` gives arguments to a removed clause
+                yield without_clauses(spec, chance)
 
 
-def gallery() -> Iterator[Deletion]:
+def gallery() -> Iterator[str]:
     """The specs with lemmas that extend no other."""
     for path in sorted(SPECS.glob("*.spec")):
         spec = _loaded(path.stem)
         if _lemmas(spec) and not spec.bases:
-            yield Deletion(path.stem)
+            yield path.stem
 
 
 def files(directory: Path, names: Sequence[str] = ()) -> list[Case]:
@@ -127,25 +153,38 @@ def _reduced(text: str, properties: Sequence[str], ghosts: bool) -> str:
     return "\n".join(kept)
 
 
-def seconds(case: Case, patience: float) -> float | None:
-    """The CPU seconds until the case is proved; None if it is not, or the search takes `patience` elapsed seconds."""
-    command = ("infer", "--write", "--time-limit", f"{patience:g}") if case.search else ("prove",)
+def run_case(case: Case, limit: float, checkout: Path = ROOT) -> tuple[Finished | None, bool]:
+    """The command if it proves a case in `limit` CPU seconds, and whether it has changed the text."""
+    command = ("infer", "--write", "--time-limit", f"{PATIENCE * limit:g}") if case.search else ("prove",)
     options = ("--seed", str(case.seed), "--jobs", "1")
+    limited = ("sh", "-c", f'ulimit -t {ceil(limit)} && exec "$@"', "sh")
     with TemporaryDirectory() as directory, TemporaryDirectory() as cache:
         path = Path(copytree(SPECS, Path(directory) / "specs")) / "case.spec"
+        for base in (base for base in case.bases if not path.with_name(base.name).exists()):
+            copy(base, path.parent)
         path.write_text(case.text, encoding="utf-8")
         try:
-            return run([*python(ROOT, cache), "-m", "quorate", *command, str(path), *options], ROOT).cpu
+            finished = run([*limited, *python(checkout, cache), "-m", "quorate", *command, str(path), *options], ROOT)
         except Failed:
-            return None
+            return None, False
+        return finished if finished.cpu <= limit else None, path.read_text(encoding="utf-8") != case.text
+
+
+def seconds(case: Case, limit: float) -> float | None:
+    """The CPU seconds until the case is proved; None if it is not within the limit."""
+    finished, _ = run_case(case, limit)
+    return finished and finished.cpu
 
 
 def table(cases: Iterable[Case], limit: float) -> None:
+    print_results(((case, seconds(case, limit)) for case in cases), limit)
+
+
+def print_results(results: Iterable[tuple[Case, float | None]], limit: float) -> None:
     click.echo("| case | CPU s |\n|---|--:|")
     proved: list[bool] = []
-    for case in cases:
-        cpu = seconds(case, limit)
-        proved.append(cpu is not None and cpu <= limit)
+    for case, cpu in results:
+        proved.append(cpu is not None)
         click.echo(f"| {case.name} | {'not proved' if cpu is None else round(cpu, 1)} |")
     click.echo(f"\n{sum(proved)} of {len(proved)} are proved within {limit:g} s")
 
@@ -160,12 +199,20 @@ def _stems(directory: Path) -> click.Choice[str]:
 
 
 @main.command()
-@time_limit(120)
-@click.option("--first", type=click.IntRange(1, DRAWN), default=1, help="The first case of the draw to run.")
-@click.option("--last", type=click.IntRange(1, DRAWN), default=DRAWN, help="The last case of the draw to run.")
-def repair(first: int, last: int, limit: float) -> None:
-    """Delete each of 60 lemmas of Paxos, Raft, Viewstamped Replication and Zab alone."""
-    table(map(Deletion.case, drawn()[first - 1 : last]), limit)
+@time_limit(55)
+@click.argument("others", nargs=-1, type=click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path))
+@click.option("--seed", default=1, show_default=True, help="The seed of the draw.")
+@click.option("--cases", type=click.IntRange(1), default=40, show_default=True, help="The number of cases to count.")
+@baseline_option("Another checkout of Quorate to run the cases.", ROOT)
+def finish(others: Sequence[Path], seed: int, cases: int, limit: float, baseline: Path) -> None:
+    """Remove one to three clauses from the proofs of the gallery and of the specs OTHERS.
+
+    A case does not count if it is still proved as it is.
+    """
+    drawn = draw_removals([*sorted(SPECS.glob("*.spec")), *others], seed)
+    runs = ((case, *run_case(case, limit, baseline)) for case in drawn)
+    counted = ((case, finished and finished.cpu) for case, finished, is_changed in runs if is_changed or not finished)
+    print_results(islice(counted, cases), limit)
 
 
 @main.command()
@@ -173,7 +220,7 @@ def repair(first: int, last: int, limit: float) -> None:
 @click.argument("names", nargs=-1)
 def nothing(names: Sequence[str], limit: float) -> None:
     """Delete all lemmas of the specs NAMES (default: all that extend no other)."""
-    table(map(Deletion.case, [Deletion(name) for name in names] or gallery()), limit)
+    table(map(without_proof, names or gallery()), limit)
 
 
 @main.command()

@@ -17,7 +17,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Source
 from quorate.verdict import Assurance, Status
 
-from bench.inference import PROTOCOLS, Deletion, drawn, raft_part
+from bench.inference import PROTOCOLS, raft_part, without_proof
 from tests.catalogue import one_in, sample
 from tests.edits import replaced
 from tests.mutants import MUTANTS, load_mutant
@@ -276,17 +276,11 @@ def test_a_mutant_gets_a_run_and_no_lemma(path: Path) -> None:
 
 @pytest.mark.slow
 def test_the_lemmas_do_not_depend_on_the_cache_or_the_number_of_solvers() -> None:
-    text, cached = Deletion("ticket_lock").text(), RepairOptions(ProofOptions(jobs=2))
+    text, cached = without_proof("ticket_lock").text, RepairOptions(ProofOptions(jobs=2))
     first, second, third = (repaired(text, options).patch for options in (OPTIONS, cached, cached))
     assert first is not None and second is not None and third is not None
     assert first.lemmas
     assert first.text == second.text == third.text
-
-
-@pytest.mark.slow
-def test_the_benchmark_deletes_a_lemma_from_the_proofs_too() -> None:
-    assert len(set(drawn())) == 60
-    assert "ProposalIsSafe" not in Deletion("paxos", "ProposalIsSafe").text()
 
 
 HANDOVER = """

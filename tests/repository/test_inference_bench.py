@@ -2,12 +2,26 @@
 
 from __future__ import annotations
 
+from itertools import islice
+
 import pytest
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.source import Source
 
-from bench.inference import EDITS, INSIGHTS, PROTOCOLS, RAFT_PARTS, SAFETY, SPECS, Case, files, raft_part, seconds
+from bench.inference import (
+    EDITS,
+    INSIGHTS,
+    PROTOCOLS,
+    RAFT_PARTS,
+    SAFETY,
+    SPECS,
+    Case,
+    draw_removals,
+    files,
+    raft_part,
+    seconds,
+)
 
 
 def loaded(case: Case) -> ir.Spec:
@@ -40,6 +54,16 @@ def test_a_part_of_raft_has_only_its_properties(name: str) -> None:
     else:
         expected = {"election": SAFETY[:1], "matching": SAFETY[:2], "four": SAFETY, "insights": SAFETY + INSIGHTS}
         assert names == set(expected[name])
+
+
+def test_a_removal_lacks_one_to_three_clauses_and_depends_only_on_the_seed() -> None:
+    def clause_count(case: Case) -> int:
+        return sum(len(p.clauses) for p in loaded(case).properties if p.kind == "lemma")
+
+    cases, again = (list(islice(draw_removals([SPECS / "lock_epochs.spec"], 1), 8)) for _ in range(2))
+    (whole,) = files(SPECS, ["lock_epochs"])
+    assert cases == again
+    assert {clause_count(whole) - clause_count(case) for case in cases} == {1, 2, 3}
 
 
 @pytest.mark.slow
