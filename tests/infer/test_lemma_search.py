@@ -7,10 +7,11 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.infer import repair as repairing
 from quorate.infer import verifier
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions
+from quorate.infer.search import attempts
+from quorate.infer.search.strengthening import AttemptLimits
 from quorate.language.load import load_source
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
@@ -200,7 +201,8 @@ def test_a_proof_that_fails_with_another_seed_has_a_note(monkeypatch):
 
 @pytest.mark.slow
 def test_a_search_that_stalls_starts_again(monkeypatch):
-    monkeypatch.setattr(repairing, "_ATTEMPTS", (repairing.AttemptLimits(0, 1, 0), *repairing._ATTEMPTS))
+    monkeypatch.setattr(attempts, "ATTEMPTS", (AttemptLimits(0, 1, 0), *attempts.ATTEMPTS))
+    monkeypatch.setattr(attempts, "_WITH_CAUSES", AttemptLimits(0, 1, 0))
     assert "lemma" in proved_text(repaired((PROTOCOLS / "sharded_kv.spec").read_text()))
 
 

@@ -67,6 +67,37 @@ def test_a_clause_is_bypassed_only_if_later_ones_replace_it():
         assert not search._try_bypass(c) and search._try_bypass(a) and search.needed_clauses() == [c]
 
 
+def with_pool(search, *offered):
+    Fallbacks(search)
+    search.require(o for o in search.goals.plan.obligations if not o.decided)
+    search.offer(offered)
+    return search
+
+
+def pool_of(text, *clauses):
+    formulas = spec(text + "lemma Pool\n" + "".join(f"    {clause}\n" for clause in clauses)).properties[-1].clauses
+    return [Conjecture(clause, formulas[cost], cost) for cost, clause in enumerate(clauses)]
+
+
+def test_an_inductive_clause_of_the_pool_replaces_a_cheaper_one_without_a_search():
+    cheap, inductive = pool_of(ALARM, "not a", "not c")
+    source = mock.Mock(work_seconds=1.0, is_shallow=False, **{"derived_exclusions.return_value": ()})
+    with closing(StrengtheningSearch(Goals(build_full_plan(spec(ALARM))), lambda: source, lambda _: None)) as search:
+        search._try_bypass = lambda _: False
+        assert with_pool(search, cheap, inductive).run_attempt(AttemptLimits(0, 1, 1)) is None
+        assert search.needed_clauses() == [inductive] and search.counterexamples == 1
+    source.search_exclusions.assert_not_called()
+
+
+def test_a_separate_attempt_that_fails_leaves_the_earlier_choices():
+    (clause,) = pool_of(ALARM, "not c")
+    with search_for(ALARM) as search:
+        assert with_pool(search, clause).run_attempt(AttemptLimits(0, 1, 1)) is None
+        search._state_to_exclude = lambda *_: None
+        assert search.run_separate_attempt(AttemptLimits(0, 1, 1)) is not None
+        assert search.needed_clauses() == [clause] and search.is_closed
+
+
 def test_a_time_limit_can_end_the_grounding_of_a_goal(monkeypatch):
     monkeypatch.setattr(scopes, "_SLICE_SECONDS", 1e-6)
     goals, calls = Goals(plan := build_full_plan(spec(ALARM))), []

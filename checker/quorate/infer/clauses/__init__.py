@@ -1,7 +1,7 @@
 """Candidate lemmas: clauses that are false in a counterexample to induction, and true in sampled reachable states.
 
 The entry point is `source.ClauseSource`. It has the clauses that `derivation/` finds in the steps, and it searches a
-grammar for others. The search is one for minimal hitting sets; see runtime/hitting_sets.h.
+grammar or `causes/` for others. The search is one for minimal hitting sets; see runtime/hitting_sets.h.
 
 * A *clause* is a universally quantified disjunction of literals. Its negation is a *cube*, a conjunction.
 * A cube is *empty* if no sampled state satisfies it, for any choice of its variables.

@@ -162,6 +162,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {
     "close_template": (None, POINTER(CTemplate)),
     "close_query": (None, POINTER(CSamples), POINTER(CQuery)),
     "close_progress": (None, POINTER(CProgress)),
+    "search_subsets": (None, POINTER(CSamples), POINTER(CTemplate), POINTER(CQuery), c_char_p, c_int32),
     "search": (None, POINTER(CSamples), POINTER(CTemplate), POINTER(CQuery), POINTER(CProgress), c_int32),
 }
 

@@ -19,6 +19,7 @@ from quorate.infer.clauses.core import (
     CTemplate,
     core_library,
 )
+from quorate.infer.clauses.gates import MAX_HOLES
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar, CubeLiteral, VariableList
 from quorate.support.frozen import frozen
 
@@ -38,6 +39,16 @@ FIRST_BLOCKS = 16
 """The search reads these blocks, and those that have refuted one of its results. Most false clauses fail in them."""
 
 MAX_RESULTS = 256  # of one template in one round
+
+SUBSET_WORK = 20_000_000
+"""The work of a search among given literals."""
+SUBSET_PREPARATION = 15_000_000
+"""An estimate of the work to make these literals, and formulas of the results."""
+SUBSET_BOUNDS = range(12, 55, 6)
+"""Its bounds on the cost. The cause for a longer clause is longer still."""
+SUBSET_ROUNDS = 3
+"""Such a search ends after so many rounds with results."""
+SECONDS_PER_WORK = 1e-8
 
 
 @frozen
@@ -99,6 +110,11 @@ class CubeSearch:
         if not core_library().open_samples(self._samples):
             raise MemoryError
 
+    @property
+    def work_seconds(self) -> float:
+        """The work of all searches so far, as an estimate of their time."""
+        return float(self._samples.work * SECONDS_PER_WORK)
+
     def add_blocks(self, blocks: Sequence[StateBlock]) -> None:
         self.blocks += blocks
         self._set_searched_blocks(max(self._samples.block_count, min(len(self.blocks), FIRST_BLOCKS)))
@@ -133,6 +149,36 @@ class CubeSearch:
             self._samples, self._templates[cube.template], cube.literals, addresses, len(blocks), bits
         )
         return int.from_bytes(bits.raw, "little")
+
+    def find_empty_subsets(
+        self, literals: Sequence[CFamily], holes: Sequence[Sequence[int]], domains: Sequence[int]
+    ) -> list[tuple[int, ...]]:
+        """The cheapest subsets of a cube that are empty in all blocks, as positions of its literals.
+
+        `holes` has the variables of each literal, and `domains` the domain of each variable.
+        """
+        if not literals:
+            return []
+        own, template = self._samples, CTemplate(len(domains), tuple(domains))
+        families, addresses = (CFamily * len(literals))(*literals), _addresses(self.blocks)
+        samples = CSamples(ctypes.pointer(self._circuit.struct), families, addresses, len(literals), len(self.blocks))
+        samples.numbered = own.numbered  # the blocks keep their numbers
+        results, variables = (CResult * MAX_RESULTS)(), b"".join(bytes(row).ljust(MAX_HOLES, b"\0") for row in holes)
+        query = CQuery(results=results, most_work=SUBSET_WORK, result_capacity=MAX_RESULTS)
+        subsets, rounds = dict[tuple[int, ...], None](), 0
+        try:
+            if not core_library().open_samples(samples):
+                raise MemoryError
+            for bound in SUBSET_BOUNDS:
+                query.result_count = 0
+                core_library().search_subsets(samples, template, query, variables, bound)
+                subsets |= {tuple(sorted(r.family[: r.cube.count])): None for r in results[: query.result_count]}
+                if (rounds := rounds + bool(subsets)) == SUBSET_ROUNDS or samples.work >= SUBSET_WORK:
+                    break
+        finally:
+            own.numbered, own.work = samples.numbered, own.work + samples.work + SUBSET_PREPARATION
+            _close(core_library(), samples, [template])
+        return list(subsets)
 
     def rounds(self, asked: CubeQuery, tick: Callable[[], None]) -> Iterator[CostRound]:
         """The cubes for growing bounds, until the work is spent. A round includes the cubes of earlier ones."""

@@ -14,6 +14,7 @@ from quorate.infer.clauses.arithmetic.quantities import Quantities
 from quorate.infer.clauses.arithmetic.relations import Relations
 from quorate.infer.clauses.arithmetic.streams import stored_queue_facts, stream_facts
 from quorate.infer.clauses.blocks import MAX_ELEMENTS, LoadedCircuit, StateBlock, pack_states
+from quorate.infer.clauses.causes.candidates import CauseClauses
 from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.derivation.candidates import derived_clauses
 from quorate.infer.clauses.derivation.facts import Fact
@@ -29,6 +30,7 @@ from quorate.infer.clauses.strength import significant_violations, strongest_cla
 from quorate.infer.clauses.tables import NoTableFormError, Tables
 from quorate.infer.clauses.variants import Variation
 from quorate.infer.clauses.wiring import CircuitTranslator
+from quorate.infer.text.formulas import clause_text
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.instance import Instance
@@ -116,6 +118,7 @@ class ClauseSource:
         self._variation = Variation(self._circuit.gates, self._chance)
         stated = [c for p in spec.properties if p.kind in ("invariant", "lemma") for c in p.clauses]
         self._stated = [Conjecture(f"stated {i}", clause, 0) for i, clause in enumerate(stated)]
+        self._causes = CauseClauses(self._circuit.gates, self._search, self._passes_screening)
         self._doublings = 0
         self._cubes: dict[_Key, EmptyCube] = {}
         self._conjecture, self._violations = cache(self._build_conjecture), cache(self._violations_of)
@@ -131,6 +134,10 @@ class ClauseSource:
     def state_count(self) -> int:
         """The number of sampled states."""
         return sum(block.count for block in self._search.blocks)
+
+    @property
+    def work_seconds(self) -> float:
+        return self._search.work_seconds
 
     @property
     def stated_properties_hold(self) -> bool:
@@ -302,6 +309,20 @@ class ClauseSource:
         return (c for c in offered if c not in without and self.excludes(c, observed) and self.survives_sample(c))
 
     # --- searches
+
+    def cause_exclusions(
+        self, observed: ObservedState, goal: ir.Expr, action: ir.ActionDecl, without: Collection[Conjecture]
+    ) -> Iterator[Conjecture]:
+        """The clauses from the cause for which an action breaks a goal in this state, the best first."""
+        costs: dict[Conjecture, int] = {}
+        equivalent = significant_violations(map(self._violations, without))
+        for formula, cost in self._causes.find_formulas(observed.evaluator, observed.state, goal, action):
+            if self._passes_screening(formula):
+                clause = Conjecture(f"cause {clause_text(self.spec, formula)}", formula, cost / 10)
+                is_new = clause not in without and self._violations(clause) not in equivalent
+                if is_new and can_be_lemma(self.spec, formula) and not self.holds(clause, observed):
+                    costs.setdefault(clause, cost)
+        return filter(self.survives_sample, strongest_clauses(costs, self._violations, lambda clause: len(clause.key)))
 
     def search_exclusions(
         self,

@@ -40,6 +40,14 @@ class InductionGoal:
     action: str = ""
     guards: tuple[Term, ...] = field(default=(), repr=False)
 
+    @property
+    def preservation(self) -> tuple[ir.Expr, ir.ActionDecl] | None:
+        """The formula and the action, if the goal is that a step keeps an invariant or a clause."""
+        match self.about:
+            case formula, ir.ActionDecl() as action if not isinstance(formula, ir.ActionDecl):
+                return (formula, action) if isinstance(self.origin, Conjecture) or self.origin.kind == "kept" else None
+        return None
+
     @cached_property
     def counters(self) -> frozenset[Name] | None:
         """The integers in its formula and its guards. None if it is about a range, a size or a sum."""

@@ -17,6 +17,8 @@ from quorate.infer.search.scopes import ScopeSolver
 
 _BATCH = 12
 """The clauses that one counterexample adds to the pool. More save counterexamples, but make each query larger."""
+_CAUSE_BATCH = 4
+"""The same for the clauses from its cause, which differ less."""
 _REMEMBERED = 24
 """The earlier counterexamples that a clause should exclude too. Each new clause is evaluated in all of them."""
 _FAILURE_COST = 0.5
@@ -66,6 +68,16 @@ class Pools:
         """Add derived clauses that exclude a counterexample. False if there is none."""
         barred = self._barred_clauses(solver, needed).union(self.failures)
         self.add(solver, found := list(islice(self.source().derived_exclusions(observed, barred), _BATCH)))
+        return bool(found)
+
+    def add_causes(
+        self, solver: ScopeSolver, observed: ObservedState, needed: Collection[Conjecture], goal: InductionGoal
+    ) -> bool:
+        """Like `add_derived`, with clauses from the cause of the counterexample."""
+        if goal.preservation is None:
+            return False
+        clauses = self.source().cause_exclusions(observed, *goal.preservation, self._barred_clauses(solver, needed))
+        self.add(solver, found := list(islice(clauses, _CAUSE_BATCH)))
         return bool(found)
 
     def add_searched(

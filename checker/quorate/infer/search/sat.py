@@ -13,6 +13,7 @@ from pysat.solvers import Glucose4  # type: ignore[import-untyped]
 from quorate.prove.solver.grounding import Circuit
 
 _PROPAGATIONS = 10_000_000  # for one query, about two seconds; the prover decides the goals that need more
+_SECONDS_PER_PROPAGATION = 2e-7
 _WHILE_MINIMIZING = _PROPAGATIONS // 20
 
 
@@ -24,6 +25,11 @@ class SatSolver:
 
     def close(self) -> None:
         self._solver.delete()
+
+    @property
+    def work_seconds(self) -> float:
+        """The work of all queries so far, as an estimate of their time."""
+        return float(self._solver.accum_stats()["propagations"] * _SECONDS_PER_PROPAGATION)
 
     def is_satisfiable(self, assumptions: Sequence[int], limit: int = _PROPAGATIONS) -> bool | None:
         """Whether the literals can be true together; None if that is not decided within the limit."""

@@ -21,7 +21,7 @@ from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.prove.solver.slots import make_grounder, with_slots
 from quorate.source import SpecError
-from quorate.support.work import TooCostly
+from quorate.support.work import PER_SECOND, TooCostly
 
 _SLICE_SECONDS = 0.5  # seconds of work for grounding, after which a time limit can end it
 
@@ -40,6 +40,11 @@ class ScopeSolver:
 
     def close(self) -> None:
         self._sat.close()
+
+    @property
+    def work_seconds(self) -> float:
+        """The work of all queries so far, with their grounding."""
+        return self._sat.work_seconds + self.grounder.meter.spent / PER_SECOND
 
     def decide(
         self, goal: InductionGoal, premises: Sequence[Premise], free: int = 0

@@ -3,7 +3,8 @@
 A counterexample adds the clauses that exclude it to a *pool*. A goal may assume the whole pool, and its *support* is
 the cheapest part that suffices. Only the clauses in supports are *needed*, and get goals of their own.
 
-Derived clauses are offered first, because they cost no search and are mostly easy to prove.
+Derived clauses are offered first, because they cost no search and are mostly easy to prove. Once a search gets costly,
+it prefers the clauses of the pool that are inductive already.
 
 No choice is final: a support comes from an unsatisfiable core, and a clause that keeps failing is withdrawn.
 """
@@ -15,10 +16,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
 from functools import cache
 from itertools import product
+from math import inf
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource, ObservedState
 from quorate.infer.search.goals import Goals, InductionGoal, Premise
+from quorate.infer.search.inductive_clauses import InductiveClauses
 from quorate.infer.search.pools import Pools
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.infer.search.short_runs import ShortRuns
@@ -30,6 +33,11 @@ from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.support.frozen import frozen
 
+_INDUCTIVE_SHARE = 0.5
+"""The work to find the inductive clauses of a pool, as a part of the work to find clauses."""
+_INDUCTIVE_AFTER_SECONDS = 0.5
+"""It begins after this work. Most searches need less, and keep their cheapest clauses."""
+
 
 @frozen
 class AttemptLimits:
@@ -38,9 +46,13 @@ class AttemptLimits:
     effort: int
     """The level of effort for `ClauseSource.search_exclusions`."""
     counterexamples: int
-    """The attempt fails after so many that need a search."""
+    """The attempt fails after so many that need a search of the grammar."""
     max_failures: int
     """A clause with more counterexamples is put aside until the next attempt."""
+    seconds: float = inf
+    """The attempt fails after so much work. Work is counted in operations, so it does not depend on the machine."""
+    uses_causes: bool = False
+    """Whether the grammar is searched only if the cause of a counterexample gives no clause."""
 
 
 class StrengtheningSearch:
@@ -61,6 +73,7 @@ class StrengtheningSearch:
         self.supports = Supports()
         self.askers: dict[Premise, GoalInScope] = {}
         """For each premise, the goal that has made it needed."""
+        self._inductive = cache(InductiveClauses)
         self._runs: ShortRuns | None = None
         self.counterexamples = self._effort = 0
         self._dropped: set[Conjecture] | None = None
@@ -167,7 +180,7 @@ class StrengtheningSearch:
         self.pools.aside.clear()
         self._reject_false()  # the sample grows
         last = self.counterexamples + limits.counterexamples
-        blamed = next(iter(self.roots.values()))
+        blamed, end = next(iter(self.roots.values())), inf
         while True:
             needed = self.needed_clauses()
             goal, solver = next(self._open_goals(needed), (None, None))
@@ -186,13 +199,19 @@ class StrengtheningSearch:
                 or self._refute_by_sampling(goal, observed)
                 or self._postpone(goal)
             ):
-                last += 1  # only searches count
+                last += 1  # only searches of the grammar count
                 continue
             if isinstance(goal.origin, Conjecture) and self._try_bypass(goal.origin):
                 continue
-            is_excluded = observed and self.pools.add_searched(
-                solver, observed, self.needed_clauses(), goal, limits.effort
-            )
+            is_excluded = False
+            if observed:
+                end = self._work_seconds() + limits.seconds if end == inf else end
+                if self._prefer_inductive(solver):
+                    continue
+                if is_excluded := limits.uses_causes and self.pools.add_causes(solver, observed, needed, goal):
+                    last += 1
+                else:
+                    is_excluded = self.pools.add_searched(solver, observed, self.needed_clauses(), goal, limits.effort)
             if isinstance(goal.origin, Conjecture):
                 self.pools.failures[goal.origin] += 1
                 if not is_excluded or self.pools.failures[goal.origin] > limits.max_failures:
@@ -202,8 +221,21 @@ class StrengtheningSearch:
                 blamed = goal.origin
                 if not is_excluded:
                     return blamed
-            if self.counterexamples >= last:
+            if self.counterexamples >= last or self._work_seconds() > end:
                 return blamed
+
+    def run_separate_attempt(self, limits: AttemptLimits) -> Obligation | None:
+        """Like `run_attempt`, with new pools and supports. If it fails, the earlier ones return."""
+        earlier = self.pools, self.supports, self.askers, self._dropped
+        self.pools, self.supports, self.askers, self._dropped = Pools(self.source), Supports(), {}, None
+        self.pools.rejected = earlier[0].rejected
+        if (blamed := self.run_attempt(limits)) is not None:
+            self.pools, self.supports, self.askers, self._dropped = earlier
+            self._withdraw(self.pools.rejected)
+        return blamed
+
+    def _work_seconds(self) -> float:
+        return self.source().work_seconds + sum(solver.work_seconds for solver in self.solvers)
 
     def restart(self) -> None:
         """After a failed attempt, take back each choice of a clause that has had a counterexample."""
@@ -214,11 +246,9 @@ class StrengtheningSearch:
     ) -> FiniteModel | None:
         """Give the goal a support, reject clauses that it should not use, or return a counterexample."""
         others = self.pools.sort_by_cost(self.pools.usable_clauses(solver) - set(needed))
-        found = (
-            solver.decide(goal, [])
-            if goal.initial
-            else self._cheapest_support(goal, solver, self.pools.sort_by_cost(needed), others)
-        )
+        found = solver.decide(goal, []) if goal.initial else self._inductive_support(goal, solver, needed)
+        if found is None and not goal.initial:
+            found = self._cheapest_support(goal, solver, self.pools.sort_by_cost(needed), others)
         if isinstance(found, FiniteModel):
             return found
         found = self.support(goal) if found is None else found  # the prover may decide it
@@ -233,6 +263,32 @@ class StrengtheningSearch:
         self.supports[goal, solver] = found
         self.askers |= dict.fromkeys(found.difference(needed), (goal, solver))
         return None
+
+    def _inductive_support(
+        self, goal: InductionGoal, solver: ScopeSolver, needed: Sequence[Conjecture]
+    ) -> frozenset[Premise] | None:
+        """The cheapest support that has only inductive clauses, if there is one."""
+        if not (clauses := self._inductive(solver).clauses & self.pools.usable_clauses(solver).union(needed)):
+            return None
+        free, others = map(self.pools.sort_by_cost, (clauses.intersection(needed), clauses.difference(needed)))
+        return found if isinstance(found := self._cheapest_support(goal, solver, free, others), frozenset) else None
+
+    def _prefer_inductive(self, solver: ScopeSolver) -> bool:
+        """Take back each support that inductive clauses of the pool can replace. True if there is one."""
+        needed, seconds = self.needed_clauses(), self.source().work_seconds
+        if not needed or seconds < _INDUCTIVE_AFTER_SECONDS:
+            return False
+        inductive, pool = self._inductive(solver), self.pools.usable_clauses(solver).union(needed)
+        if not inductive.update(
+            self.pools.sort_by_cost(filter(self.goals.has_formula, pool)), _INDUCTIVE_SHARE * seconds
+        ):
+            return False
+        others = set(needed) - inductive.clauses
+        users = (goal for goal in self.goals_of(needed) if others.intersection(self.supports.get((goal, solver), ())))
+        replaced = [goal for goal in users if self._inductive_support(goal, solver, needed) is not None]
+        for goal in replaced:
+            del self.supports[goal, solver]
+        return bool(replaced)
 
     def _restates(self, clause: Conjecture, goal: InductionGoal) -> bool:
         """Whether a clause for a derived property says nothing new. It would be as hard to prove as that property."""

@@ -339,6 +339,34 @@ void search(Samples *samples, Template *t, Query *query, Progress *p, int32_t bo
     free(s);
 }
 
+/* Like `search`, for the subsets of one cube. Each family is a true literal of it, and `holes` has its variables. */
+void search_subsets(Samples *samples, Template *t, Query *query, const uint8_t *holes, int32_t bound)
+{
+    Progress progress = {0};
+    Search *s = calloc(1, sizeof *s);
+    if (!t->atoms) t->atoms = calloc((size_t)samples->family_count, sizeof *t->atoms);
+    if (!s || !t->atoms) {
+        samples->failed = true;
+        free(s);
+        return;
+    }
+    s->samples = samples, s->template = t, s->query = query, s->progress = &progress, s->bound = bound;
+    s->cheapest = samples->families[0].cost[1];
+    t->listed = samples->family_count < MOST_ATOMS ? samples->family_count : MOST_ATOMS;
+    for (int32_t a = 0; a < t->listed; a++) {
+        Atom *atom = &t->atoms[a];
+        atom->family = a;
+        for (int32_t h = 0; h < samples->families[a].holes; h++)
+            atom->uses |= (uint8_t)(1 << (atom->variable[h] = holes[a * MOST_HOLES + h]));
+        for (int32_t cost = s->costs[2 * a + 1] = samples->families[a].cost[1]; cost <= bound; cost++)
+            s->within[cost][a / 32] |= UINT64_C(2) << a % 32 * 2, s->words_within[cost] = (size_t)a / 32 + 1;
+    }
+    uint64_t everywhere[OTHER_WORDS] = {0};
+    widen(t, t->listed);
+    extend(s, bound, 0, 0, s->within[bound], everywhere);
+    free(s);
+}
+
 void close_query(const Samples *samples, Query *query)
 {
     for (int32_t f = 0; f < samples->family_count; f++) free(query->facts[f]);
