@@ -26,9 +26,9 @@ def run_numbered_attempt(search: StrengtheningSearch, number: int) -> Obligation
     """
     if number > 0:
         search.restart()
-    elif (
-        search.run_attempt(replace(ATTEMPTS[0], seconds=_HEAD_START_SECONDS)) is None
-        or search.run_separate_attempt(_WITH_CAUSES) is None
-    ):
+        return search.run_attempt(ATTEMPTS[number])
+    blamed = search.run_attempt(replace(ATTEMPTS[0], seconds=_HEAD_START_SECONDS))
+    is_paused = search.is_out_of_work
+    if blamed is None or search.run_separate_attempt(_WITH_CAUSES) is None:
         return None
-    return search.run_attempt(ATTEMPTS[number])
+    return search.run_attempt(ATTEMPTS[0]) if is_paused else blamed

@@ -73,6 +73,8 @@ class StrengtheningSearch:
         self.supports = Supports()
         self.askers: dict[Premise, GoalInScope] = {}
         """For each premise, the goal that has made it needed."""
+        self.is_out_of_work = False
+        """Whether the last attempt has ended at its limit on `seconds`."""
         self._inductive = cache(InductiveClauses)
         self.refutations: Counter[InductionGoal] = Counter()
         """The number of counterexamples to each goal."""
@@ -178,7 +180,7 @@ class StrengtheningSearch:
 
     def run_attempt(self, limits: AttemptLimits) -> Obligation | None:
         """Find a support for each goal in each scope. If this fails, the result is an obligation that lacks one."""
-        self._effort = limits.effort
+        self._effort, self.is_out_of_work = limits.effort, False
         self.pools.aside.clear()
         self._reject_false()  # the sample grows
         last = self.counterexamples + limits.counterexamples
@@ -224,7 +226,8 @@ class StrengtheningSearch:
                 blamed = goal.origin
                 if not is_excluded:
                     return blamed
-            if self.counterexamples >= last or self._work_seconds() > end:
+            self.is_out_of_work = end < inf and self._work_seconds() > end
+            if self.counterexamples >= last or self.is_out_of_work:
                 return blamed
 
     def run_separate_attempt(self, limits: AttemptLimits) -> Obligation | None:
