@@ -24,7 +24,7 @@ from quorate.language.syntax import tree
 from quorate.language.syntax.parser import parse
 from quorate.source import SpecError
 
-from bench.measure import Failed, Finished, baseline_option, python, run, time_limit
+from bench.measure import Failed, baseline_option, python, run, time_limit
 from bench.proofs import from_empty_cache
 
 ROOT = Path(__file__).parent.parent
@@ -153,8 +153,8 @@ def _reduced(text: str, properties: Sequence[str], ghosts: bool) -> str:
     return "\n".join(kept)
 
 
-def run_case(case: Case, limit: float, checkout: Path = ROOT) -> tuple[Finished | None, bool]:
-    """The command if it proves a case in `limit` CPU seconds, and whether it has changed the text."""
+def run_case(case: Case, limit: float, checkout: Path = ROOT) -> tuple[float | None, bool]:
+    """The CPU seconds until a case is proved, or None beyond the limit, and whether its text has changed."""
     command = ("infer", "--write", "--time-limit", f"{PATIENCE * limit:g}") if case.search else ("prove",)
     options = ("--seed", str(case.seed), "--jobs", "1")
     limited = ("sh", "-c", f'ulimit -t {ceil(limit)} && exec "$@"', "sh")
@@ -167,13 +167,12 @@ def run_case(case: Case, limit: float, checkout: Path = ROOT) -> tuple[Finished 
             finished = run([*limited, *python(checkout, cache), "-m", "quorate", *command, str(path), *options], ROOT)
         except Failed:
             return None, False
-        return finished if finished.cpu <= limit else None, path.read_text(encoding="utf-8") != case.text
+        return finished.cpu if finished.cpu <= limit else None, path.read_text(encoding="utf-8") != case.text
 
 
 def seconds(case: Case, limit: float) -> float | None:
     """The CPU seconds until the case is proved; None if it is not within the limit."""
-    finished, _ = run_case(case, limit)
-    return finished and finished.cpu
+    return run_case(case, limit)[0]
 
 
 def table(cases: Iterable[Case], limit: float) -> None:
@@ -211,7 +210,7 @@ def finish(others: Sequence[Path], seed: int, cases: int, limit: float, baseline
     """
     drawn = draw_removals([*sorted(SPECS.glob("*.spec")), *others], seed)
     runs = ((case, *run_case(case, limit, baseline)) for case in drawn)
-    counted = ((case, finished and finished.cpu) for case, finished, is_changed in runs if is_changed or not finished)
+    counted = ((case, cpu) for case, cpu, is_changed in runs if is_changed or cpu is None)
     print_results(islice(counted, cases), limit)
 
 

@@ -128,7 +128,7 @@ def _is_count(term: Term) -> bool:
 
 def _literal_cost(cause: Cause, literal: Term) -> int:
     operations = [x.operation for x in dict.fromkeys(literal.subterms())]
-    terms_cost = _READ_COST * operations.count(ir.Read) + sum(map(operations.count, (ir.FieldOf, "+", "-")))
+    terms_cost = _READ_COST * operations.count(ir.Read) + sum(x in (ir.FieldOf, "+", "-") for x in operations)
     is_absence = literal.operation is ir.Not and (ir.SentMatch in operations or ir.Construct in operations)
     existence_cost = _EXISTENCE_COST if is_absence or literal.operation is ir.Quantified else 0
     return _LITERAL_COST + min(terms_cost, _MAX_TERMS_COST) + existence_cost + cause.literals[literal]

@@ -30,13 +30,17 @@ def _failure_condition(terms: Terms, goal: ir.Expr, path: cp.Path) -> Term | Non
         if isinstance(item, cp.Guard):
             formula = build.all_of((item.condition, formula))
         elif isinstance(item, cp.Choose):
-            formula = replace(build.quantified("exists", (item.binder,), formula), where=item.where)
+            formula = _exists((item.binder,), item.where, formula)
         elif isinstance(item, cp.Define):
             formula = substitute(formula, {item.binder.uid: item.value})
             if terms.intern(formula).size > _MAX_SIZE:
                 return None
     formula = build.quantified("exists", path.parameters, formula) if path.parameters else formula
     return terms.intern(rewrite_bottom_up(terms.analysis.inline_calls(formula), _inline_let))
+
+
+def _exists(names: tuple[ir.Binder, ...], where: ir.Expr | None, body: ir.Expr) -> ir.Expr:
+    return ir.Quantified("exists", names, where, body, type=ty.Bool(), span=body.span)
 
 
 def _inline_let(e: ir.Expr) -> ir.Expr:
@@ -77,7 +81,7 @@ def expand_change(terms: Terms, term: Term) -> Term | None:
             return terms.all_of([in_a, terms.negated(in_b) if operation == "minus" else in_b])
         case Term("in", (item, Term(expr=ir.SetOf(names, where, member)))):
             is_member = build.compare(item.expr, "==", member)
-            return terms.intern(replace(build.quantified("exists", names, is_member), where=where))
+            return terms.intern(_exists(names, where, is_member))
         case Term(parts=(domain, *rest), expr=ir.Quantified(kind, (first, *_)) as claim) if first.domain is not None:
             join = terms.all_of if kind == "forall" else terms.any_of
             if domain.operation == "union":
@@ -93,7 +97,7 @@ def expand_change(terms: Terms, term: Term) -> Term | None:
             return terms.any_of([match_message(terms, pattern, message) for message in messages])
         case Term(expr=ir.SentMatch(ir.SetOf(names, where, member)) as pattern):
             is_match = match_message(terms, pattern, terms.intern(member)).expr
-            return terms.intern(replace(build.quantified("exists", names, is_match), where=where))
+            return terms.intern(_exists(names, where, is_match))
     return None
 
 
