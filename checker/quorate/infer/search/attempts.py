@@ -14,7 +14,7 @@ ATTEMPTS = (
     AttemptLimits(effort=2, counterexamples=600, max_failures=32),
 )
 """The limits of each attempt. They grow, so that wrong clauses are given up early, and hard proofs get their work."""
-_HEAD_START_SECONDS = 4.0
+_HEAD_START_SECONDS = 7.0
 """The work of the first attempt before causes are tried. The grammar finishes most proofs in less."""
 _WITH_CAUSES = AttemptLimits(effort=0, counterexamples=4, max_failures=7, seconds=15.0, uses_causes=True)
 
