@@ -7,17 +7,18 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from quorate.infer import repair as repairing
 from quorate.infer import verifier
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions
+from quorate.infer.search import attempts
+from quorate.infer.search.strengthening import AttemptLimits
 from quorate.language.load import load_source
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Source
 from quorate.verdict import Assurance, Status
 
-from bench.inference import PROTOCOLS, Deletion, drawn, raft_part
+from bench.inference import PROTOCOLS, raft_part, without_proof
 from tests.catalogue import one_in, sample
 from tests.edits import replaced
 from tests.mutants import MUTANTS, load_mutant
@@ -200,7 +201,8 @@ def test_a_proof_that_fails_with_another_seed_has_a_note(monkeypatch):
 
 @pytest.mark.slow
 def test_a_search_that_stalls_starts_again(monkeypatch):
-    monkeypatch.setattr(repairing, "_ATTEMPTS", (repairing.AttemptLimits(0, 1, 0), *repairing._ATTEMPTS))
+    monkeypatch.setattr(attempts, "ATTEMPTS", (AttemptLimits(0, 1, 0), *attempts.ATTEMPTS))
+    monkeypatch.setattr(attempts, "_WITH_CAUSES", AttemptLimits(0, 1, 0))
     assert "lemma" in proved_text(repaired((PROTOCOLS / "sharded_kv.spec").read_text()))
 
 
@@ -276,17 +278,11 @@ def test_a_mutant_gets_a_run_and_no_lemma(path: Path) -> None:
 
 @pytest.mark.slow
 def test_the_lemmas_do_not_depend_on_the_cache_or_the_number_of_solvers() -> None:
-    text, cached = Deletion("ticket_lock").text(), RepairOptions(ProofOptions(jobs=2))
+    text, cached = without_proof("ticket_lock").text, RepairOptions(ProofOptions(jobs=2))
     first, second, third = (repaired(text, options).patch for options in (OPTIONS, cached, cached))
     assert first is not None and second is not None and third is not None
     assert first.lemmas
     assert first.text == second.text == third.text
-
-
-@pytest.mark.slow
-def test_the_benchmark_deletes_a_lemma_from_the_proofs_too() -> None:
-    assert len(set(drawn())) == 60
-    assert "ProposalIsSafe" not in Deletion("paxos", "ProposalIsSafe").text()
 
 
 HANDOVER = """
