@@ -19,9 +19,10 @@ from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.hunting import HEAD_START
 from quorate.infer.partial_proofs import PartialProof
 from quorate.infer.results import Repair, RepairOptions, RepairProgress, Stage
+from quorate.infer.search.attempts import ATTEMPTS, run_numbered_attempt
 from quorate.infer.search.fallbacks import Additions, Fallbacks
 from quorate.infer.search.goals import Goals, InductionGoal
-from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearch
+from quorate.infer.search.strengthening import StrengtheningSearch
 from quorate.infer.search.unfinished import find_blocker
 from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
@@ -33,13 +34,6 @@ from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, ObligationResult, Status, Verdict
 
-_ATTEMPTS = (
-    AttemptLimits(effort=0, counterexamples=60, max_failures=7),
-    AttemptLimits(effort=1, counterexamples=150, max_failures=12),
-    AttemptLimits(effort=1, counterexamples=400, max_failures=20),
-    AttemptLimits(effort=2, counterexamples=600, max_failures=32),
-)
-"""The limits of each attempt. They grow, so that wrong clauses are given up early, and hard proofs get their work."""
 _STATES_BEFORE, _STATES_AFTER = 20_000, 1_000_000
 """The states searched for a violation: few before the search for lemmas, and more once its first attempt has failed."""
 _MAX_PROVER_ROUNDS = 30
@@ -281,7 +275,7 @@ class _Session:
                 before = fallbacks.additions()
                 for fallback in steps:
                     fallback(failing)
-                    self.run_attempts(fallbacks, failing, _ATTEMPTS[:1] if undecided else _ATTEMPTS)
+                    self.run_attempts(fallbacks, failing, 1 if undecided else len(ATTEMPTS))
                     if (after := fallbacks.additions()) != before:
                         patch = self.verifier.build_patch(after)
                         break
@@ -308,15 +302,13 @@ class _Session:
         claims = {p.name for p in self.spec.claims}
         return {(o.property, o.action) for o in failing if o.property in claims or o.kind == "range"}
 
-    def run_attempts(self, fallbacks: Fallbacks, failing: _Failing, attempts: Sequence[AttemptLimits]) -> None:
+    def run_attempts(self, fallbacks: Fallbacks, failing: _Failing, attempts: int) -> None:
         """Make the obligations of the search true in its scopes. Raises _AttemptsExhausted."""
         search = fallbacks.search
         if search.is_closed:
             return
-        for number, limits in enumerate(attempts):
-            if number > 0:
-                search.restart()
-            if (o := search.run_attempt(limits)) is None:
+        for number in range(attempts):
+            if (o := run_numbered_attempt(search, number)) is None:
                 self.obligation = ""
                 self.enter_stage("reducing")
                 fallbacks.derive_invariants()

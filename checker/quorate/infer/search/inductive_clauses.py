@@ -5,7 +5,8 @@ They need no further clause. So a goal that follows from them is done, even if c
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from math import inf
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.search.goals import InductionGoal, Premise
@@ -13,16 +14,16 @@ from quorate.infer.search.scopes import ScopeSolver
 
 
 class InductiveClauses:
-    """The inductive clauses in the scope of one solver."""
+    """The inductive clauses in the scope of one solver. The `supports` of some goals may be known already."""
 
-    def __init__(self, solver: ScopeSolver) -> None:
+    def __init__(self, solver: ScopeSolver, supports: Mapping[InductionGoal, frozenset[Premise]] | None = None) -> None:
         self._solver = solver
         self.clauses: set[Conjecture] = set()
         self.work_seconds = 0.0
-        self._supports: dict[InductionGoal, frozenset[Premise]] = {}
+        self._supports = dict(supports or {})
         self._failed: set[InductionGoal] = set()
 
-    def update(self, pool: Sequence[Conjecture], max_seconds: float) -> bool:
+    def update(self, pool: Sequence[Conjecture], max_seconds: float = inf) -> bool:
         """Find them in a pool, unless the work of all updates passes a limit. True if some are new."""
         solver, clauses, is_stable = self._solver, list(pool), False
         start = solver.work_seconds - self.work_seconds

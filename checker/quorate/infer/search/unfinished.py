@@ -6,7 +6,8 @@ from collections.abc import Callable
 from contextlib import closing
 
 from quorate.infer.clauses.conjectures import Conjecture
-from quorate.infer.search.goals import InductionGoal, Premise
+from quorate.infer.search.goals import InductionGoal
+from quorate.infer.search.inductive_clauses import InductiveClauses
 from quorate.infer.search.scopes import ScopeSolver
 from quorate.infer.search.strengthening import StrengtheningSearch
 from quorate.infer.text.formulas import clause_text
@@ -20,22 +21,10 @@ def inductive_clauses(search: StrengtheningSearch, tick: Callable[[], None]) -> 
     """
     clauses, first = search.needed_clauses(), search.solvers[0]
     supports = {goal: search.support(goal) for goal in search.goals_of(clauses) if (goal, first) in search.supports}
-
-    def is_supported(goal: InductionGoal) -> bool:
-        if goal not in supports or not _uses_only(supports[goal], clauses):
-            tick()
-            premises = [] if goal.initial else clauses
-            if not isinstance(found := solver.decide(goal, premises, len(premises)), frozenset):
-                return False
-            supports[goal] = found
-        return True
-
     with closing(ScopeSolver(search.goals, first.scope, lambda _: tick())) as solver:
-        while failing := next(
-            (c for c in clauses[::-1] if not all(map(is_supported, search.goals.clause_goals(c)))), None
-        ):
-            clauses.remove(failing)
-    return clauses
+        inductive = InductiveClauses(solver, supports)
+        inductive.update(clauses)
+    return [clause for clause in clauses if clause in inductive.clauses]
 
 
 def find_blocker(search: StrengtheningSearch) -> Blocker | None:
@@ -44,7 +33,7 @@ def find_blocker(search: StrengtheningSearch) -> Blocker | None:
 
     def is_closed(goal: InductionGoal) -> bool:
         is_decided = all((goal, solver) in search.supports for solver in search.solvers)
-        return is_decided and _uses_only(search.support(goal), closed)
+        return is_decided and all(p in closed for p in search.support(goal) if isinstance(p, Conjecture))
 
     while (fewer := [c for c in closed if all(map(is_closed, search.goals.clause_goals(c)))]) != closed:
         closed = fewer
@@ -53,7 +42,3 @@ def find_blocker(search: StrengtheningSearch) -> Blocker | None:
         return None
     clause = clause_text(search.goals.plan.spec, goal.origin.formula) if isinstance(goal.origin, Conjecture) else ""
     return Blocker(search.obligation_served(goal), clause, goal.action, search.refutations[goal])
-
-
-def _uses_only(support: frozenset[Premise], clauses: list[Conjecture]) -> bool:
-    return all(premise in clauses for premise in support if isinstance(premise, Conjecture))
