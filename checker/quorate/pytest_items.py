@@ -135,6 +135,7 @@ class _Collector(pytest.Collector):
     """A part of a project. An error in it, or in the settings, is an error of the collection."""
 
     def collect(self) -> Iterable[pytest.Item | pytest.Collector]:
+        self._names: set[str] = set()
         try:
             yield from self._collect(_session(self.config))
         except SpecError as error:
@@ -142,6 +143,12 @@ class _Collector(pytest.Collector):
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
         raise NotImplementedError
+
+    def _unique_name(self, name: str, settings: ProjectSettings) -> str:
+        """The name of a child, with its project if another has the same. xdist runs only one test of each id."""
+        name = f"{name} in {shown_path(settings.root)}" if name in self._names else name
+        self._names.add(name)
+        return name
 
 
 class ProjectTests(_Collector):
@@ -204,14 +211,22 @@ class SpecFile(_Collector, pytest.File):
             raise self.CollectError(sanitize(refused.message))
         for job in planned.jobs:
             yield InstanceTests.from_parent(
-                self, name=job.name, settings=settings, job=job, cases=_test_lines(spec, job)
+                self,
+                name=self._unique_name(job.name, settings),
+                settings=settings,
+                job=job,
+                cases=_test_lines(spec, job),
             )
         if warnings := [each for each in planned.warnings if each.code == _NO_INSTANCE]:
             text = "\n".join(each.render() for each in warnings)
-            yield LeftOutWarning.from_parent(self, name="warnings", text=text, fails=settings.deny_warnings)
+            yield LeftOutWarning.from_parent(
+                self, name=self._unique_name("warnings", settings), text=text, fails=settings.deny_warnings
+            )
         for gap in planned.gaps:
             text = f"{path if gap.outcome is Outcome.NOTHING else gap.name} is {gap.message}"
-            yield LeftOutWarning.from_parent(self, name=gap.name, text=text, fails=is_failure(gap))
+            yield LeftOutWarning.from_parent(
+                self, name=self._unique_name(gap.name, settings), text=text, fails=is_failure(gap)
+            )
 
 
 class TlaFile(_Collector, pytest.File):
@@ -239,7 +254,13 @@ class TlaFile(_Collector, pytest.File):
             for job in planned.jobs:
                 items = open_checker(job).agenda() if job.kind == "instance" and not job.skipped else ()
                 lines = {each.name: each.place.line if each.place else 1 for each in items} | {VERDICT_TEST: 1}
-                yield InstanceTests.from_parent(self, name=job.name, settings=project.settings, job=job, cases=lines)
+                yield InstanceTests.from_parent(
+                    self,
+                    name=self._unique_name(job.name, project.settings),
+                    settings=project.settings,
+                    job=job,
+                    cases=lines,
+                )
 
 
 class LeftOutWarning(pytest.Item):

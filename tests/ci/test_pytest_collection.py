@@ -161,6 +161,7 @@ def test_each_project_that_shares_a_spec_checks_it(root):
     skip = 'skip = ["../shared/bug.spec:only"]\n'
     write_project(root, {"a/quorate.toml": paths + skip, "b/quorate.toml": paths, "shared/bug.spec": BUG})
     assert run_pytest("a", "b").returncode == 1
+    assert collect("a", "b") >= {"shared/bug.spec::only", "shared/bug.spec::only in b"}
 
 
 def test_a_package_has_its_modules(root):
@@ -222,3 +223,9 @@ def test_spec_paths_include_the_links_in_them(root):
 def test_a_folder_around_a_named_one_does_not_hide_it(options, more, root):
     write_project(root, {"pytest.ini": f"[pytest]\n{options}\n", "build/bug.spec": BUG})
     assert collect(".", *more) == {"build/bug.spec::only"}
+
+
+def test_a_configuration_beside_a_listed_module_is_reported_below_other_settings(root, capsys):
+    inner = {"design/quorate.toml": 'paths = ["specs"]\n', "design/specs/empty.txt": "", "design/Big.cfg": WRONG}
+    write_project(root, listed_in("design") | inner | {"design/Dial.cfg": SAFE})
+    assert run(["ci"]) == 2 and "Q0745" in "".join(capsys.readouterr())

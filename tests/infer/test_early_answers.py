@@ -146,7 +146,7 @@ def test_no_checkpoint_proves_a_property_that_a_long_run_violates(checkpoints_at
     wrong = replaced(MIXED, ("area != 50", "area != 2500"))
     reported.append(find_lemmas(spec(wrong), OPTIONS, 20.0, on_checkpoint=reported.append))
     assert len(reported) > 2
-    assert {p.name for found in reported for p in found.proved_properties} == {"Safe", "Asked"}
+    assert {p.name for found in reported for p in found.proved_properties if p.kind != "lemma"} == {"Safe", "Asked"}
 
 
 @pytest.mark.slow
@@ -227,7 +227,10 @@ def test_an_unfinished_proof_of_a_module_is_shown_and_saved_but_replaces_none(fo
     arguments = ["infer", str(module := written(folder, MODULE)), "--jobs=1", "--no-hunt", "--write"]
     assert run(arguments) == 4
     shown = " ".join(capsys.readouterr().err.split())
-    assert "a new lemma is inductive: red => asked = {}" in shown and "Safe is proved" in shown
+    assert (
+        "a new lemma is inductive under the assumptions: red => asked = {}" in shown
+        and "not covered: deadlocks" in shown
+    )
     assert "Safe is not preserved by Go" in shown and "Proved.tla --write" in shown
     saved = Path(module).with_stem(Path(module).stem + "Proved")
     assert holding(quorate.load(saved).prove(hunt=False)) == {"Safe", "Lemmas"}

@@ -136,6 +136,41 @@ Sane == C > 0"""
     assert [each.formula for each in propose_conjuncts(proof.runs, proof.module)] == ["A < B", "Above(B)"]
 
 
+@pytest.mark.every_commit
+def test_a_conjunct_with_an_infinite_set_is_not_assumed(tmp_path):
+    text = replaced(TANK, ("level <= Top\n", "level <= Top /\\ Mark < Top /\\ \\A n \\in Nat : n # Top\n"))
+    proof = ModuleProof(Request(written(tmp_path, text)))
+    assert [each.formula for each in propose_conjuncts(proof.runs, proof.module)] == ["Mark < Top"]
+
+
+STALE = r"""---- MODULE Stale ----
+EXTENDS Integers
+CONSTANT N
+(* --algorithm count
+variables x = 0, z = 0;
+begin
+Loop: while TRUE do await x <= N; z := COPY; x := x + 1; end while;
+end algorithm; *)
+\* BEGIN TRANSLATION
+VARIABLES x, z
+vars == <<x, z>>
+Init == x = 0 /\ z = 0
+Next == x < N /\ z' = x /\ x' = x + 1
+Spec == Init /\ [][Next]_vars
+\* END TRANSLATION
+Low == z <= N
+===="""
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("copy", ["x", "IF N = 0 THEN 5 ELSE x"])
+def test_a_repair_must_prove_the_algorithm_and_its_stale_translation(copy, tmp_path):
+    (tmp_path / "Stale.tla").write_text(STALE.replace("COPY", copy))
+    (tmp_path / "Stale.cfg").write_text("SPECIFICATION Spec CONSTANT N = 3 INVARIANT Low")
+    found = api.load(tmp_path / "Stale.tla").infer(jobs=1)
+    assert (found.proved, bool(found.proved_properties)) == (copy == "x",) * 2
+
+
 @pytest.mark.parametrize(
     ("step", "fixed"), [("level % Top", ["Top = 5"]), ("level * Other", ["Other = 3"]), ("2 * Top + (Mark % 2)", [])]
 )

@@ -76,7 +76,25 @@ def repair_module(
     def decide(subject: ModuleProof, total: Budget) -> ProofRepair:
         return _find_widest_repair(subject, replace(options, total=total), search, enter)
 
-    return decide_with_algorithm(proof.module, proof, proof.make_algorithm_proof, decide, options.total)
+    repair = decide_with_algorithm(proof.module, proof, proof.make_algorithm_proof, decide, options.total)
+    if repair.repaired is None or not proof.module.stale_translations:
+        return repair
+    with enter("proving") as tick:
+        return _confirm_with_algorithm(proof, repair, options, tick)
+
+
+def _confirm_with_algorithm(proof: ModuleProof, repair: ProofRepair, options: ProofOptions, tick: Tick) -> ProofRepair:
+    """Return a repair of an algorithm or of its stale translation if it proves both, and else only its candidates."""
+    bodies = [lemma.text.partition("\n")[2] for lemma in repair.lemmas]
+    verdict = replace(repair.verdict, reason="no repair proves both the algorithm and its translation")
+    if repair.proved:
+        with suppress(SpecError):
+            repaired = proof.with_formulas(assumptions=repair.assumptions, lemmas=bodies)
+            if (both := repaired.prove(options, tick, has_liveness=False)).assurance is Assurance.PROVED:
+                return replace(repair, repaired=both)
+            verdict = both if is_refuted(both) else verdict
+    candidates = (*repair.candidates, *(" ".join(body.split()) for body in bodies))
+    return replace(repair, verdict=verdict, repaired=None, lemmas=(), assumptions=(), candidates=candidates)
 
 
 def _find_widest_repair(

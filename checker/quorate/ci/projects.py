@@ -182,7 +182,9 @@ class Projects:
     def _configurations(self) -> list[tuple[str, Project]]:
         """The configurations in the places, and beside the models of whole projects."""
         beside = [(directory, project) for project in self.whole for directory in _model_directories(project)]
-        return self._assign(dict.fromkeys((*self.places, *beside)), _configurations_at)
+        found = self._assign(dict.fromkeys((*self.places, *beside)), _configurations_at)
+        near = {x for directory, _ in beside for x in _configurations_at(directory) if Path(x).parent == directory}
+        return [*found, *((x, self.project_around(Path(x))) for x in sorted(near - dict(found).keys()))]
 
     def find_unlisted_configurations(self, among: frozenset[Path] | None = None) -> Iterator[tuple[Result, Project]]:
         """Yield an error for each configuration that belongs to no model, unless `skip` has it or its module.

@@ -106,14 +106,13 @@ class ProofRepair:
 
     @property
     def proved_properties(self) -> tuple[PropertyResult, ...]:
-        """The properties of `text` that are proved, also if others are not. Lemmas are left out.
+        """The properties of `text` that are proved, also if others are not.
 
-        There are none if an algorithm and its translation differ, because the verdict is about only one of them.
+        An unfinished proof has none if an algorithm and its translation differ, because it is about only one of them.
         """
         verdict = self.repaired or self.verdict
-        is_proof = scope_of_holding(verdict) is Assurance.PROVED and not self.verdict.stale_translations
-        properties = verdict.properties if is_proof else ()
-        return tuple(p for p in properties if p.status is Status.HOLDS and p.kind != "lemma")
+        is_proof = scope_of_holding(verdict) is Assurance.PROVED and (self.proved or not verdict.stale_translations)
+        return tuple(p for p in verdict.properties if is_proof and p.status is Status.HOLDS)
 
     @property
     def is_unfinished(self) -> bool:

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from quorate.report.formats.json import JsonObject, encode
-from quorate.verdict import Assurance, Status
-from quorate.verdict.check import scope_of_holding
 from quorate.verdict.repair import ProofRepair
 
 _COPIED_FIELDS = (
@@ -24,12 +22,11 @@ _COPIED_FIELDS = (
 def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
     """An item of `repairs`. The verdict about the file is among the verdicts of the document."""
     verdict = found.repaired or found.verdict
-    properties = verdict.properties if scope_of_holding(verdict) is Assurance.PROVED else ()
     return {
         "file": file,
         "written": written,
         "proved": found.proved,
-        "proved_properties": [p.name for p in properties if p.status is Status.HOLDS and p not in verdict.qualified],
+        "proved_properties": [p.name for p in found.proved_properties if p not in verdict.qualified],
         "false_lemmas": [lemma.name for lemma in found.false_lemmas],
         "false_guesses": encode(found.guesses.false),
         "unused_guesses": encode(found.guesses.unused),

@@ -112,9 +112,13 @@ def proved_cell(verdict: Verdict) -> Cell:
     text, tone = qualify_success(printable(Word.PROVED + scope), verdict)
     if verdict.left_out:
         text += printable(f"; not proved: {', '.join(item.name for item in verdict.left_out)}")
-    if verdict.scope and verdict.scope.uncovered:
-        text += printable(f"; not covered: {', '.join(verdict.scope.uncovered)}")
-    return text, "warn" if verdict.size_limit else tone
+    return text + uncovered_phrase(verdict), "warn" if verdict.size_limit else tone
+
+
+def uncovered_phrase(verdict: Verdict) -> str:
+    """The end of a line about a proof, with what a check can still find wrong."""
+    uncovered = verdict.scope.uncovered if verdict.scope else ()
+    return printable(f"; not covered: {', '.join(uncovered)}") if uncovered else ""
 
 
 # --- obligations that fail or are undecided ---------------------------------------------------------

@@ -53,10 +53,10 @@ def proved_property_lines(found: ProofRepair, known: Collection[str] = ()) -> It
     """The proved properties other than the `known` ones, with their scope and the changes that they may need."""
     verdict, by_scope = found.repaired or found.verdict, dict[str, list[str]]()
     for p in found.proved_properties:
-        if p.name not in known:
+        if p.name not in known and p.kind != "lemma":
             by_scope.setdefault(proof.status_cell(p, verdict)[0], []).append(p.name)
     changes = f", with {summarise_changes(found)}" if found.repaired else ""
-    limit = f"; {verdict.size_limit}" if verdict.size_limit else ""
+    limit = (f"; {verdict.size_limit}" if verdict.size_limit else "") + proof.uncovered_phrase(verdict)
     yield from (
         f"{', '.join(names)} {'are' if names[1:] else 'is'} {scope}{changes}{limit}"
         for scope, names in by_scope.items()
@@ -67,6 +67,7 @@ def inductive_lemma_lines(found: ProofRepair) -> Iterator[str]:
     """The clauses that an unfinished search has proved, with the limits of their proof."""
     verdict = found.repaired or found.verdict
     limits = "".join(dict.fromkeys(f", but {p.message}" for p in verdict.qualified))
+    limits += " under the assumptions" if verdict.size_limit else ""
     return (f"a new lemma is inductive{limits}: {clause}" for clause in found.proved_clauses)
 
 
@@ -119,7 +120,8 @@ def _answer(found: ProofRepair, written: str) -> Cell:
     names = ", ".join(open_) or "the absence of errors"
     done = f"{written} now has" if written else "even with"
     text = f"{word}: partly repaired: {done} {summarise_changes(found)}; still not proved: {names}"
-    return printable(f"{text}; {_failure_reason(found)}" if found.is_unfinished else text), "warn"
+    text += f"; {_failure_reason(found)}" if found.is_unfinished else ""
+    return printable(text) + proof.uncovered_phrase(found.repaired), "warn"
 
 
 def summarise_changes(found: ProofRepair) -> str:

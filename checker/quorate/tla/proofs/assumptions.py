@@ -44,18 +44,25 @@ def propose_signs(runs: VerdictMapper) -> Iterator[Proposal]:
 def propose_conjuncts(runs: VerdictMapper, module: LoadedModule) -> Iterator[Proposal]:
     """Yield the conjuncts of the invariants that mention constants and no variable, since no lemma can prove them.
 
-    A text can mean something else in the root module than in its own, so it is evaluated there.
+    A text can mean something else in the root module than in its own, so it is evaluated there. A conjunct with
+    an infinite set is left out: it has other meanings in the configuration, in this evaluation and in the proof.
     """
     model = runs.translation.model
     words = (word for word in model.config.invariants if word.text not in runs.translation.left_out)
     parts = (part for word in words for part in _conjuncts(model.formula_named(word)))
-    spans = [part.expr.span for part in parts if part.is_constant and part.settings and part.expr.span]
+    constant = (part.expr for part in parts if part.is_constant and part.settings)
+    spans = [expr.span for expr in constant if expr.span and not _has_infinite_set(expr)]
     for text in dict.fromkeys(map(model.modules.one_line_text, spans)):
         with suppress(SpecError):
             trial = LoadedModule(module.request)
             word = trial.define_expression(ADDED_ASSUMPTION, text)
             if trial.model.formula_named(word).is_constant and trial.reference.value(word.text, {}) is True:
                 yield Proposal(text)
+
+
+def _has_infinite_set(expr: Expr) -> bool:
+    infinite = Op.NAT, Op.INT, Op.STRINGS, Op.SEQUENCES
+    return any(isinstance(part, Expr) and part.op in infinite for part in walk_reachable([expr]))
 
 
 def _conjuncts(formula: Closure) -> Iterator[Closure]:
