@@ -70,7 +70,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
     if is_tla_file(file_path) and parent.session.isinitpath(file_path):
         from quorate.pytest_items import TlaFile
 
-        return TlaFile.from_parent(parent, path=file_path)
+        return TlaFile.from_parent(parent, path=file_path, nodeid=_node_id(file_path, parent.config))
     if not has_spec_suffix(file_path):
         return None
     places = spec_paths(parent.config)
@@ -78,8 +78,13 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
     if wanted or parent.session.isinitpath(file_path):
         from quorate.pytest_items import SpecFile
 
-        return SpecFile.from_parent(parent, path=file_path)
+        return SpecFile.from_parent(parent, path=file_path, nodeid=_node_id(file_path, parent.config))
     return None
+
+
+def _node_id(file: Path, config: pytest.Config) -> str:
+    """Outside of the root, pytest's own ids can be equal for two files, and xdist would then run only one."""
+    return os.path.relpath(file, config.rootpath)
 
 
 @pytest.hookimpl(wrapper=True)  # before any other plugin selects or marks tests

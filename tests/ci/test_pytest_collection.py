@@ -229,3 +229,15 @@ def test_a_configuration_beside_a_listed_module_is_reported_below_other_settings
     inner = {"design/quorate.toml": 'paths = ["specs"]\n', "design/specs/empty.txt": "", "design/Big.cfg": WRONG}
     write_project(root, listed_in("design") | inner | {"design/Dial.cfg": SAFE})
     assert run(["ci"]) == 2 and "Q0745" in "".join(capsys.readouterr())
+
+
+def test_specs_outside_of_the_root_have_different_ids(root):
+    write_project(root, {"tests/pytest.ini": "[pytest]\n", "a/bug.spec": BUG, "b/bug.spec": BUG})
+    assert collect("-c", "tests/pytest.ini", "a", "b/bug.spec") == {"../a/bug.spec::only", "../b/bug.spec::only"}
+
+
+def test_a_module_that_shares_a_configuration_by_a_link_is_checked(root):
+    write_project(root, {f"one/{name}": text for name, text in listed_in(".").items()} | {"one/Dial.cfg": SAFE})
+    write_project(root, {"two/Dial.tla": DIAL})
+    (root / "two/Dial.cfg").symlink_to("../one/Dial.cfg")
+    assert collect() == {"one/Dial.tla::model", "two/Dial.tla::model"}

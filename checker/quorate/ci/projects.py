@@ -139,9 +139,9 @@ class Projects:
                 elif owner not in self.whole or not owner.settings.root.is_relative_to(place.resolve()):
                     # The project's own `paths` decide only for a place that contains all of it.
                     pairs[file, owner] = None
-        taken = {os.path.realpath(file) for file, project in pairs if project.settings.file}
+        taken = {_resolve_directory(file) for file, project in pairs if project.settings.file}
         return [
-            (file, project) for file, project in pairs if project.settings.file or os.path.realpath(file) not in taken
+            (file, project) for file, project in pairs if project.settings.file or _resolve_directory(file) not in taken
         ]
 
     # --- their files --------------------------------------------------------------------------------
@@ -227,17 +227,16 @@ class _UsedConfigurations:
 
     def __init__(self, models: Sequence[ProjectModel]) -> None:
         self._names = {_resolve_directory(model.request.config_path) for model in models}
-        self._pairs = {(os.path.realpath(x.request.path), os.path.realpath(x.request.config_path)) for x in models}
-        self._configs = {config for _, config in self._pairs}
+        self._files = {os.path.realpath(model.request.config_path) for model in models}
 
     def __contains__(self, config: str) -> bool:
-        module, file = os.path.realpath(_module_of(config)), os.path.realpath(config)
-        is_alias = (module, file) in self._pairs if os.path.isfile(module) else file in self._configs
-        return is_alias or _resolve_directory(Path(config)) in self._names
+        is_alias = os.path.realpath(config) in self._files and not os.path.isfile(_module_of(config))
+        return is_alias or _resolve_directory(config) in self._names
 
 
-def _resolve_directory(file: Path) -> Path:
-    return file.parent.resolve() / file.name
+def _resolve_directory(file: str | Path) -> Path:
+    """Return the identity of a file. A link is a file of its own, because it extends the files beside it."""
+    return Path(file).parent.resolve() / Path(file).name
 
 
 def _module_of(config: str) -> str:
