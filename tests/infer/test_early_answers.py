@@ -24,6 +24,7 @@ from tests.edits import replaced
 from tests.infer.test_repair_commands import FALSE_LEMMA, LIGHTS
 from tests.prove.proving import spec
 from tests.tla.importing import written
+from tests.tla.test_constants_in_proofs import STALE
 
 OPTIONS = ProofOptions(explore=0.0, cache=False, jobs=1)
 SQUARES = """
@@ -233,6 +234,31 @@ def test_an_unfinished_proof_of_a_module_is_shown_and_saved_but_replaces_none(fo
     assert holding(quorate.load(saved).prove(hunt=False)) == {"Safe", "Lemmas"}
     before = saved.stat().st_mtime_ns
     assert run(arguments) == 4 and saved.stat().st_mtime_ns == before
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_a_violation_in_a_module_clears_no_other_invariant(folder):
+    text = """CONSTANT Most
+VARIABLES x, y
+Init == x = 0 /\\ y = 0
+Next == x < 120 /\\ x' = x + 1 /\\ y' = IF x = 2 THEN Most + 1 ELSE y
+Early == y <= Most
+Late == x < 120
+-- CONSTANT Most = 2 INVARIANTS Early Late"""
+    verdict = quorate.load(written(folder, text)).infer(jobs=1).verdict
+    assert "Early" in {p.name for p in verdict.violations} and not holding(verdict)
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_an_algorithm_with_a_stale_translation_has_no_early_answer(folder, capsys, checkpoints_at_once):
+    Path("Stale.tla").write_text(replaced(STALE, ("COPY", "x"), ("z' = x /", "z' = x + 2 /")))
+    Path("Stale.cfg").write_text("SPECIFICATION Spec CONSTANT N = 3 INVARIANT Low")
+    assert run(["infer", "Stale.tla", "--jobs=1", "--invariant", "x # -1"]) == 1
+    assert " proved " not in capsys.readouterr().err
 
 
 def test_checkpoints_get_rarer_and_one_is_shortly_before_the_limit(monkeypatch):

@@ -22,7 +22,7 @@ def translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
             replace(result, message="") if result.status is Status.UNKNOWN else result for result in verdict.properties
         )
         verdict = replace(verdict, properties=tuple(rows), notes=(), reason="")
-    if not assumed.is_compared:
+    if not assumed.is_compared or verdict.engine != "prover":  # a search of the translation has guessed bounds
         rows = (
             replace(result, status=Status.UNKNOWN) if result.status is Status.HOLDS else result
             for result in verdict.properties
@@ -56,6 +56,7 @@ def translate_checkpoint(so_far: ProofRepair, assumed: ModuleProof) -> ProofRepa
     if (so_far.proved_properties or so_far.proved_clauses) and not assumed.confirm_translation():
         raise TranslationCorrected
     verdict, new = so_far.repaired or so_far.verdict, {lemma.name for lemma in so_far.lemmas}
+    proved = () if any(result.name in new for result in verdict.qualified) else so_far.proved_clauses
     verdict = replace(
         verdict,
         properties=tuple(result for result in verdict.properties if result.name not in new),
@@ -65,7 +66,7 @@ def translate_checkpoint(so_far: ProofRepair, assumed: ModuleProof) -> ProofRepa
     )
     with assumed.errors_in_module():
         verdicts = assumed.verdict_translator()
-        verdict, clauses = verdicts.convert_verdict(verdict), map(verdicts.formula_in_tla, so_far.proved_clauses)
+        verdict, clauses = verdicts.convert_verdict(verdict), map(verdicts.formula_in_tla, proved)
         repaired = verdict if so_far.lemmas else None
         return ProofRepair(verdict, "", repaired, lemmas=so_far.lemmas, proved_clauses=tuple(clauses))
 

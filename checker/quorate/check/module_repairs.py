@@ -73,8 +73,12 @@ def repair_module(
         if searched := prove_by_search(proof, options, tick):
             return ProofRepair(searched, proof.sources[0].text, seconds=searched.seconds)
 
+    def search_silently(spec: ir.Spec, _: object) -> ProofRepair:
+        return search(spec, None)  # an early answer would be about only the algorithm, or only its translation
+
     def decide(subject: ModuleProof, total: Budget) -> ProofRepair:
-        return _find_widest_repair(subject, replace(options, total=total), search, enter)
+        own_search = search_silently if proof.module.stale_translations else search
+        return _find_widest_repair(subject, replace(options, total=total), own_search, enter)
 
     repair = decide_with_algorithm(proof.module, proof, proof.make_algorithm_proof, decide, options.total)
     if repair.repaired is None or not proof.module.stale_translations:
@@ -227,8 +231,8 @@ def _find_repair(
 
 
 def _search_lemmas(assumed: ModuleProof, options: ProofOptions, search: LemmaSearch, enter: _EnterStage) -> ProofRepair:
-    """Search in the translation. One that differs from its algorithm has no early answers: both need a proof."""
-    translate = None if assumed.module.stale_translations else partial(translate_checkpoint, assumed=assumed)
+    """Search in the translation, and again if its comparison with the module corrects it."""
+    translate = partial(translate_checkpoint, assumed=assumed)
     while True:
         with enter("checking") as tick:
             assumed.drop_range_guesses(options, tick)

@@ -44,6 +44,7 @@ from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
     from quorate.check.module_proofs import ModuleProof
+    from quorate.infer.results import RepairProgress
     from quorate.prove.solver.discharge import ProofOptions
 
 _DEFAULT_TOTAL_SECONDS = 600.0  # seconds
@@ -172,13 +173,16 @@ class _FileSearch:
             candidates = (stored or b"").decode().splitlines()
             hunt, guesses = self.request.solver["hunt"], self.request.guesses
 
+            def progress(now: RepairProgress) -> None:
+                line(replace(now, subject="") if spec.source.is_for_proof else now)  # a module has other names
+
             def on_checkpoint(so_far: ProofRepair) -> None:
                 self._store_candidates(so_far)
                 if translate is not None:
                     self.early.print_news(translate(so_far), line)
 
             found = find_lemmas(
-                spec, options, total, candidates, line, hunt=hunt, guesses=guesses, on_checkpoint=on_checkpoint
+                spec, options, total, candidates, progress, hunt=hunt, guesses=guesses, on_checkpoint=on_checkpoint
             )
         self._store_candidates(found)
         return found
