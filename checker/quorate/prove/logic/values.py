@@ -223,7 +223,10 @@ class Signature:
         return self._unknown_function_value(type_, Uninterpreted(owner), ())
 
     def _unknown_function_value(self, type_: ty.Type, name: Uninterpreted, args: tuple[Term, ...]) -> SymbolicValue:
-        """An unknown value of the type, as a function of `args`."""
+        """An unknown value of the type, as a function of `args`.
+
+        Its entries are kept, because each read of one field would otherwise build the whole entry again.
+        """
         match type_:
             case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
                 return t.app(name, args, self.sort(type_))
@@ -250,16 +253,11 @@ class Signature:
             case ty.Set(item):
                 return SetV(lambda v: self._membership_formula(item, name, args, v))
             case ty.Map(key, value):
-                return MapV(
-                    lambda k: self.apply_to_composite(
-                        key,
-                        k,
-                        lambda options, a: self._unknown_function_value(value, name.extend_path(*options), args + a),
-                    )
-                )
+                entry = cache(lambda path, a: self._unknown_function_value(value, name.extend_path(*path), args + a))
+                return MapV(lambda k: self.apply_to_composite(key, k, entry))
             case ty.Seq(index, item):
                 length, items = t.app(name.extend_path("length"), args, self.sort(index)), name.extend_path("item")
-                return SeqV(length, lambda p: self._unknown_function_value(item, items, (*args, p)))
+                return SeqV(length, cache(lambda p: self._unknown_function_value(item, items, (*args, p))))
             case ty.Bag(item):
                 counts = self._unknown_function_value(ty.Map(item, ty.Int()), name.extend_path("copies"), args)
                 assert isinstance(counts, MapV)
