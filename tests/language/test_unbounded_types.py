@@ -8,6 +8,7 @@ import pytest
 from quorate.conform.conformance import conform
 from quorate.failed_proofs.growing import ShortSearches
 from quorate.interpret.instance import instantiate, selected_instances
+from quorate.interpret.metered import instantiate_metered
 from quorate.interpret.watching import Watcher
 from quorate.language import ir
 from quorate.language.load import load_source
@@ -15,6 +16,7 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.search.check import check
 from quorate.search.problem import Options
 from quorate.source import Source, SpecError
+from quorate.support.work import Meter
 
 COUNTER = "spec Counter\ntype Count = 0..\nstate n: Count = 0\naction add(x in Count)\n    n := n + x\n"
 PORT = "type Port = 50..\nstate port: Port = any"
@@ -138,3 +140,11 @@ def test_a_trace_has_no_bound(tmp_path: Path) -> None:
     trace = tmp_path / "trace.ndjson"
     trace.write_text('{"action": "add", "args": {"x": 9000000000}, "set": {"n": 9000000000}}\n')
     assert conform(loaded("instance i\n    Count <= 1"), [str(trace)]).accepted == 1
+
+
+def test_the_bound_is_tested_on_an_initial_map_in_linear_time():
+    text = "constant N: Int\nstate seen: Map[0..500, Count] = [k in 0..500 -> if k == 7 then N else 0]\ninstance i\n"
+    fitting, exceeding = (loaded(f"{text}    N = {n}\n    Count <= 500") for n in (500, 501))
+    assert len(instantiate_metered(fitting, fitting.instances[0], {}, Meter(20_000), 1).valuations) == 1
+    with pytest.raises(SpecError, match="too small"):
+        instantiate(exceeding, exceeding.instances[0])

@@ -198,7 +198,7 @@ class _CapacityConditions:
                     is_constant = not self.analysis.variables_read(value)
                     if for_proof or (is_constant and any(isinstance(x, ir.Read | ir.Call) for x in subterms(value))):
                         yield from (
-                            with_fresh_uids(c)
+                            with_fresh_uids(_with_map_built_once(c, value))
                             for c in self.storage_conditions(value, type_)
                             if not self.analysis.variables_read(c)
                         )
@@ -335,6 +335,19 @@ class _CapacityConditions:
                 return tuple(build.quantified("forall", (each,), condition) for condition in found)
             case _:
                 return ()  # `_MessageCapacity` has those that enter a bag or a queue
+
+
+def _with_map_built_once(condition: ir.Expr, value: ir.Expr) -> ir.Expr:
+    """The same condition on the entries of a value. It gives a map a name, or else each key would build it again."""
+    if not isinstance(value.type, t.Map):
+        return condition
+    name = ir.Binder("entries", value.type, None, value.span)
+
+    def use_name(expr: ir.Expr) -> ir.Expr:
+        return build.use(name) if expr is value else rebuild(expr, [*map(use_name, children(expr))])
+
+    body = use_name(condition)
+    return condition if body is condition else ir.LetIn(name, value, body, type=t.Bool(), span=condition.span)
 
 
 def _length_expression(sequence: ir.Expr) -> ir.Expr:
