@@ -51,6 +51,23 @@ role Node
 
 COUNTED = replaced(LEASES, ("take(q in Most)", "take"), ("q subset backers", "2 * size(backers) > size(Node)"))
 
+TALLY = """
+spec Tally
+sort Node
+enum Mode = idle, busy
+type Count = 0..
+state mode: Map[Node, Mode] = [n in Node -> idle]
+state count: Count = 0
+action enter(n in Node)
+    require mode[n] == idle
+    mode[n] := busy
+    count := count + 1
+action leave(n in Node)
+    require mode[n] == busy
+    mode[n] := idle
+    count := count - 1
+"""
+
 JOURNAL = """
 spec Journal
 sort Item
@@ -121,3 +138,8 @@ def test_all_derived_clauses_can_be_written_as_lemmas(name):
     clauses = [clause.formula for clause in ClauseSource(spec_with_proof_network(spec)).derived_candidates]
     patch = make_patch(spec, clauses)
     assert clauses and set(patch.names) <= {p.name for p in patch.spec.properties}
+
+
+def test_no_clause_compares_a_number_with_itself():
+    clauses = derived(TALLY)
+    assert clauses and not [each for each in clauses if each.rpartition("=>")[2].count("count") > 1]

@@ -20,6 +20,15 @@ _LARGEST = 30  # the size of the premises and the claim together
 Condition = tuple[Term, ...]
 
 
+def _without_offsets(term: Term) -> Term:
+    """The term without the literals that are added to it or subtracted from it."""
+    match term:
+        case Term("+" | "-", (rest, offset)) if offset.is_literal:
+            return _without_offsets(rest)
+        case _:
+            return term
+
+
 class AntecedentRules:
     """Makes the candidate lemmas of one antecedent: closed facts that pass the test `holds` in the sample."""
 
@@ -187,12 +196,17 @@ class AntecedentRules:
                             yield from found
 
     def _is_plain(self, fact: Fact) -> bool:
-        """Whether a fact is short, and compares no new record. Its fields have facts of their own."""
+        """Whether a fact is short, and compares neither a number with itself nor a new record.
+
+        The fields of such a record have facts of their own.
+        """
         claim = max(fact.claim.tests_of_entry(), key=lambda test: test.rank, default=fact.claim)
         lookups = {x for x in claim.subterms() if x.operation is ir.At and not isinstance(x.type, ty.Map | ty.Seq)}
         if claim.operation in ("==", "!=") and any(x.operation is ir.Construct for x in claim.subterms()):
             return False
         if claim.operation in ("<", "<=") and not self._terms.universals.isdisjoint(claim.parts):
+            return False
+        if claim.operation in ("==", "!=", "<", "<=") and len({*map(_without_offsets, claim.parts)}) == 1:
             return False
         return (
             not claim.is_literal
@@ -228,10 +242,10 @@ class AntecedentRules:
         whole = lemma.with_premises(antecedent.premises)
         if add_definedness_guards(terms, whole).claim is terms.true:
             return []
+        if lemma.premises and self._holds(Fact(whole.premises, terms.false)):  # one test for all claims
+            return []
         if not self._holds(whole):
             return None
-        if lemma.premises and self._holds(Fact(whole.premises, terms.false)):
-            return []
         is_conditional = any(each.reads and each.operation == "==" for each in lemma.premises)
         if self._is_general(lemma):
             if antecedent.member or antecedent.tags or is_conditional or not self._is_specific(lemma):
