@@ -2,6 +2,7 @@
 
 import json
 from dataclasses import replace
+from itertools import count
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -64,7 +65,8 @@ invariant C
 
 @pytest.fixture
 def checkpoints_at_once(monkeypatch):
-    monkeypatch.setattr(Checkpoints, "is_due", True)
+    ticks = count()
+    monkeypatch.setattr(Checkpoints, "is_due", property(lambda _: next(ticks) < 8))
     monkeypatch.setattr(repair_progress, "FIRST_PLAIN_SECONDS", 0.0)
 
 
@@ -255,9 +257,10 @@ Late == x < 120
 @pytest.mark.compiler
 @pytest.mark.every_commit
 def test_an_algorithm_with_a_stale_translation_has_no_early_answer(folder, capsys, checkpoints_at_once):
-    Path("Stale.tla").write_text(replaced(STALE, ("COPY", "x"), ("z' = x /", "z' = x + 2 /")))
+    text = replaced(STALE, ("await x <= N; z := COPY;", "await x < N; z := z + 1;"), ("z' = x /", "z' = z + 2 /"))
+    Path("Stale.tla").write_text(text)
     Path("Stale.cfg").write_text("SPECIFICATION Spec CONSTANT N = 3 INVARIANT Low")
-    assert run(["infer", "Stale.tla", "--jobs=1", "--invariant", "x # -1"]) == 1
+    assert run(["infer", "Stale.tla", "--jobs=1"]) == 1
     assert " proved " not in capsys.readouterr().err
 
 
@@ -269,3 +272,13 @@ def test_checkpoints_get_rarer_and_one_is_shortly_before_the_limit(monkeypatch):
             with checkpoints.take():
                 times.append(second)
     assert times == [5, 10, 20, 40, 80, 140, 200, 260, 280]
+
+
+@pytest.mark.compiler
+def test_a_search_that_cannot_sample_states_reports_what_is_proved(folder, capsys):
+    choice = "state low: Bool = true\naction choose_any(x in Seq[0..40, 0..9])\n    low := low or length(x) > 3\n"
+    text = SQUARES.replace("gone subset Car", "low").replace("invariant NotFifty", choice + "invariant NotFifty")
+    (path := folder / "wide.spec").write_text("spec Wide\n" + text)
+    assert run(["infer", str(path), "--jobs=1", "--no-hunt"]) == 4
+    shown = " ".join("".join(capsys.readouterr()).split())
+    assert "cannot sample states" in shown and "too many to enumerate" in shown and "Asked is proved" in shown

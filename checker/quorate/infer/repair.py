@@ -28,6 +28,7 @@ from quorate.infer.text.formulas import clause_text
 from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol, holding_properties
 from quorate.language import ir
+from quorate.native.build import find_compiler
 from quorate.prove.prove import spec_for_every_size
 from quorate.search.engine import Unavailable
 from quorate.source import Diagnostic, SpecError
@@ -76,6 +77,10 @@ class _AttemptsExhausted(Exception):
     """All attempts have failed, or the search diverges."""
 
 
+class _NoSample(Exception):
+    """The search cannot run, because no instance can be compiled. The message is the reason."""
+
+
 class _Session:
     def __init__(
         self,
@@ -96,6 +101,7 @@ class _Session:
         self.stuck = self.obligation = ""
         self.has_failed = self.has_diverged = False
         self.undecided: tuple[str, ...] = ()
+        self.notes: tuple[str, ...] = ()
 
     def result(self, cut: Cut) -> Repair:
         verifier, partial = self.verifier, self.partial
@@ -113,9 +119,10 @@ class _Session:
         found = replace(found, verdict=_without_untested_results(found.verdict))
         proved = partial.clauses if found.patch else ()
         unproved = tuple(clause.formula for clause in self.known if clause not in proved)
+        notes = self.clauses.notes if self.clauses else self.notes
         return replace(
             found,
-            verdict=replace(found.verdict, notes=(*found.verdict.notes, *(self.clauses.notes if self.clauses else ()))),
+            verdict=replace(found.verdict, notes=(*found.verdict.notes, *notes)),
             unproved=unproved,
             proved_clauses=tuple(clause.formula for clause in proved),
             undecided=self.undecided if unproved else (),
@@ -165,6 +172,8 @@ class _Session:
             try:
                 self.clauses = self.new_clause_source(self.proof_spec())
             except Unavailable as reason:
+                if find_compiler() is not None:
+                    raise _NoSample(reason) from None
                 message, hint = f"the search for lemmas needs compiled code: {reason}", "`quorate prove` needs none"
                 raise SpecError([Diagnostic("Q0714", message, hint=hint)]) from None
             if not self.clauses.stated_properties_hold:
@@ -196,7 +205,11 @@ class _Session:
     def run(self) -> None:
         while True:
             with suppress(ObligationsChanged):
-                self.strengthen()
+                try:
+                    self.strengthen()
+                except _NoSample as reason:
+                    self.stuck, self.search = "", None
+                    self.notes = (f"the search for lemmas cannot sample states: {reason}",)
                 self.verifier.resume_ranges()
                 if self.verifier.verdict.assurance is not Assurance.PROVED and self.verifier.patch is None:
                     self.explain_failures()

@@ -33,8 +33,8 @@ _LOSS_FACTOR = 2
 """One that lost messages have turned into a bound costs more."""
 _LATE_FACTOR = 2
 """One between sizes and sums alone waits for a search, which may find a simpler fact about each element."""
-_MAX_PATHS, _MAX_TESTS, _MAX_CLAUSES = 500, 40_000, 4_000
-"""The limits on control paths, tests of facts and derived clauses, for very large specs. Zab needs at most 60 %."""
+_MAX_PATHS, _MAX_TESTS = 500, 40_000
+"""The limits on control paths and on tests of facts, for very large specs. Zab needs at most 60 % of each."""
 
 _Test = Callable[[ir.Expr], bool]
 
@@ -55,8 +55,7 @@ def derived_clauses(terms: Terms, admits: _Test, fitted: Iterable[Fact], at_star
         of_steps = _Derivation(
             Terms(simple), admits, {x: in_transit_set(spec, kinds[k], k) for x, k in sets.items() if k}
         )
-    derived = islice(of_steps.clauses(), _MAX_CLAUSES)
-    return sorted((*derived, *own.fitted_clauses(fitted, at_start)), key=lambda clause: clause.cost)
+    return sorted((*of_steps.clauses(), *own.fitted_clauses(fitted, at_start)), key=lambda clause: clause.cost)
 
 
 def _is_balance(bound: Term) -> bool:
