@@ -144,6 +144,10 @@ class _Collector(pytest.Collector):
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
         raise NotImplementedError
 
+    @property
+    def _is_partly_selected(self) -> bool:
+        return self.path in argument_paths(self.config, (text for text in self.config.args if "::" in text))
+
     def _unique_name(self, name: str, settings: ProjectSettings) -> str:
         """The name of a child, with its project if another has the same. xdist runs only one test of each id."""
         name = f"{name} in {shown_path(settings.root)}" if name in self._names else name
@@ -197,7 +201,8 @@ class SpecFile(_Collector, pytest.File):
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
         path = os.path.relpath(self.path, Path.cwd())
-        session.collected_specs.add(self.path)
+        if not self._is_partly_selected:
+            session.collected_specs.add(self.path)
         projects = session.projects_at(*argument_paths(self.config, self.config.args))
         spec = load(path).spec
         for project in projects.owners(Path(path)):
@@ -240,7 +245,7 @@ class TlaFile(_Collector, pytest.File):
         self.checks = checks
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Item | pytest.Collector]:
-        if not self.checks and self.path in argument_paths(self.config, (x for x in self.config.args if "::" in x)):
+        if not self.checks and self._is_partly_selected:
             files = _checks_by_file(session.projects_at(self.path))
             self.checks = [check for file in files if file.resolve() == self.path.resolve() for check in files[file]]
         for check, project in self.checks:

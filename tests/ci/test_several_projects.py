@@ -124,6 +124,16 @@ def test_changed_follows_the_settings(settings, is_deleted, root):
     assert run(["ci", "--jobs=1", "--changed", "HEAD"]) == 1
 
 
+def test_changed_follows_settings_that_led_out_of_their_folder(root):
+    settings = 'paths = ["../shared"]\nbaseline = ["../shared/bug.spec:only:Small"]\n'
+    write_project(root, {"shared/bug.spec": BUG, "design/quorate.toml": settings})
+    Project(root).git("add", ".")
+    Project(root).git("commit", "-qm", "first")
+    assert run(["ci", "--jobs=1"]) == 0
+    Path("design/quorate.toml").unlink()
+    assert run(["ci", "--jobs=1", "--changed", "HEAD"]) == 1
+
+
 @pytest.mark.parametrize("way", ["ci", "pytest"])
 def test_a_configuration_is_checked_or_fails_the_build(way, root):
     write_project(root, {"good.spec": good(2), "Dial.tla": DIAL, "Dial.cfg": WRONG})

@@ -214,8 +214,15 @@ def _forward_interrupts(pool: Pool) -> Iterator[None]:
 
 
 def _changes_for(project: Project, changed: frozenset[Path] | None) -> frozenset[Path] | None:
-    """The changed paths, or None to check everything, as after a change of the settings."""
-    return None if changed and is_affected(project.settings.file or project.settings.root, changed) else changed
+    """The changed paths, or None to check everything, as after a change of the settings.
+
+    A file without settings may have had those of any folder, since their `paths` can lead out of it.
+    """
+    file = project.settings.file
+    may_have_lost_settings = file is None and any(path.name in FILES for path in changed or ())
+    return (
+        None if may_have_lost_settings or (changed and is_affected(file or project.settings.root, changed)) else changed
+    )
 
 
 def _changed_files(projects: Projects, revision: str) -> frozenset[Path]:
