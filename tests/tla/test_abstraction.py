@@ -16,7 +16,7 @@ from quorate.search.problem import Options
 from quorate.source import SpecError
 from quorate.tla import samples
 from quorate.tla.decoding import Decoder
-from quorate.tla.errors import Difference
+from quorate.tla.errors import Difference, Unsupported
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
 from quorate.tla.translate import translation
@@ -161,6 +161,19 @@ def test_functions_that_grow_with_a_name_from_nat_remove_no_step(formula, tmp_pa
     step = rf"n > 5 /\ (\A k \in Nat : {formula}) /\ off' = on /\ UNCHANGED <<on, n>>"
     text = module(rf"({step}) \/ (n < 9 /\ n' = n + 1 /\ UNCHANGED <<on, off>>)")
     assert prove(tmp_path, text, BRIEF).assurance is not Assurance.PROVED
+
+
+def test_an_initial_recursion_below_zero_is_refused_with_its_place(tmp_path):
+    text = r"""VARIABLES left, trips
+RECURSIVE Trips(_)
+Trips(k) == IF k <= 0 THEN 0 ELSE 1 + Trips(k - 2)
+Init == left = 5 /\ trips = Trips(left)
+Next == UNCHANGED <<left, trips>>
+Inv == left <= 5
+-- INVARIANT Inv"""
+    with pytest.raises(Unsupported, match="becomes negative") as refusal:
+        prove(tmp_path, text)
+    assert refusal.value.span is not None
 
 
 def test_a_property_is_not_abstracted(tmp_path):

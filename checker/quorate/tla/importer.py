@@ -323,6 +323,9 @@ class Import:
             if errors and errors[0].code == "Q0322":
                 message = f"this field is ambiguous in the translation: {errors[0].message}"
                 raise Unsupported(message, self._span_in_module(errors[0].span), "rename the field") from None
+            if errors and errors[0].code == "Q0611":
+                message = "the argument of this recursion becomes negative, which a translation does not allow"
+                raise Unsupported(message, self._span_in_module(errors[0].span), "end the recursion at 0") from None
             for diagnostic in errors:
                 if diagnostic.code not in _LIMIT_CODES and diagnostic.span:
                     line = diagnostic.span.source.line(diagnostic.span.line).strip()
