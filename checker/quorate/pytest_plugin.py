@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import os
 import tempfile
-from collections.abc import Callable, Generator
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Generator, Iterator
+from contextlib import chdir, contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -108,21 +108,25 @@ def pytest_collection_modifyitems(session: pytest.Session, items: list[pytest.It
 
 @pytest.hookimpl(wrapper=True)
 def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, Any, Any]:
-    with _distrust_checkout(collector):
+    with _enter_checkout(collector):
         return (yield)
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, Any, Any]:
-    with _distrust_checkout(item):
+    with _enter_checkout(item):
         return (yield)
 
 
-def _distrust_checkout(node: pytest.Collector | pytest.Item) -> AbstractContextManager[None]:
-    """A block for the work of one node. Tests in Python keep the rules of the API."""
+@contextmanager
+def _enter_checkout(node: pytest.Collector | pytest.Item) -> Iterator[None]:
+    """A block for the work of one node, in the first working directory. Tests in Python keep the rules of the API."""
     if type(node).__module__ != "quorate.pytest_items":
-        return nullcontext()
-    return distrust([node.config.invocation_params.dir, *argument_paths(node.config, node.config.args)])
+        yield
+        return
+    here = node.config.invocation_params.dir
+    with chdir(here), distrust([here, *argument_paths(node.config, node.config.args)]):
+        yield
 
 
 @pytest.fixture(scope="session")

@@ -241,3 +241,10 @@ def test_a_module_that_shares_a_configuration_by_a_link_is_checked(root):
     write_project(root, {"two/Dial.tla": DIAL})
     (root / "two/Dial.cfg").symlink_to("../one/Dial.cfg")
     assert collect() == {"one/Dial.tla::model", "two/Dial.tla::model"}
+
+
+def test_a_python_test_that_changes_the_directory_hides_no_module(root):
+    moving = "import os\nos.chdir(os.path.dirname(__file__))\ndef test_a(): pass\n"
+    write_project(root, {"specs/bug.spec": BUG, "tests/test_a.py": moving, "tla/Dial.tla": DIAL, "tla/Dial.cfg": WRONG})
+    ran = run_pytest()
+    assert "FAILED" in ran.stdout and "Dial.tla::model::Low" in ran.stdout and "ERROR" not in ran.stdout
