@@ -141,6 +141,12 @@ _SHARED = pytest.StashKey["tempfile.TemporaryDirectory[str]"]()
 
 
 @pytest.hookimpl(optionalhook=True)
+def pytest_xdist_setupnodes(config: pytest.Config) -> None:
+    """Start the workers where pytest has started, also if a `conftest.py` has changed the directory."""
+    os.chdir(config.invocation_params.dir)
+
+
+@pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Create a temporary directory that all xdist workers of a run share."""
     stash = node.config.stash

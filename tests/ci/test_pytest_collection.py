@@ -132,6 +132,7 @@ def test_a_project_without_specs_does_not_import_the_checker(root):
         ("testpaths = tests specs specs/dist", []),
         ("testpaths = tests\nspec_paths = specs", []),
         ("spec_paths = specs/dist", []),
+        ("testpaths = tests specs\nspec_paths = specs", []),
     ],
 )
 def test_a_spec_in_a_named_folder_is_checked_without_settings(options, arguments, root):
@@ -248,3 +249,9 @@ def test_a_python_test_that_changes_the_directory_hides_no_module(root):
     write_project(root, {"specs/bug.spec": BUG, "tests/test_a.py": moving, "tla/Dial.tla": DIAL, "tla/Dial.cfg": WRONG})
     ran = run_pytest()
     assert "FAILED" in ran.stdout and "Dial.tla::model::Low" in ran.stdout and "ERROR" not in ran.stdout
+
+
+def test_a_conftest_that_changes_the_directory_hides_nothing_from_xdist(root):
+    moving = "import os\nos.chdir(os.path.dirname(__file__))\n"
+    write_project(root, {"specs/bug.spec": BUG, "tests/conftest.py": moving, "tests/test_a.py": PASSING["test_a.py"]})
+    assert run_pytest("-n1").returncode == 1
