@@ -3,6 +3,7 @@
 import json
 from dataclasses import replace
 from itertools import count
+from math import inf
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -66,7 +67,7 @@ invariant C
 @pytest.fixture
 def checkpoints_at_once(monkeypatch):
     ticks = count()
-    monkeypatch.setattr(Checkpoints, "is_due", property(lambda _: next(ticks) < 8))
+    monkeypatch.setattr(Checkpoints, "is_due", property(lambda self: self._next < inf and next(ticks) < 8))
     monkeypatch.setattr(repair_progress, "FIRST_PLAIN_SECONDS", 0.0)
 
 

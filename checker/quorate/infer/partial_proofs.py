@@ -26,6 +26,7 @@ class PartialProof:
         self.verdict: Verdict | None = None
         self.patch: Patch | None = None
         self.clauses: Sequence[Conjecture] = ()
+        self._has_first_proof = False
         self._last_offer: set[Conjecture] = set()
         self._open_clauses: list[int] = []
         """The number of needed clauses that were not inductive, at each update."""
@@ -39,8 +40,10 @@ class PartialProof:
 
     def update(self, search: StrengtheningSearch | None, budget: Budget) -> None:
         """Prove as much as the budget allows: first the spec as it is, and then with the clauses of a search."""
-        if self.verdict is None and not self._verifier.false:
-            self.verdict = self._verifier.prove_inductive_part(None, budget)
+        if not (self._has_first_proof or self.patch or self._verifier.false):
+            first = self._verifier.prove_inductive_part(None, budget)
+            self._has_first_proof = first is not None
+            self.verdict = first or self.verdict or self._verifier.verdict  # the quick proof has counterexamples too
         if search is not None and (offer := self._find_offer(search, budget)) and set(offer) != self._last_offer:
             self._add_lemmas(offer, budget)
         self._explain_one_failure()

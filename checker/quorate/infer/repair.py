@@ -94,6 +94,7 @@ class _Session:
         self.now = RepairProgress("checking")
         self.verifier = Verifier(spec, options, lambda: progress(self.now))
         self.checkpoints, self.partial = Checkpoints(self.verifier.options.total), PartialProof(self.verifier)
+        self.verifier.on_tick = self.take_checkpoint_if_due
         self.search: StrengtheningSearch | None = None
         self.known = [Conjecture(clause_text(spec, formula), formula, _KNOWN_COST) for formula in options.known]
         self.clauses: ClauseSource | None = None
@@ -139,14 +140,13 @@ class _Session:
                 self.partial.update(self.search, budget)
             self.on_checkpoint(self.result(""))
 
-    def tick(self) -> None:
-        self.verifier.tick()
+    def take_checkpoint_if_due(self) -> None:
         if self.failing and self.checkpoints.is_due:
             self.take_checkpoint()
 
     def enter_stage(self, stage: Stage) -> None:
         self.now = replace(self.now, stage=stage, subject="")
-        self.tick()
+        self.verifier.tick()
 
     def report_goal(self, search: StrengtheningSearch, goal: InductionGoal) -> None:
         if (needed := search.needed_clauses() or self.known) != self.known:
@@ -155,7 +155,7 @@ class _Session:
         if stage == "searching":
             self.obligation = search.obligation_served(goal) or self.obligation
         self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation)
-        self.tick()
+        self.verifier.tick()
         if stage == "searching" and self.partial.has_diverged:
             self.has_diverged = True
             raise _AttemptsExhausted

@@ -58,6 +58,8 @@ class Verifier:
 
     def __init__(self, spec: ir.Spec, options: RepairOptions, waiting: Callable[[], None]) -> None:
         self.spec, self.waiting = spec, waiting
+        self.on_tick: Callable[[], None] = lambda: None
+        """Further work for each `tick`. No proof is running then."""
         in_transit = options.proof.in_transit or (
             spec.has_transit and needs_declared_network(spec_with_proof_network(spec))
         )
@@ -89,6 +91,7 @@ class Verifier:
     def tick(self) -> None:
         self.waiting()
         self.options.total.check_time()
+        self.on_tick()
 
     def build_patch(self, additions: Additions) -> Patch | None:
         """The spec with the additions, and without what was given up; None if this changes nothing."""
