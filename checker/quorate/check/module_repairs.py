@@ -45,6 +45,7 @@ from quorate.tla.request import ModuleOptions
 from quorate.verdict import Assurance, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import NewLemma, ProofRepair
+from quorate.verdict.translations import UNCHECKED_ALGORITHM
 
 Stage: TypeAlias = Literal["checking", "proving", "weakening"]
 LemmaSearch: TypeAlias = Callable[[ir.Spec, Callable[[ProofRepair], ProofRepair] | None], ProofRepair]
@@ -96,8 +97,11 @@ def _confirm_with_algorithm(proof: ModuleProof, repair: ProofRepair, options: Pr
             repaired = proof.with_formulas(assumptions=repair.assumptions, lemmas=bodies)
             if (both := repaired.prove(options, tick, has_liveness=False)).assurance is Assurance.PROVED:
                 return replace(repair, repaired=both)
-            verdict = both if is_refuted(both) else verdict
-    candidates = (*repair.candidates, *(" ".join(body.split()) for body in bodies))
+            if is_refuted(both):
+                verdict = both
+            elif both.reason.startswith(UNCHECKED_ALGORITHM):
+                verdict = replace(verdict, reason=f"{both.reason}, although the repair proves its translation")
+    candidates = (*repair.candidates, *repair.assumptions, *(" ".join(body.split()) for body in bodies))
     return replace(repair, verdict=verdict, repaired=None, lemmas=(), assumptions=(), candidates=candidates)
 
 

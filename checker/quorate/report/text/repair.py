@@ -165,7 +165,9 @@ def _failure_reason(found: ProofRepair) -> str:
             return "the search has stopped, because it needs more and more candidates"
         case _ if not found.stuck and (names := verdict.unprovable):
             return f"no lemma or ranking can prove {', '.join(names)}"
-        case _ if verdict.reason.startswith(UNCHECKED_ALGORITHM):
+        case _ if verdict.reason.startswith(UNCHECKED_ALGORITHM) or (
+            verdict.stale_translations and not verdict.obligations
+        ):
             return verdict.reason
         case _ if verdict.is_safe_without_ranges:
             return f"the properties of safety are proved, but not the {' and the '.join(verdict.open_ranges)}"
