@@ -170,8 +170,8 @@ class ProjectTests(_Collector):
         paths += session.spec_paths
         among = frozenset(x.resolve() for x in (*places, *filter(os.path.isfile, paths))) if places else None
         checks = _checks_by_file(projects, among)
-        searched = frozenset(x.resolve() for x in paths if x in places or not self.session.isinitpath(x))
-        covered = (x for x, owner in projects.specs if owner.settings.file or is_within(x, searched))
+        unvisited = frozenset(x.resolve() for x in paths if not self.session.isinitpath(x))
+        covered = (x for x, owner in projects.specs if owner.settings.file or places or is_within(x, unvisited))
         specs = {Path(os.path.abspath(x)) for x in covered if among is None or is_within(x, among)}
         ignored = argument_paths(self.config, self.config.getoption("ignore") or ())
         ignored = [place for place in ignored if not any(path.is_relative_to(place) for path in paths)]

@@ -132,6 +132,7 @@ def test_a_project_without_specs_does_not_import_the_checker(root):
         ("testpaths = tests specs specs/dist", []),
         ("testpaths = tests\nspec_paths = specs", []),
         ("spec_paths = specs/dist", []),
+        ("spec_paths = .", ["tests", "specs"]),
         ("testpaths = tests specs\nspec_paths = specs", []),
     ],
 )
