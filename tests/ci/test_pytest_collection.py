@@ -256,3 +256,9 @@ def test_a_conftest_that_changes_the_directory_hides_nothing_from_xdist(root):
     moving = "import os\nos.chdir(os.path.dirname(__file__))\n"
     write_project(root, {"specs/bug.spec": BUG, "tests/conftest.py": moving, "tests/test_a.py": PASSING["test_a.py"]})
     assert run_pytest("-n1").returncode == 1
+
+
+def test_the_project_of_the_working_directory_does_not_take_the_files_of_another(root, monkeypatch):
+    write_project(root, {"all/quorate.toml": 'paths = [".."]\n', "here/quorate.toml": "", "shared/bug.spec": BUG})
+    monkeypatch.chdir("here")
+    assert run_pytest("../all").returncode == run(["ci", "../all"]) == 1

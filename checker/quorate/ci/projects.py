@@ -134,7 +134,8 @@ class Projects:
         for place, searcher in places:
             for file in find(place):
                 owner = self.project_around(Path(file))
-                if owner is searcher or owner.settings.file is None or owner.encloses(searcher):
+                has_settings = owner.settings.file and _resolve_directory(file).is_relative_to(owner.settings.root)
+                if owner is searcher or not has_settings or owner.encloses(searcher):
                     pairs[file, searcher] = None
                 elif owner not in self.whole or not owner.settings.root.is_relative_to(place.resolve()):
                     # The project's own `paths` decide only for a place that contains all of it.
