@@ -21,6 +21,7 @@ from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.results import DischargeResult
 from quorate.support.budget import Budget, Stopwatch
 from quorate.verdict import Status
+from quorate.verdict.repair import Blocker
 
 from tests.edits import replaced
 from tests.infer.test_repair_commands import FALSE_LEMMA, LIGHTS
@@ -163,13 +164,15 @@ def test_a_search_stops_if_its_clauses_only_grow(monkeypatch):
 
 @pytest.mark.parametrize(
     ("counts", "seconds", "expected"),
-    [([9, 3, 5, 8, 13], 200, True), ([3, 5, 8, 13], 60, False), ([3, 9, 8, 13], 200, False), ([5, 8, 13], 200, False)],
+    [([9, 3, 8, 5, 13], 200, True), ([3, 5, 8, 13], 60, False), ([3, 9, 3, 13], 200, False), ([5, 8, 13], 200, False)],
 )
 def test_only_long_and_steady_growth_is_divergence(monkeypatch, counts, seconds, expected):
     monkeypatch.setattr(Stopwatch, "processor_seconds", seconds)
     partial = partial_proofs.PartialProof(type("Verifier", (), {"options": replace(OPTIONS, total=Budget())}))
-    partial._open_clauses = counts
+    partial._history = [(Blocker("Safe by go", "", "go", n), n) for n in counts]
     assert partial.has_diverged is expected
+    partial._history[-1] = Blocker("Safe by stop", "", "stop", 1), counts[-1]
+    assert not partial.has_diverged
 
 
 BEYOND = """

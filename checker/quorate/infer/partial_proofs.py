@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from itertools import pairwise
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.search.strengthening import StrengtheningSearch
-from quorate.infer.search.unfinished import inductive_clauses
+from quorate.infer.search.unfinished import find_blocker, inductive_clauses
 from quorate.infer.text.patch import Patch, make_patch
 from quorate.infer.verifier import Verifier, holding_properties
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
+from quorate.verdict.repair import Blocker
 
 _PATIENCE_SECONDS = 120.0  # of processor time, before which no search counts as diverging
 _GROWING_UPDATES = 4
@@ -28,15 +28,18 @@ class PartialProof:
         self.clauses: Sequence[Conjecture] = ()
         self._has_first_proof = False
         self._last_offer: set[Conjecture] = set()
-        self._open_clauses: list[int] = []
-        """The number of needed clauses that were not inductive, at each update."""
+        self._history: list[tuple[Blocker | None, int]] = []
+        """The blocker and the number of needed clauses, at each update."""
 
     @property
     def has_diverged(self) -> bool:
-        """Whether a long search has had more open clauses at each of the last updates."""
-        last, clock = self._open_clauses[-_GROWING_UPDATES:], self._verifier.options.total.clock
-        is_long = len(last) == _GROWING_UPDATES and clock.processor_seconds >= _PATIENCE_SECONDS
-        return is_long and all(before < after for before, after in pairwise(last))
+        """Whether a long search has gained clauses over its last updates, while the same goal has blocked it."""
+        last, clock = self._history[-_GROWING_UPDATES:], self._verifier.options.total.clock
+        if len(last) < _GROWING_UPDATES or clock.processor_seconds < _PATIENCE_SECONDS:
+            return False
+        goals = {blocker and (blocker.obligation, blocker.clause, blocker.step) for blocker, _ in last}
+        first, *later = (clauses for _, clauses in last)
+        return len(goals) == 1 and None not in goals and first < min(later)
 
     def update(self, search: StrengtheningSearch | None, budget: Budget) -> None:
         """Prove as much as the budget allows: first the spec as it is, and then with the clauses of a search."""
@@ -44,6 +47,8 @@ class PartialProof:
             first = self._verifier.prove_inductive_part(None, budget)
             self._has_first_proof = first is not None
             self.verdict = first or self.verdict or self._verifier.verdict  # the quick proof has counterexamples too
+        if search is not None:
+            self._history.append((find_blocker(search), len(search.needed_clauses())))
         if search is not None and (offer := self._find_offer(search, budget)) and set(offer) != self._last_offer:
             self._add_lemmas(offer, budget)
         self._explain_one_failure()
@@ -57,9 +62,7 @@ class PartialProof:
             half.check_time()
 
         with half.suppress_own_stop():
-            clauses = inductive_clauses(search, tick)
-            self._open_clauses.append(len(search.needed_clauses()) - len(clauses))
-            return clauses
+            return inductive_clauses(search, tick)
         return ()
 
     def _add_lemmas(self, offer: Sequence[Conjecture], budget: Budget) -> None:
