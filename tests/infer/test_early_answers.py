@@ -158,6 +158,7 @@ def test_no_checkpoint_proves_a_property_that_a_long_run_violates(checkpoints_at
 @pytest.mark.compiler
 def test_a_search_stops_if_its_clauses_only_grow(monkeypatch):
     monkeypatch.setattr(partial_proofs.PartialProof, "has_diverged", True)
+    monkeypatch.setattr(Checkpoints, "is_due", property(lambda self: self._next < inf))
     found = find_lemmas(spec(LIGHTS), OPTIONS, None)
     assert found.has_diverged and not found.proved and not found.verdict.cut
 

@@ -141,8 +141,12 @@ class _Session:
             self.on_checkpoint(self.result(""))
 
     def take_checkpoint_if_due(self) -> None:
+        """Raises _AttemptsExhausted if the checkpoint shows that the search diverges."""
         if self.failing and self.checkpoints.is_due:
             self.take_checkpoint()
+            if self.now.stage == "searching" and self.partial.has_diverged:
+                self.has_diverged = True
+                raise _AttemptsExhausted
 
     def enter_stage(self, stage: Stage) -> None:
         self.now = replace(self.now, stage=stage, subject="")
@@ -156,9 +160,6 @@ class _Session:
             self.obligation = search.obligation_served(goal) or self.obligation
         self.now = RepairProgress(stage, search.counterexamples, len(self.known), self.obligation)
         self.verifier.tick()
-        if stage == "searching" and self.partial.has_diverged:
-            self.has_diverged = True
-            raise _AttemptsExhausted
         if stage == "searching" and (self.has_failed or self.clock.seconds > HEAD_START):
             self.verifier.hunt()
 
@@ -251,7 +252,9 @@ class _Session:
             search.offer([*self.known, *self.false_lemma_clauses()])
             self.run_rounds(fallbacks, base, failing)
         if not self.verifier.is_safe:
-            self.take_checkpoint()
+            if not self.has_diverged:  # it has just had one
+                self.now = replace(self.now, stage="proving", subject="")
+                self.take_checkpoint()
             self.enter_stage("exploring")
             self.verifier.hunt(at_end=True)
 
