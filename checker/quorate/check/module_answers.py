@@ -51,7 +51,7 @@ def translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
 def translate_checkpoint(so_far: ProofRepair, assumed: ModuleProof) -> ProofRepair:
     """Return the properties and clauses that a running search has proved, and its open obligations.
 
-    Nothing is called proved before the translation is compared with the module. Raises TranslationCorrected.
+    It compares the translation with the module before it reports a proof. Raises TranslationCorrected.
     """
     if (so_far.proved_properties or so_far.proved_clauses) and not assumed.confirm_translation():
         raise TranslationCorrected

@@ -22,7 +22,7 @@ _WITH_CAUSES = AttemptLimits(effort=0, counterexamples=4, max_failures=7, second
 def run_numbered_attempt(search: StrengtheningSearch, number: int) -> Obligation | None:
     """Run one of the `ATTEMPTS`. If it fails, the result is an obligation that lacks a support.
 
-    The first one pauses for an attempt with causes. That has its own pools, or cheap accidental clauses would win.
+    The first one pauses for an attempt with causes. This has its own pools, or cheap accidental clauses would win.
     """
     if number > 0:
         search.restart()

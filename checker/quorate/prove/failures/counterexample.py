@@ -335,7 +335,7 @@ class _ViolatingRun:
 
 
 class _NoRun(Enum):
-    """What a search shows that has found no run against a clause."""
+    """The result of a search that has found no run against a clause."""
 
     NONE_EXISTS = auto()
     """No run of this size violates any clause of the property."""

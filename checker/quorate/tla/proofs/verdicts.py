@@ -259,7 +259,7 @@ class ModuleVerdicts:
         runs = self._runs
         case = runs.written.actions.get(o.action)
         action = case.word if case else o.action
-        if not is_real and (doubt := self._doubt_counterexample(o, action)):
+        if not is_real and (doubt := self._explain_unconfirmed_counterexample(o, action)):
             message = f"the translation has a counterexample to induction, but {doubt}"
             o = replace(o, status=Status.UNKNOWN, message=message, failure=None, diagnosis=None)
         return replace(
@@ -274,7 +274,7 @@ class ModuleVerdicts:
             diagnosis=o.diagnosis and replace(o.diagnosis, advice=_advice(o.diagnosis)),
         )
 
-    def _doubt_counterexample(self, o: ObligationResult, action: str) -> str:
+    def _explain_unconfirmed_counterexample(self, o: ObligationResult, action: str) -> str:
         """Return why an obligation's counterexample may not be one of the module, or the empty string.
 
         It can break an assumption that the proof does not use, or have a value that only the abstraction allows.

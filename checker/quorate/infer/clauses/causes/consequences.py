@@ -61,7 +61,7 @@ def _is_element(case: SelectedCase, x: Term) -> bool:
 
 
 def _eliminate_variables(case: SelectedCase) -> None:
-    """Replace each variable that an equation defines. That of an element stays, as it can be the shorter name."""
+    """Replace each variable that an equation defines. The variable of an element stays: it can be shorter."""
 
     def solutions() -> Iterator[dict[Term, Term]]:
         for equation in (literal for literal in case.literals if literal.operation == "=="):
