@@ -126,6 +126,8 @@ class Exploration:
 
     def _open_spec_checkers(self, found: LoadedSpecs) -> Iterator[Checker]:
         """Yield the selected instances of all specs; by default that of a saved run, or else all. Raises SpecError."""
+        if not found.loaded:
+            return
         from quorate.check.specs import SpecChecker
         from quorate.interpret.instance import selected_instances
 

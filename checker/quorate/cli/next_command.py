@@ -101,7 +101,7 @@ def _would_coverage_help(verdict: Verdict, context: click.Context) -> bool:
         return False
     if verdict.assumes_view and not verdict.census.frontier:  # it has stopped in fair runs, which ignore the view
         return False
-    from quorate.check.instance import obstacle_to_plain_search
+    from quorate.check.option_conflicts import obstacle_to_plain_search
 
     return not obstacle_to_plain_search(given["engine"], on_disk=bool(given["disk"]), hashed=given["hash_compact"])
 

@@ -111,7 +111,7 @@ def command(
     search that is steered by --from, --via or --waypoints covers only some states. FILE can also be a TLA+ module.
     """
     from quorate.check.checker import Method
-    from quorate.check.instance import require_compatible, require_plain_search, steering_conflict_error
+    from quorate.check.option_conflicts import require_compatible, require_plain_search, steering_conflict_error
     from quorate.search.problem import Options
 
     if by is not None and not (dot or graph):
