@@ -19,6 +19,7 @@ from quorate.ci.spec_files import looks_like_spec
 from quorate.report.formats.cache import VerdictCache, is_final
 from quorate.support.children import Crash
 from quorate.support.digests import digest
+from quorate.support.forks import ForkedChild
 from quorate.support.units import bytes_of, seconds_of
 from quorate.verdict import Assurance, Outcome, Verdict
 
@@ -197,8 +198,7 @@ def test_an_interrupt_reaches_a_job_that_is_being_started(here: Path, monkeypatc
     text = replaced(good(9), ("0..9", "0..99999"), ("expect states 10", ""))
     (job,) = jobs(here, replaced(text, ("x <= 9", "forall i in 0..3000, j in 0..3000: i * j + x != 9000001 + x * x")))
     pool = Pool([job], 1)
-    start = pool.server.start
-    monkeypatch.setattr(pool.server, "start", lambda *arguments: pool.interrupt() or start(*arguments))
+    monkeypatch.setattr("quorate.ci.pool.ForkedChild", lambda *arguments: pool.interrupt() or ForkedChild(*arguments))
     events = [event for event in pool.events() if isinstance(event, JobFinished)]
     assert isinstance(events[-1].answer, JobInterrupted | Verdict)
 

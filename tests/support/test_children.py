@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from quorate.support.children import Child, Crash, Finished, ModuleChild, Pipe, connect_to_parent, run_task, send_answer
-from quorate.support.fork_server import ForkServer
+from quorate.support.forks import ForkedChild
 
 MODULE = "tests.support.test_children"
 TASKS: dict[str, Callable[[], object]] = {
@@ -37,10 +37,9 @@ def start(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> It
     monkeypatch.chdir(Path(__file__).parent)
     monkeypatch.setenv("PYTHONPATH", str(Path(__file__).parents[2]))
     children = []
-    server = ForkServer(["quorate.ci.job_process"])  # later tests of `ci` get the same server
 
     def start_child(name: str) -> Child:
-        children.append(ModuleChild(MODULE, name) if request.param == "module" else server.start(main, name))
+        children.append(ModuleChild(MODULE, name) if request.param == "module" else ForkedChild(main, name))
         assert children[-1].receive() == "begun"
         return children[-1]
 

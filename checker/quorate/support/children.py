@@ -4,8 +4,8 @@ The child sends any number of messages, and then `Finished`. An interrupt asks i
 it ends without an answer, the parent receives `Finished` with a `Crash`. The child leads a process group, so Ctrl-C
 reaches only the parent, and the programs that the child starts end with it.
 
-A `ModuleChild` is a new Python. `fork_server.py` starts many children faster, but only from a main module that is safe
-to import.
+A `ModuleChild` is a new Python. A `ForkedChild` (`forks.py`) starts faster, but only from a process without other
+threads.
 """
 
 from __future__ import annotations

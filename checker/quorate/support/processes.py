@@ -14,7 +14,7 @@ import subprocess
 import sys
 import threading
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import TypeAlias
 
@@ -174,11 +174,6 @@ def run(
         end(process)
         raise
     return subprocess.CompletedProcess(command, process.returncode, out, err)
-
-
-def safe_paths() -> AbstractContextManager[None]:
-    """Apply the same module path to processes that `multiprocessing` starts in this context."""
-    return environment(_module_path_variables())
 
 
 @contextmanager

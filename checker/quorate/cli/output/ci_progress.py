@@ -16,6 +16,8 @@ _MAX_SHOWN = 3
 class Board(ProgressLine):
     """The progress display, a context manager that removes the live line at the end."""
 
+    redraws_in_thread = False  # the jobs are forked
+
     def __init__(self, console: Console, number: int) -> None:
         super().__init__(console, "")
         self.number, self.finished = number, 0

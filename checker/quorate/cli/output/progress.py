@@ -81,6 +81,8 @@ def _disk_usage_text(disk: DiskProgress) -> str:
 class ProgressLine:
     """The progress line of one task, a context manager that removes a live line at the end."""
 
+    redraws_in_thread = True
+
     def __init__(self, console: Console, label: str) -> None:
         self.console, self.label = console, label
         self.live = not console.quiet and console.on_terminal
@@ -125,16 +127,19 @@ class ProgressLine:
         self.console.note(printable(f"{self.label}: {text}"), "warn")
 
     def _update_live_line(self, line: str) -> None:
-        if self.status is None:
-            from rich.console import Console as RichConsole
-            from rich.markup import escape
-            from rich.status import Status
+        from rich.console import Console as RichConsole
+        from rich.live import Live
+        from rich.spinner import Spinner
+        from rich.text import Text
 
-            self.escape = escape
-            self.status = Status(escape(line), console=RichConsole(file=sys.stderr))
-            self.status.start()
+        spinner = Spinner("dots", Text(line), style="status.spinner")
+        spinner.start_time = 0.0  # so a new one goes on where the last one was
+        if self.status is None:
+            console = RichConsole(file=sys.stderr)
+            self.status = Live(spinner, console=console, auto_refresh=self.redraws_in_thread, transient=True)
+            self.status.start(refresh=True)
         else:
-            self.status.update(self.escape(line))
+            self.status.update(spinner, refresh=not self.redraws_in_thread)
 
 
 class SearchProgress(ProgressLine):
