@@ -98,7 +98,7 @@ class _PathQueries:
         guards = [fact for fact in step.guards if with_invariants or not fact.source]
         invariants = self.plan.invariants if with_invariants else ()
         obligation = _infeasibility_obligation(step, (*self.plan.axioms, *self.plan.ranges, *guards), invariants)
-        outcome = self.discharger.checks[2].decide(obligation.facts, t.FALSE, smallest=False)
+        outcome = self.discharger.checks[2].decide(obligation.facts, t.FALSE, smallest=False, model=False)
         if isinstance(outcome, FiniteModel):
             return False
         work = ObligationWork(obligation, solver_steps(self.discharger.options.timeout))

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import field, replace
+from functools import cached_property
 from typing import Literal
 
 from quorate.language import ir
@@ -137,6 +138,17 @@ class ProofPlan:
     thresholds: tuple[Threshold, ...] = ()
     constant_sets: tuple[Term, ...] = ()
     constraints: Constraints = field(default_factory=Constraints)
+
+    @cached_property
+    def integer_literals(self) -> set[int]:
+        spec, literals = self.spec, set[int]()
+        for part in walk_parts((spec.variables, spec.actions, spec.procedures, spec.definitions, spec.properties)):
+            match part:
+                case ir.Const(value, type=ty.Int()):
+                    literals.add(int(value))
+                case ir.Binary("-", ir.Const(0), ir.Const(value)):  # a negative literal
+                    literals.add(-int(value))
+        return literals
 
 
 def invariants_and_lemmas(spec: ir.Spec) -> tuple[ir.Property, ...]:

@@ -12,10 +12,8 @@ from contextlib import contextmanager
 from dataclasses import replace
 from itertools import islice, product
 
-from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.sizes import size_constants
-from quorate.language.traverse import walk_parts
 from quorate.prove.counting.thresholds import COUNTING
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import with_axioms
@@ -233,7 +231,7 @@ def uniform_scope(plan: ProofPlan, size: int) -> FiniteScope:
     sizes |= plan.vocabulary.enums
     sizes |= dict.fromkeys(plan.evaluator.signature.collection_sorts, size)
     integers, rows = range(size + 2), 0 if _enumerates_wide_type(plan) else max(3, size + 1)
-    return FiniteScope(sizes, tuple(sorted({*integers, *_literals_outside_range(integers, spec)})), rows=rows)
+    return FiniteScope(sizes, tuple(sorted({*integers, *_literals_outside_range(integers, plan)})), rows=rows)
 
 
 def add_integers_to_scope(small: FiniteScope, integers: Iterable[int]) -> FiniteScope:
@@ -353,16 +351,9 @@ def _counted_sorts(parts: Sequence[Term]) -> set[Sort]:
     return sorts | {x.name.sort for x in parts if isinstance(x.name, BuiltIn) and x.name.kind == "size"}
 
 
-def _literals_outside_range(integers: range, spec: ir.Spec) -> set[int]:
+def _literals_outside_range(integers: range, plan: ProofPlan) -> set[int]:
     """Integer literals of the spec outside a range, with their neighbours; only the least ones if there are many."""
-    named = set[int]()
-    for part in walk_parts((spec.variables, spec.actions, spec.procedures, spec.definitions, spec.properties)):
-        match part:
-            case ir.Const(value, type=ty.Int()):
-                named.add(int(value))
-            case ir.Binary("-", ir.Const(0), ir.Const(value)):  # a negative literal
-                named.add(-int(value))
-    few = sorted(named - {*integers}, key=abs)[:_MAX_LITERALS]
+    few = sorted(plan.integer_literals - {*integers}, key=abs)[:_MAX_LITERALS]
     return {near for value in few for near in (value - 1, value, value + 1)}
 
 
