@@ -20,7 +20,7 @@ from quorate.ci.settings import FILES, has_settings
 from quorate.ci.spec_files import is_tla_file, looks_like_spec
 from quorate.pytest_paths import argument_paths, spec_paths, whole_paths
 from quorate.source import has_spec_suffix, is_module
-from quorate.support.checkout import distrust
+from quorate.support.checkout import Checkout, distrust, find_checkout
 from quorate.support.units import seconds_of
 
 if TYPE_CHECKING:
@@ -28,6 +28,8 @@ if TYPE_CHECKING:
 
 _HAS_PROJECT = pytest.StashKey[bool]()
 """Whether pytest has come across settings, a spec or a module. Only then is the tree walked again."""
+
+_CHECKOUT = pytest.StashKey[Checkout]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -124,9 +126,12 @@ def _enter_checkout(node: pytest.Collector | pytest.Item) -> Iterator[None]:
     if type(node).__module__ != "quorate.pytest_items":
         yield
         return
-    here = node.config.invocation_params.dir
-    with chdir(here), distrust([here, *argument_paths(node.config, node.config.args)]):
-        yield
+    config = node.config
+    with chdir(here := config.invocation_params.dir):
+        if _CHECKOUT not in config.stash:
+            config.stash[_CHECKOUT] = find_checkout([here, *argument_paths(config, config.args)])
+        with distrust(config.stash[_CHECKOUT]):
+            yield
 
 
 @pytest.fixture(scope="session")

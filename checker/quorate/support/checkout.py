@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from quorate.support.cache_directory import work_tree
+from quorate.support.frozen import frozen
 
 ALLOW_VARIABLE = "QUORATE_ALLOW"
 """The variable that lists further variables and directories. Unlike the settings, it is not part of a repository."""
@@ -18,23 +19,36 @@ ALLOW_VARIABLE = "QUORATE_ALLOW"
 _SETTINGS = ("quorate.toml", "pyproject.toml")
 _INPUT_SUFFIXES = (".spec", ".quorate", ".tla", ".cfg", ".toml")
 
-_projects: list[tuple[set[Path], set[str]]] = []
-"""For each open block of `distrust`, the roots of its projects and the paths that the user has named."""
+
+@frozen
+class Checkout:
+    """The roots of some projects, and the paths that the user has named."""
+
+    roots: frozenset[Path] = frozenset()
+    named: frozenset[str] = frozenset()
+
+
+_distrusted: list[Checkout] = []
+"""One for each open block of `distrust`."""
+
+
+def find_checkout(paths: Iterable[str | os.PathLike[str]]) -> Checkout:
+    named = frozenset(map(os.path.abspath, paths))
+    return Checkout(frozenset(_project_root(Path(path)) for path in named), named)
 
 
 @contextmanager
-def distrust(paths: Iterable[str | os.PathLike[str]] = ()) -> Iterator[None]:
-    """A block in which the projects of these paths are not trusted. Without paths, it only restricts variables."""
-    named = {os.path.abspath(path) for path in paths}
-    _projects.append(({_project_root(Path(path)) for path in named}, named))
+def distrust(checkout: Checkout | None = None) -> Iterator[None]:
+    """A block in which a checkout is not trusted. Without one, it only restricts variables."""
+    _distrusted.append(checkout or Checkout())
     try:
         yield
     finally:
-        _projects.pop()
+        _distrusted.pop()
 
 
 def is_distrusted() -> bool:
-    return bool(_projects)
+    return bool(_distrusted)
 
 
 def allowed_variables() -> set[str]:
@@ -58,7 +72,8 @@ def is_in_directories(path: str | Path, directories: Iterable[Path]) -> bool:
 
 def why_forbidden(name: str) -> str:
     """The reason why a file must not be read, or an empty text."""
-    roots, named = _projects[-1] if _projects else (set(), set())
+    checkout = _distrusted[-1] if _distrusted else Checkout()
+    roots, named = checkout.roots, checkout.named
     if not roots or "\0" in name or is_in_directories(name, allowed_directories()):
         return ""
     for link in _links_on_path(Path(name).absolute()):

@@ -13,7 +13,7 @@ from quorate.cli.next_command import recommend
 from quorate.cli.options import console_options, jobs_option, only_specs_option, parse_memory, time_limit_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.report_files import Formats, JsonCommand, format_options
-from quorate.support.checkout import distrust
+from quorate.support.checkout import distrust, find_checkout
 from quorate.support.machine import cores
 
 
@@ -74,7 +74,7 @@ def command(
     from quorate.cli.output.ci_report import publish_report
     from quorate.cli.project_run import ProjectRun
 
-    click.get_current_context().with_resource(distrust([os.curdir, *paths, *filter(None, [config])]))
+    click.get_current_context().with_resource(distrust(find_checkout([os.curdir, *paths, *filter(None, [config])])))
     edited = [each for each in paths if only_specs and is_tla_file(each)]
     if only_specs and paths and not (paths := without_non_specs(x for x in paths if x not in edited)) and not edited:
         console.note("none of the files is a spec")
