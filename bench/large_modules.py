@@ -18,10 +18,11 @@ from typing import NamedTuple
 import click
 
 from bench.cases import ROOT
-from bench.measure import Failed, python, run, time_limit
+from bench.measure import Failed, jars_option, python, run, time_limit
 from bench.tla_models import WARM_UP
 from bench.tlc import tlc_start
 
+_FILE = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
 _SEARCH = """import sys, time
 from quorate.search.problem import Options
 from quorate.support.machine import memory_used
@@ -31,7 +32,6 @@ check = DirectCheck(Request(sys.argv[1]))
 cpu, memory = time.process_time(), memory_used()
 verdict = check.check(Options(states=int(sys.argv[2]), threads=int(sys.argv[3])))
 print(verdict.census.states, cpu, verdict.seconds, memory)"""
-_FILE = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
 
 
 class Searched(NamedTuple):
@@ -76,7 +76,7 @@ def row_of(module: Path, jars: Sequence[Path], limit: float, warm: str) -> Row:
 
 @click.command(help=__doc__)
 @click.argument("modules", nargs=-1, required=True, type=_FILE)
-@click.option("--tlc", "jars", type=_FILE, multiple=True, required=True, help="A JAR for TLC; repeatable.")
+@jars_option(required=True)
 @time_limit(20)
 def main(modules: Sequence[Path], jars: Sequence[Path], limit: float) -> None:
     rows = list[Row]()

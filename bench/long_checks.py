@@ -18,11 +18,9 @@ from typing import Any, NamedTuple
 import click
 
 from bench.cases import ROOT
-from bench.measure import Failed, python, run
+from bench.measure import Failed, jars_option, python, run
 from bench.tla_models import WARM_UP
 from bench.tlc import tlc_start
-
-_FILE = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
 
 
 class Row(NamedTuple):
@@ -74,7 +72,7 @@ def measure_module(module: Path, config: Path, jars: Sequence[Path], warm: Path)
 
 @click.command(help=__doc__)
 @click.argument("models", nargs=-1, required=True)
-@click.option("--tlc", "jars", type=_FILE, multiple=True, required=True, help="A JAR for TLC; repeatable.")
+@jars_option(required=True)
 def main(models: Sequence[str], jars: Sequence[Path]) -> None:
     rows = list[Row]()
     click.echo("| module | check | states | Quorate | with `--disk` | TLC | ratio |\n|---|---|--:|--:|--:|--:|--:|")

@@ -82,6 +82,12 @@ def baseline_option(
     return click.option("--baseline", type=checkout, default=default, help=text)
 
 
+def jars_option(*, required: bool) -> Callable[[_F], _F]:
+    """The option `--tlc`. Its parameter is `jars`."""
+    file = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
+    return click.option("--tlc", "jars", type=file, multiple=True, required=required, help="A JAR for TLC; repeatable.")
+
+
 def time_limit(default: float) -> Callable[[_F], _F]:
     """The option for the time after which a case counts as failed. Its parameter is `limit`."""
     positive, text = click.FloatRange(0, min_open=True), "Seconds for each case."

@@ -53,8 +53,13 @@ def tlc_samples(jars: Sequence[Path], models: Sequence[tuple[str, str]], states:
 
 def tlc_start(jars: Sequence[Path], home: Path, flags: Sequence[str] = ()) -> list[str]:
     """The command that starts TLC with one worker and without a network. `flags` are for Java."""
+    return [*java_start(jars, home, flags), "tlc2.TLC", "-workers", "1", "-noGenerateSpecTE", "-cleanup"]
+
+
+def java_start(jars: Sequence[Path], home: Path, flags: Sequence[str] = ()) -> list[str]:
+    """The words before the name of a class, such as TLC's or SANY's, that run it without a network."""
     java = ["java", *JAVA_FLAGS, *flags, f"-Djava.io.tmpdir={home}", "-cp", os.pathsep.join(map(str, jars))]
-    return [*without_network(), *java, "tlc2.TLC", "-workers", "1", "-noGenerateSpecTE", "-cleanup"]
+    return [*without_network(), *java]
 
 
 def without_network() -> list[str]:

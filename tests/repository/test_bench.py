@@ -6,9 +6,14 @@ import shutil
 from pathlib import Path
 
 import pytest
+import quorate
+from quorate.cli.app import VERBS
 
 from bench import cases, causes, hunt, liveness, proofs, waits
 from bench.__main__ import liveness_configurations
+from bench.breadth import jobs
+from bench.breadth.__main__ import measure
+from bench.measure import Failed
 
 
 @pytest.mark.slow
@@ -68,3 +73,26 @@ def test_the_liveness_of_a_design_and_of_its_mutant_differ(name: str) -> None:
 def test_the_wait_after_an_edit_is_measured_with_its_answer(tmp_path: Path) -> None:
     path = waits.ROOT / "tests" / "cases" / "sugar" / "tested_option.spec"
     assert waits.measured(waits.ROOT, tmp_path, path, "only", None, 600)["states"] == 5
+
+
+def test_the_benchmark_of_breadth_has_each_command() -> None:
+    measured = {job.command.split()[1] for job in jobs.JOBS if job.command.startswith("quorate ")}
+    assert {*measured, *jobs.WITHOUT_INPUT, *jobs.SERVERS} == set(VERBS)
+
+
+@pytest.mark.slow
+def test_each_input_of_the_benchmark_of_breadth_is_valid(tmp_path: Path) -> None:
+    for files in {job.files for job in jobs.JOBS}:
+        (home := tmp_path / files.__name__).mkdir()
+        for name, text in files(2).items():
+            (home / name).write_text(text, encoding="utf-8")
+        for model in (*home.glob("*.spec"), *(each.with_suffix(".tla") for each in home.glob("*.cfg"))):
+            assert quorate.load(model).instances
+
+
+@pytest.mark.slow
+def test_a_job_of_the_benchmark_of_breadth_fails_with_another_exit_code() -> None:
+    (job,) = (job for job in jobs.JOBS if job.name == "fmt")
+    assert measure(job, 2, job.command, 600).code == 0
+    with pytest.raises(Failed, match="ended with code 2"):
+        measure(job, 2, "quorate fmt missing.spec", 600)
