@@ -14,19 +14,19 @@ import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.requests import Prove, SolverAnswer
 from quorate.prove.solver.process.z3_answers import answer_of, check_assuming, keys_in_core, total_steps
-from quorate.support.frozen import frozen_by_identity
 
 _BY_RELEVANCE = 3  # Z3 then splits no cases in formulas that are switched off
 
 
-@frozen_by_identity
 class _Switch:
     """A constant, its negation, and the `implication` from the constant to a formula."""
 
-    on: z3.AstRef
-    off: z3.AstRef
-    implication: z3.AstRef
-    is_universal: bool
+    # Not `@frozen`, because the import of `dataclasses` would be a sixth of the start of a solver process.
+    def __init__(self, on: z3.AstRef, off: z3.AstRef, implication: z3.AstRef, is_universal: bool) -> None:
+        self.on = on
+        self.off = off
+        self.implication = implication
+        self.is_universal = is_universal
 
 
 class IncrementalSolver:

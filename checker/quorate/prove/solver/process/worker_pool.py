@@ -23,6 +23,12 @@ from quorate.support import host, processes
 
 _PHASES = {"prove": "solver queries", "instantiate": "instantiation", "recheck": "second solver"}
 
+_ALLOCATOR = {"MALLOC_MMAP_THRESHOLD_": str(16 << 20), "MALLOC_TRIM_THRESHOLD_": str(64 << 20)}
+"""With these settings, glibc keeps the 16 MiB of a deleted context of Z3 for the next one.
+
+To get new pages from the system takes longer than most queries of a small proof.
+"""
+
 _MAX_IDLE = 4
 _idle: deque[processes.Process] = deque()
 """The processes that `close` has released. To start a new one takes longer than most proofs of small specs."""
@@ -42,7 +48,8 @@ if hasattr(os, "register_at_fork"):
 def _new_process() -> processes.Process:
     """Start a solver in this package's directory, because `import z3` prefers a library in the working directory."""
     command, pipe = processes.module_command("quorate.prove.solver.process.worker"), processes.PIPE
-    return processes.start(command, stdin=pipe, stdout=pipe, stderr=pipe, directory=Path(__file__).parent)
+    directory = Path(__file__).parent
+    return processes.start(command, stdin=pipe, stdout=pipe, stderr=pipe, directory=directory, variables=_ALLOCATOR)
 
 
 def _take_idle_process() -> processes.Process | None:
