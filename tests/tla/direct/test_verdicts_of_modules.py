@@ -8,6 +8,7 @@ from quorate.tla.direct import searches
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.model import lowering
 from quorate.tla.direct.model.graph import Code
+from quorate.tla.direct.results.replay import Replay
 from quorate.tla.errors import Difference, Undefined, Unsupported
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
@@ -141,6 +142,14 @@ def test_enabled_cannot_choose_the_next_level(tmp_path):
     text = "VARIABLE x\nInit == x = 0\nNext == x' = 1 /\\ ENABLED (x' = 1 /\\ TLCGet(\"level\")' = 7)"
     with pytest.raises(Unsupported, match="cannot be primed"):
         direct_verdict_of(written(tmp_path, text))
+
+
+def test_the_random_runs_of_a_sample_expand_each_state_once(tmp_path, monkeypatch):
+    expanded, successors = [], Replay.successors
+    monkeypatch.setattr(Replay, "successors", lambda replay, row: expanded.append(row) or successors(replay, row))
+    text = "VARIABLE x\nSpec == x = 0 /\\ [][x' = (x + 1) % 5]_x\nP == <>(x = 0)\n-- SPECIFICATION Spec PROPERTY P"
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "5"
+    assert 5 <= len(expanded) <= 3 * 5  # for the samples of safety and of liveness, and for the replay of one behaviour
 
 
 def test_a_model_can_have_only_assumptions(tmp_path):

@@ -16,6 +16,7 @@ from quorate.tla.direct.search.safety import FinishedSearch
 from quorate.tla.errors import Difference, PerhapsUndefined, TooLarge, Undefined, Unsupported
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
+from quorate.tla.values import ExactKey
 
 _WORK = 40_000
 """For each part of a sample. A unit takes a few microseconds."""
@@ -32,6 +33,13 @@ class Sampler:
     def __init__(self, system: System, reference: Evaluator, replay: Replay, *, may_clash: bool) -> None:
         self._system, self._reference, self._replay, self._met_incomparable = system, reference, replay, may_clash
         self._chance = random.Random(0)
+        self._known_successors: dict[ExactKey, list[Row]] = {}
+
+    def _successors(self, row: Row) -> list[Row]:
+        """Return the successors in the reference. They are kept, because random runs meet the same states again."""
+        if (key := ExactKey(row)) not in self._known_successors:
+            self._known_successors[key] = [*self._replay.successors(row)]
+        return self._known_successors[key]
 
     @contextmanager
     def _limited_work(self) -> Iterator[None]:
@@ -53,7 +61,7 @@ class Sampler:
         with self._limited_work():
             for each in self._chance.sample(samples, len(samples)):
                 row = search.unpack(each.packed)
-                successors = [*dict.fromkeys(self._replay.successors(row))]
+                successors = [*dict.fromkeys(self._successors(row))]
                 if {*successors} != {step.values for step in runtime.successors(row)}:
                     raise Difference(f"the search has other steps than the module in a state at depth {each.depth}")
                 runtime.compare_generated_steps(runtime.variable_words(runtime.pack(row)))
@@ -103,7 +111,7 @@ class Sampler:
         """Return a random run and the start of its loop. A run that returns to none of its states stops at its last."""
         run = [start]
         while len(run) < _MAX_WALK_LENGTH:
-            moves = [each for each in self._replay.successors(run[-1]) if each != run[-1]]
+            moves = [each for each in self._successors(run[-1]) if each != run[-1]]
             if not moves or not self._replay.is_within_constraints(after := self._chance.choice(moves), run[-1]):
                 break
             if after in run:
