@@ -1,14 +1,18 @@
 """`quorate ci` with little memory, and with a long name of the temporary directory."""
 
+import threading
+from types import SimpleNamespace
+
 import pytest
 from quorate.ci import pool
 from quorate.ci.job_events import JobFinished, JobPostponed, JobProgress, JobStarted
 from quorate.ci.plan import plan_specs
 from quorate.ci.settings import ProjectSettings
+from quorate.cli.output.ci_progress import Board
 from quorate.report.formats.cache import VerdictCache
 from quorate.verdict import Outcome
 
-from tests.ci.projects import Project, good
+from tests.ci.projects import good
 
 pytestmark = pytest.mark.slow
 
@@ -27,10 +31,12 @@ def test_jobs_that_do_not_fit_together_run_one_after_the_other(tmp_path, monkeyp
     assert outcomes == dict.fromkeys(jobs, Outcome.PASSED)
 
 
-def test_the_temporary_directory_can_be_too_long_for_a_socket(tmp_path):
-    project = Project(tmp_path)
-    project.write("a.spec", good(2))
-    project.write("multiprocessing.py", "raise SystemExit(9)")
-    (long := tmp_path / ("x" * 100)).mkdir()
-    ran = project.quorate("ci", "a.spec", TMPDIR=str(long))
-    assert ran.code == 0, ran.err
+def test_the_live_line_has_no_thread_because_jobs_are_forked(monkeypatch, capsys):
+    monkeypatch.setenv("FORCE_COLOR", "1")
+    monkeypatch.setenv("TERM", "xterm")
+    threads = threading.enumerate()
+    with Board(SimpleNamespace(quiet=False, on_terminal=True), 2) as board:
+        for _ in range(2):
+            board.show_result(None, None)
+        assert {*threading.enumerate()} <= {*threads}
+    assert "2/2 done" in capsys.readouterr().err

@@ -70,5 +70,15 @@ def test_an_interrupted_child_answers(start: Callable[[str], Child]) -> None:
     assert child.receive() == Finished("interrupted")
 
 
+def test_a_child_does_not_run_the_signal_handlers_of_its_parent(start: Callable[[str], Child]) -> None:
+    before = signal.signal(signal.SIGTERM, lambda *_: None)
+    try:
+        child = start("waits")
+    finally:
+        signal.signal(signal.SIGTERM, before)
+    child.signal_group(signal.SIGTERM)
+    assert child.receive() == Finished(Crash("the process was killed by SIGTERM"))
+
+
 if __name__ == "__main__":
     main(connect_to_parent(), sys.argv[1])
