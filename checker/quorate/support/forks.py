@@ -21,9 +21,7 @@ class ForkedChild(Child):
     def __init__(self, main: Callable[..., None], *arguments: object) -> None:
         context = get_context("fork")
         ours, theirs = context.Pipe(duplex=False)
-        blocked = signal.pthread_sigmask(
-            signal.SIG_BLOCK, _INTERRUPTS
-        )  # the child must not run this process's handlers
+        blocked = signal.pthread_sigmask(signal.SIG_BLOCK, _INTERRUPTS)  # until the child has dropped our handlers
 
         def run_in_child(pipe: Pipe) -> None:
             ours.close()  # or the child would wait for a reader forever, if the parent is killed
