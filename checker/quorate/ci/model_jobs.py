@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import lru_cache
 from pathlib import Path
 from uuid import uuid4
 
@@ -17,7 +18,7 @@ from quorate.ci.spec_files import is_tla_file
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, invalid_result
 from quorate.source import SpecError, digests
-from quorate.tla.proofs.saved import find_saved_proof
+from quorate.tla.proofs.saved import find_saved_proof, saved_proofs_in
 from quorate.tla.request import Request
 from quorate.verdict import Place
 
@@ -31,6 +32,7 @@ def plan_models(
     """Return a job for each model. With `changed`, only for those that may depend on one of these absolute paths."""
     jobs, refused, names = list[Job](), list[Result](), set[str]()
     may_refuse = changed is None or any(is_tla_file(path) or not path.suffix for path in changed)
+    list_proofs = lru_cache(saved_proofs_in)  # it reads each module of a directory
     for model in models:
         request = model.request
         path = settings.relative(model.request.path)
@@ -44,7 +46,7 @@ def plan_models(
         try:
             own_sources, has_inputs = ((), False) if skipped else _source_digests(request)
             outline = Outline(own_sources, ((name, place),), False)
-            saved = None if skipped or request.expected else find_saved_proof(request)
+            saved = None if skipped or request.expected else find_saved_proof(request, list_proofs)
             if saved and proving.assurance == "proved":
                 require_all_properties(saved)
             of_saved = saved and replace(outline, sources=_source_digests(saved)[0])

@@ -13,6 +13,7 @@ import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from importlib import import_module
 
 from quorate.ci.job_events import (
     JobEvent,
@@ -30,7 +31,7 @@ from quorate.search.progress import Progress
 from quorate.support import machine
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.children import Child, Finished
-from quorate.support.fork_server import ForkServer, wait_for_messages
+from quorate.support.forks import ForkedChild, wait_for_messages
 from quorate.support.machine import cores
 
 _GRACE_SECONDS = 15.0
@@ -64,8 +65,8 @@ class Pool:
         self.memory = UNLIMITED.memory_left
         self._pause = Budget(_POLL_SECONDS)
         needed = Counter(module for job in jobs for module in MODULES["model" if job.request else job.kind])
-        shared = [module for module, count in needed.items() if count > 1]
-        self.server = ForkServer(["quorate.ci.job_process", *shared])
+        for module in (module for module, count in needed.items() if count > 1):
+            import_module(module)
 
     def events(self) -> Iterator[JobEvent]:
         """Yield the events of all jobs, until they have ended or the pool is interrupted or stopped."""
@@ -119,7 +120,7 @@ class Pool:
         # If fewer jobs than slots remain, they share all processors.
         shares = min(self.slots, len(self.running) + 1 + len(self.waiting))
         threads = max(1, cores() // shares)
-        child = self.server.start(main, job, threads)
+        child = ForkedChild(main, job, threads)
         self.running.append(_RunningJob(job, child, time.monotonic() + job.limits.timeout + _GRACE_SECONDS))
         if self.interrupted:  # the interrupt came before the process was in the list
             self.interrupt()

@@ -10,7 +10,7 @@ import os
 import re
 import shlex
 import zlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import count
 from pathlib import Path
@@ -98,11 +98,11 @@ def is_proof_of(proof: str, request: Request) -> bool:
     return os.path.realpath(saved_config(proof)) == os.path.realpath(request.config_path)
 
 
-def find_saved_proof(request: Request) -> Request | None:
+def find_saved_proof(request: Request, list_proofs: Callable[[Path], list[str]] = saved_proofs_in) -> Request | None:
     """Return the request for the saved proof of a module with this configuration. Raises a Refusal if it has two."""
     if request.is_saved:
         return request
-    proofs = [proof for proof in saved_proofs_in(Path(request.path).parent) if is_proof_of(proof, request)]
+    proofs = [proof for proof in list_proofs(Path(request.path).parent) if is_proof_of(proof, request)]
     if proofs[1:]:
         message = f"`{proofs[0]}` and `{proofs[1]}` are both saved proofs for `{request.config_path}`"
         raise BadModule(message, None, "delete one of them")
