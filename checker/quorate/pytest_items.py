@@ -7,7 +7,7 @@ import os
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from pathlib import Path
 from typing import Any
 
@@ -79,14 +79,14 @@ class SharedResults:
         if job in self.results:
             return self.results[job]
         with _hold_file_lock(self.cache.place, job.key):
-            known = JobVerdict.from_cache(self.cache, job.key)
+            known = JobVerdict.from_cache(self.cache, job.verdict_key)
             try:
                 answer = perform_job(job, self.threads) if known is None else known
             except SpecError as error:
                 result = job_result(settings, job, error)
             else:
                 result = job_result(settings, job, answer, cached=known is not None)
-                answer.store_if_final(self.cache, job.key, result.known)
+                answer.store_if_final(self.cache, job.verdict_key, result.known)
                 self.warnings[job.key] = answer.warnings
         if result.outcome is Outcome.INTERRUPTED:
             raise KeyboardInterrupt
@@ -305,15 +305,27 @@ class InstanceTests(pytest.Collector):
             item.add_marker(pytest.mark.xdist_group(self.nodeid))
             yield item
 
+    @cached_property
+    def _informed_job(self) -> Job:
+        """The job with the verdict of its proof. This runs the proof, but only if one of its tests is selected."""
+        proof = self.job.proof
+        if proof is None or not any(isinstance(x, PropertyTest) and x.parent.job == proof for x in self.session.items):
+            return self.job
+        return self.job.with_proof_verdict(_session(self.config).result(self.settings, proof).verdict)
+
+    def result(self, *, full_search: bool = False) -> Result:
+        """The result of the job, which runs at the first call."""
+        job = self._informed_job
+        return _session(self.config).result(self.settings, job.with_full_search if full_search else job)
+
     def case_results(self, name: str) -> list[Case]:
         """The results of one test. The test for the instance as a whole fails unless the result is a success."""
-        session = _session(self.config)
-        result = session.result(self.settings, self.job)
+        result = self.result()
         mine = self._cases(result, name)
         if name == VERDICT_TEST:
             return [*(case for case in mine if case.type != NOT_DECIDED), overall_case(result)]
         if any(case.type == NOT_DECIDED for case in mine) and not self._fails_selected_test(result):
-            mine = self._cases(session.result(self.settings, self.job.with_full_search), name)
+            mine = self._cases(self.result(full_search=True), name)
             mine = [replace(case, answer="error") if case.type == NOT_DECIDED else case for case in mine]
         return mine or [replace(overall_case(result), answer="error")]
 
@@ -346,9 +358,7 @@ class PropertyTest(pytest.Item):
     def setup(self) -> None:
         if self.parent.job.skipped:
             pytest.skip(f"{Word.UNKNOWN}: excluded by `skip` in the settings of Quorate")
-        self.user_properties.extend(
-            result_statistics(_session(self.config).result(self.parent.settings, self.parent.job))
-        )
+        self.user_properties.extend(result_statistics(self.parent.result()))
         for case in self.parent.case_results(self.name):
             if case.answer == "error":
                 pytest.fail(_failure_text(case), pytrace=False)
@@ -373,8 +383,7 @@ class PropertyTest(pytest.Item):
             self.warn(pytest.PytestWarning(text))
 
     def _warn_if_unchecked(self) -> None:
-        session = _session(self.config)
-        result = session.result(self.parent.settings, self.parent.job)
+        result = self.parent.result()
         entries = [each for each in result.unchecked_entries if self.name in (each.item.name, VERDICT_TEST)]
         if Assurance.SAMPLED not in result.accepted:  # the bound on lies limits each answer, also if others fail
             entries += [each for each in result.entries if each.item == REPEATED_LIES and each not in entries]

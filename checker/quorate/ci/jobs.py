@@ -13,7 +13,7 @@ from quorate.source import SUFFIXES, Diagnostic
 from quorate.support.digests import digest
 from quorate.support.frozen import frozen
 from quorate.tla.request import Request
-from quorate.verdict import Place
+from quorate.verdict import Assurance, Place, Status, Verdict
 
 
 @frozen
@@ -78,11 +78,14 @@ def _has_fixed_bases(file: Path) -> bool:
 
 @frozen
 class Job:
-    """The exploration of an instance of a file, or the proof of the file. `key` is the key of its verdict in the cache.
+    """The exploration of an instance of a file, or the proof of the file. `key` is a digest of its inputs.
 
     `known` has patterns for properties with a known violation, after which the search continues.
     `left_out` names the liveness properties that a proof leaves to the instances. The instance of a module has a
     `request`.
+
+    An instance has the `proof` of its file, if that is about a liveness property which the instance checks. Once its
+    verdict is known, the instance has the properties that are `proved`, and is still equal to the planned job.
     """
 
     file: str
@@ -97,6 +100,20 @@ class Job:
     denies_warnings: bool = False
     left_out: tuple[str, ...] = ()
     request: Request | None = field(default=None, compare=False)
+    proof: Job | None = field(default=None, compare=False)
+    proved: tuple[str, ...] = field(default=(), compare=False)
+
+    @property
+    def verdict_key(self) -> str:
+        """The key of its verdict in the cache. Only a build with the same proof finds a verdict that rests on one."""
+        return digest(self.key, *self.proved) if self.proved else self.key
+
+    def with_proof_verdict(self, verdict: Verdict | None) -> Job:
+        """Return the job with the liveness properties that its `proof` has proved for every size, with no caveat."""
+        if verdict is None or verdict.assurance is not Assurance.PROVED or verdict.cut or verdict.size_limit:
+            return self
+        holding = (p for p in verdict.properties if p.kind == "liveness" and p.status is Status.HOLDS)
+        return replace(self, proved=tuple(p.name for p in holding if not (p.message or p.vacuous)))
 
     @property
     def with_full_search(self) -> Job:

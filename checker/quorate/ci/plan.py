@@ -142,14 +142,15 @@ def _jobs_of_spec(settings: ProjectSettings, file: str, outline: Outline, cache:
 
     instances = [job(name, "instance", place) for name, place in outline.instances]
     proof = job(PROOF, "proof")
-    yield from instances
     is_inherited = settings.limits_of(path, "").assurance == "proved"  # an override for the proof can then lower it
     asking = (proof, *(instance_job for instance_job in instances if not instance_job.skipped and not is_inherited))
-    if any(asking_job.limits.assurance == "proved" for asking_job in asking):
+    is_required = any(asking_job.limits.assurance == "proved" for asking_job in asking)
+    if not is_required and (left_out := tuple(p.name for p in outline.liveness if not p.is_ranked)):
+        proof = replace(proof, left_out=left_out, key=cache.key(proof.key, left_out))
+    helped = {name for p in outline.liveness if p.is_ranked and not proof.skipped for name in p.instances}
+    yield from (replace(instance, proof=proof) if instance.name in helped else instance for instance in instances)
+    if is_required or outline.proves:
         yield proof
-    elif outline.proves:
-        left_out = tuple(p.name for p in outline.liveness if not p.is_ranked)
-        yield replace(proof, left_out=left_out, key=cache.key(proof.key, left_out)) if left_out else proof
 
 
 def _liveness_gaps(settings: ProjectSettings, file: str, outline: Outline, jobs: Sequence[Job]) -> Iterator[Result]:

@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from quorate.ci.checked import JobVerdict
 from quorate.ci.job_events import (
     JobEvent,
     JobFinished,
@@ -54,7 +55,7 @@ class _RunningJob:
 
 
 class Pool:
-    """Runs jobs in the given order, at most `slots` at a time."""
+    """Runs jobs in the given order, at most `slots` at a time. An instance waits for its `proof` if that runs."""
 
     def __init__(self, jobs: Sequence[Job], slots: int) -> None:
         self.waiting = list(jobs)
@@ -71,8 +72,8 @@ class Pool:
         """Yield the events of all jobs, until they have ended or the pool is interrupted or stopped."""
         try:
             while self.running or (self.waiting and not self.interrupted):
-                while self.waiting and self._has_free_slot() and not self.interrupted:
-                    yield JobStarted(self._start(self.waiting.pop(0)))
+                while self._has_free_slot() and not self.interrupted and (startable := self._startable_jobs()):
+                    yield JobStarted(self._start(startable[0]))
                 for ready in wait_for_messages([r.child for r in self.running], _POLL_SECONDS):
                     running = next((r for r in self.running if r.child is ready), None)
                     if running is not None:  # otherwise it was stopped in the meantime
@@ -99,6 +100,10 @@ class Pool:
     def _has_free_slot(self) -> bool:
         return len(self.running) < self.slots and not any(running.is_alone for running in self.running)
 
+    def _startable_jobs(self) -> list[Job]:
+        started = [running.job for running in self.running]
+        return [job for job in self.waiting if job.proof not in started]
+
     def _free_memory(self) -> list[JobPostponed]:
         """Postpone all jobs but the largest, if they use too much memory together."""
         if len(self.running) < 2 or not self._pause.is_late:
@@ -116,8 +121,9 @@ class Pool:
         return [JobPostponed(running.job) for running in others]
 
     def _start(self, job: Job) -> Job:
-        # If fewer jobs than slots remain, they share all processors.
-        shares = min(self.slots, len(self.running) + 1 + len(self.waiting))
+        self.waiting.remove(job)
+        # If fewer jobs than slots can run, they share all processors.
+        shares = min(self.slots, len(self.running) + 1 + sum(other.proof != job for other in self._startable_jobs()))
         threads = max(1, cores() // shares)
         child = self.server.start(main, job, threads)
         self.running.append(_RunningJob(job, child, time.monotonic() + job.limits.timeout + _GRACE_SECONDS))
@@ -131,6 +137,11 @@ class Pool:
             return JobProgress(running.job, message)
         assert isinstance(message, Finished)
         self._remove(running)
+        if isinstance(message.answer, JobVerdict):
+            verdict = message.answer.verdict
+            self.waiting = [
+                job.with_proof_verdict(verdict) if job.proof == running.job else job for job in self.waiting
+            ]
         was_stopped = self.interrupted and running.child.is_lost
         return JobFinished(running.job, JobInterrupted() if was_stopped else message.answer)
 

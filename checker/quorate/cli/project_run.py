@@ -105,13 +105,16 @@ class ProjectRun:
         planned = sum(plans.values(), JobPlan())
         self.console.diagnose([*(d for r in planned.refused for d in r.diagnostics), *planned.warnings])
         found = {job: skipped_result(job) for job in planned.jobs if job.skipped}
-        found |= self._cached_results(planned)
+        found |= self._cached_results(job for job in planned.jobs if not job.skipped)
         if names:
             if planned.names is not None:
                 _check_names(names, planned.names)
             others = (job for job in planned.jobs if job.name not in names)
             found |= {job: replace(skipped_result(job), message="not selected by `--instance`") for job in others}
         rest = [job for job in self._settings if job not in found]
+        rest = [job.with_proof_verdict(found[job.proof].verdict) if job.proof in found else job for job in rest]
+        found |= self._cached_results(job for job in rest if job.proved)
+        rest = [job for job in rest if job not in found]
         failed = bool(planned.refused) or any(map(is_failure, found.values()))
         return found | self._run_jobs(rest, stopped=self.fail_fast and failed)
 
@@ -131,10 +134,10 @@ class ProjectRun:
         failures = warning_failures(report) if settings.deny_warnings else ()
         return replace(report, results=(*report.results, *failures))
 
-    def _cached_results(self, planned: JobPlan) -> dict[Job, Result]:
+    def _cached_results(self, jobs: Iterable[Job]) -> dict[Job, Result]:
         found = {}
-        for job in (each for each in planned.jobs if not each.skipped):
-            if (known := JobVerdict.from_cache(self.cache, job.key)) is not None:
+        for job in jobs:
+            if (known := JobVerdict.from_cache(self.cache, job.verdict_key)) is not None:
                 found[job] = job_result(self._settings[job], job, known, cached=True)
                 self._record_warnings(job, known)
         return found
@@ -178,7 +181,7 @@ class ProjectRun:
                     continue
                 result = job_result(self._settings[event.job], event.job, event.answer)
                 if isinstance(event.answer, JobVerdict):
-                    event.answer.store_if_final(self.cache, event.job.key, result.known)
+                    event.answer.store_if_final(self.cache, event.job.verdict_key, result.known)
                     self._record_warnings(event.job, event.answer)
                 self.console.diagnose(result.diagnostics)
                 board.show_result(event.job, result)

@@ -232,6 +232,8 @@ class Options:
     """The user's options that a recommended command must repeat, such as `--set`."""
     is_refuted: Callable[[str, OnProgress], bool] | None = None
     """Whether a larger instance violates a liveness property. A long attempt to prove it beyond the bounds asks."""
+    proved: frozenset[str] = frozenset()
+    """The liveness properties that a proof of the same spec has shown for every size."""
     assumes_premises: bool = False
     """Whether each `assuming` is a premise of its property, as in a translation. The property then holds vacuously."""
 

@@ -240,7 +240,7 @@ class _PropertyChecker:
                 classification := self.confirmation.classify(property_, *violation), ConfirmedRun
             ):
                 return classification.violation
-        if self.covers_all_runs():
+        if (violation is None and self.is_covered_by_proof()) or self.covers_all_runs():
             return self.result_without_violation(all_runs=True)
         # Even a refuted run leaves a suspected violation here, because the search for fair runs gives no other one.
         return self.decide_beyond_bounds(
@@ -281,6 +281,16 @@ class _PropertyChecker:
         if result.status is Status.HOLDS:
             self.obstacle = self.obstacle or self.diagnosis.find_unproved(property_, failure)
         return result
+
+    def is_covered_by_proof(self) -> bool:
+        """Return whether a proof for every size takes the place of the work beyond the bounds, and note this."""
+        name, decl = self.property_.name, self.over_approx.decl
+        if name not in self.options.proved - decl.expected_violations or self.has_all_runs_itself():
+            return False
+        if decl.constraints or scope.ALLOWED.obstacle(self.confirmation.steps.interpreter.spec, decl):
+            return False
+        self.notes.append(f"beyond the bounds, {name} holds by its proof")
+        return True
 
     def covers_all_runs(self) -> bool:
         """Return whether the instance or an over-approximation has each violating run of the unbounded system."""

@@ -8,4 +8,6 @@ request on a fair-lossy link, with `timeouts <= 2` and the property `eventually 
 the limit, the client still has few states, and each fair run is answered. This decides it. 3. `abstraction/`: the same
 for counters that steps compare with each other. It is needed if the client waits for `now >= deadline` before each
 attempt.
+
+A proof for every size replaces the last two, if the caller has one (`Options.proved`).
 """
