@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from quorate.language.load import load
 from quorate.language.passes.pipelines import prepare_for_liveness
-from quorate.search.liveness.proving.abstraction.check import WORK, try_abstractions
+from quorate.search.liveness.proving.abstraction.check import WORK, Failure, try_abstractions
 from quorate.support.budget import UNLIMITED
 
 from tests.catalogue import ROOT, THOROUGH
@@ -66,6 +66,37 @@ def test_random_specs_that_hold_abstractly_are_not_violated():
 def test_a_design_holds_abstractly_and_its_mutant_does_not(design):
     specs = (load(ROOT / "bench" / "live_designs" / "seen" / f"{design}{end}.spec").spec for end in ("", "_broken"))
     assert [holds_abstractly(each, WORK) for each in specs] == [True, False]
+
+
+SWITCHES = """
+sort Switch
+type Count = 0..
+state flips: Count = 0
+state up: Map[Switch, Bool] = [s in Switch -> false]
+state done: Bool = false
+action flip(s in Switch)
+    up[s] := true
+    flips := flips + 1
+action finish
+    fair
+    done := true
+liveness Finishes
+    eventually done
+instance many
+    Switch = 30
+    Count <= 2
+"""
+
+
+@pytest.mark.slow
+def test_an_attempt_that_still_grows_after_half_of_its_work_ends():
+    spec, reports = spec_of(SWITCHES), []
+    decl = replace(first(spec), only=("Finishes",))
+    assert (
+        try_abstractions(prepare_for_liveness(spec, decl), decl, UNLIMITED, reports.append, 200_000) is Failure.COSTLY
+    )
+    assert 0.2 < reports[-1].used < 0.4
+    assert holds_abstractly(spec_of(replaced(SWITCHES, ("= 30", "= 7"))), 200_000)
 
 
 BACKLOG = """

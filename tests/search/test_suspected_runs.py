@@ -787,7 +787,7 @@ def test_a_remainder_is_periodic_beside_slow_steps_and_old_messages():
 def test_a_result_within_the_bounds_has_its_reason():
     verdict = verdict_of_design("clock_four_clients")
     assert result(verdict, "Stays").only_within_bounds and not verdict.open_runs
-    assert any("has used up its budget" in note for note in verdict.notes)
+    assert any("needs more work than its budget" in note for note in verdict.notes)
 
 
 def random_counting(chance):

@@ -29,13 +29,14 @@ from quorate.support.work import Meter, TooCostly
 WORK = 5_000_000  # for one clause
 _SHARED, _BRIEF = 0.7, 0.07  # parts of it
 _GAPS = 1, 2
+_SMALL_FRONTIER, _NARROW_FRONTIER = 100, 1 / 3  # in states, and per visited state; such a frontier can end at any time
 
 
 class Failure(Enum):
     """Why no abstraction shows a property. The values continue the words "the abstraction of counters"."""
 
     UNSUPPORTED = "does not handle a construct of this spec"
-    COSTLY = "has used up its budget; fewer nodes may help"
+    COSTLY = "needs more work than its budget allows; fewer nodes may help"
     COARSE = "cannot exclude a violation"
     REFUTED = "was given up, because a larger instance violates the property"
 
@@ -73,6 +74,23 @@ class _TrackingLimit(NamedTuple):
 
 
 _FEW, _LATEST, _MANY = _TrackingLimit(1, latest=False), _TrackingLimit(1, latest=True), _TrackingLimit(4, latest=True)
+
+
+class _GrowthLimit:
+    """Ends a try whose frontier still grows after half of its work. A wide one takes longer to shrink than to grow."""
+
+    def __init__(self, meter: Meter) -> None:
+        self._meter = meter
+        self._half = meter.left // 2
+        self._largest = _SMALL_FRONTIER
+
+    def check(self, visited: int, frontier: int) -> None:
+        """Raise TooCostly if the try is hopeless. Its whole share is then spent, or the next try would take it."""
+        if frontier > self._largest:
+            self._largest = frontier
+            if self._meter.left < self._half and frontier > _NARROW_FRONTIER * visited:
+                self._meter.record_spent(self._meter.left)
+                raise TooCostly
 
 
 class _AbstractionAttempts:
@@ -115,11 +133,11 @@ class _AbstractionAttempts:
     def _proves_clause(self, precision: Precision, tracking: _TrackingLimit) -> bool:
         network = Network(self._system.spec, tracking.max_messages, latest=tracking.latest)
         growth = Growth(tracking.items)
+        limit = _GrowthLimit(self._meter)
         valuations = range(len(self._system.instance.valuations))
         try:
-            return not any(
-                may_be_violated(self._build_graph(valuation, precision, network, growth)) for valuation in valuations
-            )
+            graphs = (self._build_graph(valuation, precision, network, growth, limit) for valuation in valuations)
+            return not any(map(may_be_violated, graphs))
         except Unsupported:
             self.failure = Failure.UNSUPPORTED
             return False
@@ -129,14 +147,16 @@ class _AbstractionAttempts:
             self._tracking_limits.update([_LATEST] * network.could_track_latest)
             self._tracking_limits.update([_MANY] * (network.is_flooded or bool(growth.forgotten)))
 
-    def _build_graph(self, valuation: int, precision: Precision, network: Network, growth: Growth) -> Graph:
+    def _build_graph(
+        self, valuation: int, precision: Precision, network: Network, growth: Growth, limit: _GrowthLimit
+    ) -> Graph:
         """Explore the abstract graph of a valuation, and start again whenever the abstraction changes."""
         while True:
             layouts = Layouts(self._lines, precision, self._meter)
             graph = Graph(self._system, valuation, layouts, network, growth)
             try:
                 with suppress(AbstractionChanged):
-                    graph.explore()
+                    graph.explore(limit.check)
                     return graph
             finally:
                 self._forgot_gaps |= layouts.forgot_gaps or layouts.forgot_stale

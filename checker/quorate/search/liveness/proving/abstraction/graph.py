@@ -10,7 +10,7 @@ network `drains`: the counterpart of a real run first receives all these, which 
 from __future__ import annotations
 
 from collections import Counter, OrderedDict
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import NamedTuple
@@ -105,12 +105,18 @@ class Graph:
         self._todo = OrderedDict[Node, None]()
         self._initial = system.initial(world)
 
-    def explore(self) -> None:
+    def explore(self, on_visit: Callable[[int, int], None]) -> None:
+        """Build the graph. Before each new state, `on_visit` gets the numbers of visited and of waiting ones."""
         for state in self._initial:
             self.meter.spend(20)
             list(self._target_nodes(Zone(), self._stepper.variables(state), (), None, has_waited=False))
+        visited = 0
         while self._todo:
-            self._visit(self._todo.popitem(last=False)[0])
+            node, _ = self._todo.popitem(last=False)
+            if node.tried is None:
+                on_visit(visited, len(self.nodes) - visited)
+                visited += 1
+            self._visit(node)
 
     def receipts(self, scene: SharedVariables, pooled: MessageRange) -> tuple[Item, list[Steps]]:
         """Return a message that represents a range of messages of the may-set, and the steps that take it."""
