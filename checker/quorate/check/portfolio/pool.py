@@ -20,10 +20,14 @@ class EngineSlot:
     """The scheduling state of one engine, with the process that currently works on its `property_names`.
 
     `weighted_seconds` sums its slices, each divided by its weight. The engine with the least runs next.
+    Of its `seconds`, the `setup_seconds` came before a task's first report, and the `useful_seconds` before its last
+    decision.
     """
 
     engine: SecondaryEngine
     seconds: float = 0.0
+    setup_seconds: float = 0.0
+    useful_seconds: float = 0.0
     weighted_seconds: float = 0.0
     head_start_used: float = 0.0
     process: EngineProcess | None = None
@@ -60,8 +64,8 @@ class EnginePool:
         self.slots = [EngineSlot(engine) for engine in self.policy.engines]
 
     @property
-    def seconds(self) -> float:
-        return sum(slot.seconds for slot in self.slots)
+    def charged_seconds(self) -> float:
+        return sum(slot.seconds - slot.useful_seconds for slot in self.slots)
 
     @property
     def has_started(self) -> bool:
@@ -110,12 +114,14 @@ class EnginePool:
     def run_slice(self, slot: EngineSlot, undecided: Collection[str], seconds: float) -> None:
         """Run a slot from `schedule` for at most `seconds`, and record its result if it finishes."""
         clock = Stopwatch()
+        is_setup = slot.heartbeat.progress is None
         try:
             result = self._ensure_process(slot, undecided).run_for(seconds)
         except (OSError, RecursionError) as error:
             result = NoVerdict(f"it cannot be started: {error}")
         finally:
             slot.seconds += clock.seconds
+            slot.setup_seconds += clock.seconds if is_setup else 0
             self._charge_head_start(slot, clock.seconds)
             slot.weighted_seconds += clock.seconds / self.policy.scheduling_weight(
                 slot.engine, slot.head_start_used, slot.heartbeat.progress
@@ -180,7 +186,9 @@ class EnginePool:
             self.results.add(slot.engine, result)
             decided = {p.name for p in self.results.verdicts[-1].properties if p.status is not Status.UNKNOWN}
             slot.lacks_memory = result.cut == "memory"
-            slot.has_given_up = not slot.lacks_memory and decided.intersection(slot.property_names) <= slot.decided
+            if is_useful := not decided.intersection(slot.property_names) <= slot.decided:
+                slot.useful_seconds = slot.seconds
+            slot.has_given_up = not (slot.lacks_memory or is_useful)
             slot.decided |= decided
             slot.has_given_up |= bool(result.doubts)
         slot.close()

@@ -126,18 +126,19 @@ class _Scheduler:
             return 0.0 if plain.verdict.cut == "interrupted" else inf
         if plain.next_stage is NextStage.HEAD_START:
             return self._head_start_seconds_left()
-        share = (
-            self.policy.max_share
+        earned = (
+            plain.seconds * self.policy.max_share
             if self.pool.is_confirming
-            else self.policy.secondary_time_share(plain.progress or _NO_PROGRESS)
+            else self.policy.secondary_seconds(plain.progress or _NO_PROGRESS, plain.seconds)
         )
-        return plain.seconds * share - self.pool.seconds
+        return earned - self.pool.charged_seconds
 
     def _head_start_seconds_left(self) -> float:
         """Return how much longer the first engine may run alone. It leaves the plain search half of a time limit."""
         first = self.pool.slots[0]
         left = self.results.options.budget.seconds_left
-        if first not in self.schedule() or first.head_start_used >= self.policy.head_start_seconds:
+        is_over = self.policy.is_head_start_over(first.head_start_used, first.seconds, first.setup_seconds)
+        if first not in self.schedule() or is_over:
             return 0.0
         return inf if left is None else (left - first.seconds) / 2
 
