@@ -608,8 +608,8 @@ def run_with_cache(cache: Path) -> bool:
     """Parse in a separate process. Returns whether it created the tables."""
     program = (
         "from quorate.language.syntax import parser; from quorate.source import Source;"
-        "made = []; save = parser._save_parser_tables;"
-        "parser._save_parser_tables = lambda *given: made.append(save(*given));"
+        "made = []; build = parser._build_tables;"
+        "parser._build_tables = lambda: made.append(1) or build();"
         "file, found = parser.parse(Source('a', 'spec A\\nsort B\\n')); assert not found and len(file.items) == 2;"
         "print(len(made))"
     )

@@ -48,7 +48,7 @@ def driver(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     script.write_text(f"#!/bin/sh\nsleep 600 &\necho $! > {number}.new\nmv {number}.new {number}\nwait\n")
     script.chmod(0o755)
     monkeypatch.setattr(build, "find_compiler", lambda: Compiler((str(script),), "a driver"))
-    monkeypatch.setattr(build, "_compile_search", lambda _: None)
+    monkeypatch.setattr(build, "_compile_search", lambda _: b"")
     yield number
     if number.exists() and runs(int(number.read_text())):
         os.kill(int(number.read_text()), signal.SIGKILL)

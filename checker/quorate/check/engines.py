@@ -196,10 +196,17 @@ def with_storage(chosen: Engine, storage: Storage) -> Engine:
 
 
 def has_compiler() -> bool:
-    """Return whether there is a C compiler, which native code needs."""
+    """Return whether there is a C compiler, which generated code needs."""
     from quorate.native.build import find_compiler
 
     return find_compiler() is not None
+
+
+def has_evaluator() -> bool:
+    """Return whether the evaluator can run: it is prebuilt, or there is a C compiler."""
+    from quorate.native.build import can_run_evaluators
+
+    return can_run_evaluators()
 
 
 def _covers_all_states(problem: Problem, options: Options) -> bool:
@@ -221,7 +228,7 @@ def _explore_trial(problem: Problem, options: Options, _: OnProgress, *, on_disk
         metered = MeteredInterpreter(problem.interpreter, meter)
         return interpreter_up_to(SMALL_STATES).explore(replace(problem, interpreter=metered), options, None)
     except (TooCostly, RecursionError):
-        if has_compiler():
+        if has_compiler() if is_last else has_evaluator():
             raise TooCostly from None
         return interpreter_up_to(SMALL_STATES).explore(problem, options, None)
     finally:

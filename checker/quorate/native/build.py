@@ -1,7 +1,8 @@
 """Compilation of C source to a loaded library, with a cache.
 
 The cache is in the user's cache directory. Its keys are digests of everything that a library depends on. If nothing can
-be cached, a library exists only as long as this process uses it.
+be cached, a library exists only as long as this process uses it. A prebuilt library of the installation comes before
+the cache, and needs no compiler.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
-from quorate.support import processes, waiting
+from quorate.support import prebuilt, processes, waiting
 from quorate.support.budget import UNLIMITED, Budget, Stopped, Stopwatch
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, source_digest
@@ -74,8 +75,8 @@ def _has_headers(compiler: Compiler) -> bool:
 
 def compiler_notes() -> tuple[str, ...]:
     """A note if $CC is set, but another compiler is used."""
-    requested, used = os.environ.get("CC", "").strip(), find_compiler()
-    if not requested or used is None or used.is_from_cc:
+    requested = os.environ.get("CC", "").strip()
+    if not requested or (used := find_compiler()) is None or used.is_from_cc:
         return ()
     return (f"`CC` is `{requested}`, which is not a working compiler, so `{shlex.join(used.command)}` was used",)
 
@@ -107,17 +108,24 @@ class CompileJob:
     """A program to compile: its C text, the macros to define, and the optimisation level, such as `-O2`.
 
     With a `kernel`, the text is a model (model.h). It is compiled with this file, and linked with the search unless it
-    is for walks.
+    is for walks. Each `copy` of a library has static variables of its own.
     """
 
     source: str
     defines: tuple[str, ...]
     level: str
     kernel: str | None = BREADTH_FIRST
+    copy: int = 0
+
+
+PROBE = CompileJob("#include <stdlib.h>\nint probe(void) { return EXIT_SUCCESS; }\n", (), "-O0", None)
+"""A program that shows whether C code runs here. If it is prebuilt, the evaluators are too."""
 
 
 def load_cached(work: CompileJob) -> ctypes.CDLL | None:
-    """The cached library of a program, or None. Raises BuildError if there is no compiler."""
+    """The prebuilt or cached library of a program, or None. Raises BuildError if it would need a compiler."""
+    if (found := _load_prebuilt(work)) is not None:
+        return found
     place = cache_store().path(library_name(work))  # loading a damaged library would crash this process
     try:
         return None if place is None else _load(place)
@@ -144,10 +152,15 @@ def build(work: CompileJob, budget: Budget = UNLIMITED) -> ctypes.CDLL:
         return compilation.result(budget)
 
 
+def can_run_evaluators() -> bool:
+    """Return whether the C code that no model changes is prebuilt or can be compiled."""
+    return _load_prebuilt(PROBE) is not None or find_compiler() is not None
+
+
 def find_compiler_fault(budget: Budget = UNLIMITED) -> str:
-    """Return why no C program can be compiled and loaded here, or an empty text. Raises Stopped."""
+    """Return why the evaluators are neither prebuilt nor can be compiled, or an empty text. Raises Stopped."""
     try:
-        build(CompileJob("#include <stdlib.h>\nint probe(void) { return EXIT_SUCCESS; }\n", (), "-O0", None), budget)
+        build(PROBE, budget)
     except BuildError as error:
         return str(error)
     return ""
@@ -156,27 +169,28 @@ def find_compiler_fault(budget: Budget = UNLIMITED) -> str:
 class Compilation:
     """A compilation in the background. Raises BuildError if the compiler cannot be started.
 
-    If the compiler fails, it runs again without `NATIVE_ARCH_FLAG`, which some compilers reject. If the search is not
-    cached yet, it is compiled at the same time as the program, and linked with it afterwards.
+    Code that `is_tuned` is only for this processor. If the compiler fails, it runs again without `NATIVE_ARCH_FLAG`,
+    which some compilers reject. If the search is neither prebuilt nor cached, it is compiled at the same time as the
+    program, and linked with it afterwards.
     """
 
-    def __init__(self, work: CompileJob) -> None:
+    def __init__(self, work: CompileJob, *, is_tuned: bool = True) -> None:
         self._work = work
         self._scratch = tempfile.TemporaryDirectory(prefix="quorate-")
         self._place = Path(self._scratch.name)
         self._files = ["-include", "model.c", str(SOURCES / work.kernel)] if work.kernel else ["model.c"]
         self._objects: list[str] = []
-        self._is_tuned, self._must_link = True, False
+        self._is_tuned, self._must_link = is_tuned, False
         with ExitStack() as undo, _start_errors_as_build_error():
             undo.enter_context(self._scratch)
             (self._place / "model.c").write_text(work.source, encoding="ascii")
             if work.kernel not in (None, WALKER):
-                cached = cache_store().path(_search_object_name())
+                cached = prebuilt.find(_prebuilt_search_name()) or cache_store().path(_search_object_name())
                 self._objects, self._must_link = [str(cached or self._place / _SEARCH_OBJECT)], cached is None
             self._start()
             undo.callback(processes.end, self._process)
             if self._must_link:
-                _compile_search(self._place)
+                cache_store().put(_search_object_name(), _compile_search(self._place))
             undo.pop_all()
 
     def _start(self) -> None:
@@ -203,8 +217,8 @@ class Compilation:
         self._start()
         return False
 
-    def result(self, budget: Budget = UNLIMITED) -> ctypes.CDLL:
-        """The library, after waiting for the compiler. Raises BuildError, and Stopped."""
+    def wait_for_file(self, budget: Budget = UNLIMITED) -> Path:
+        """The file of the library, which exists until `close`. Raises BuildError, and Stopped."""
         while not self.done:
             left = budget.seconds_left
             if not _ends_within(self._process, None if left is None else max(left, MIN_SECONDS)):
@@ -212,7 +226,11 @@ class Compilation:
         if code := self._process.returncode:
             failure = _first_error((self._place / "errors").read_text(errors="replace"), code)
             raise BuildError(f"the C compiler rejected the generated program: {failure}")
-        made = self._place / "model.so"
+        return self._place / "model.so"
+
+    def result(self, budget: Budget = UNLIMITED) -> ctypes.CDLL:
+        """The library, after waiting for the compiler. Raises BuildError, and Stopped."""
+        made = self.wait_for_file(budget)
         try:
             cache_store().put(library_name(self._work), made.read_bytes())
             return load_cached(self._work) or _load(made)
@@ -312,8 +330,8 @@ def _compiler_options(work: CompileJob) -> list[str]:
     return [*FLAGS, work.level, *(f"-D{name}" for name in work.defines)]
 
 
-def _compile_search(scratch: Path) -> None:
-    """Compile the search, which is the same for all programs, and cache it. Raises BuildError or OSError."""
+def _compile_search(scratch: Path) -> bytes:
+    """Return the object code of the search, which is the same for all programs. Raises BuildError or OSError."""
     command = [*_require_compiler().command, *_SEARCH_OPTIONS, f"-I{SOURCES}", "-c", str(SOURCES / RUNTIME)]
     log = scratch / "search-errors"
     process = _start_compiler([*command, "-o", _SEARCH_OBJECT], log)
@@ -323,12 +341,51 @@ def _compile_search(scratch: Path) -> None:
         processes.end(process)
     if code := process.returncode:
         raise BuildError(f"the C compiler rejected the search: {_first_error(log.read_text(errors='replace'), code)}")
-    cache_store().put(_search_object_name(), (scratch / _SEARCH_OBJECT).read_bytes())
+    return (scratch / _SEARCH_OBJECT).read_bytes()
 
 
 def _first_error(output: str, code: int) -> str:
     lines = [line for line in output.splitlines() if "error" in line] or output.splitlines()
     return lines[0].strip() if lines else f"it ended with exit code {code}"
+
+
+# --- prebuilt files ---------------------------------------------------------------------------------
+
+
+def prebuild_search() -> None:
+    """Add the search to the prebuilt files. Raises BuildError."""
+    with tempfile.TemporaryDirectory(prefix="quorate-") as scratch, _start_errors_as_build_error():
+        (prebuilt.DIRECTORY / _prebuilt_search_name()).write_bytes(_compile_search(Path(scratch)))
+
+
+def prebuild(work: CompileJob) -> None:
+    """Add a library for all processors of this architecture to the prebuilt files. Raises BuildError."""
+    with closing(Compilation(work, is_tuned=False)) as compilation:
+        shutil.copy(compilation.wait_for_file(), prebuilt.DIRECTORY / _prebuilt_name(work))
+
+
+def _load_prebuilt(work: CompileJob) -> ctypes.CDLL | None:
+    file = prebuilt.find(_prebuilt_name(work))
+    try:
+        return None if file is None else _load_copy(file, work.copy) if work.copy else _load(file)
+    except OSError:  # made for another system
+        return None
+
+
+@cache
+def _load_copy(file: Path, _number: int) -> ctypes.CDLL:
+    """Load a library once more for each number. The loader shares the variables of one file."""
+    with tempfile.TemporaryDirectory(prefix="quorate-", dir=directory("native")) as scratch:
+        return _load(Path(shutil.copy(file, scratch)))
+
+
+def _prebuilt_name(work: CompileJob) -> str:
+    """The name depends on neither the compiler nor the level, so the library replaces those of all levels."""
+    return digest(work.source, work.kernel or "", *work.defines, source_digest(SOURCES)) + ".so"
+
+
+def _prebuilt_search_name() -> str:
+    return source_digest(SOURCES) + ".o"
 
 
 # --- the cache --------------------------------------------------------------------------------------
@@ -339,7 +396,7 @@ def cache_store() -> Store:
 
 
 def library_name(work: CompileJob) -> str:
-    return _cache_key(work.source, work.kernel or "", *_compiler_options(work)) + ".so"
+    return _cache_key(work.source, work.kernel or "", *_compiler_options(work), str(work.copy)) + ".so"
 
 
 def _search_object_name() -> str:

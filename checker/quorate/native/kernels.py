@@ -7,6 +7,7 @@ import itertools
 import os
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
+from dataclasses import replace
 from pathlib import Path
 
 from quorate.native.build import SOURCES, BuildError, Compilation, CompileJob, build, load_cached
@@ -58,10 +59,11 @@ def private_library(
     source: str, defines: Sequence[str], level: str, kernel: str, budget: Budget
 ) -> Iterator[ctypes.CDLL]:
     """The library of a model with static variables. Users at the same time get different copies. Raises as `build`."""
-    copies = (CompileJob(source, (*defines, f"COPY={n}"), level, kernel) for n in itertools.count())
+    # The key has no level, because one prebuilt file serves all levels.
+    copies = (CompileJob(source, tuple(defines), "", kernel, n) for n in itertools.count())
     work = next(each for each in copies if _IN_USE.setdefault(each, copies) is copies)
     try:
-        yield build(work, budget)
+        yield build(replace(work, level=level), budget)
     finally:
         del _IN_USE[work]
 

@@ -9,13 +9,12 @@ from functools import cached_property
 
 from quorate.check.beyond import work
 from quorate.check.beyond.instances import LargerSettings, Settings, left_out_claims, refutable_claims, setting_words
-from quorate.check.engines import has_compiler
+from quorate.check.engines import automatic_engine, has_compiler
 from quorate.hunt.growing import AllowedSizes
 from quorate.language import ir
 from quorate.language.analyses.expressions import has_assertions
 from quorate.search.check import check
 from quorate.search.engine import Engine
-from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress, stage_progress
 from quorate.source import SpecError
@@ -236,7 +235,7 @@ class SearchBeyond:
         names = [name for name in self._claims if not (is_same_system and name in proved)]
         while self._run is None and (names or has_assertions(self.spec)) and not budget.is_late:
             if not has_compiler():
-                self._explore(settings, names, self._options(budget), progress, INTERPRETER)
+                self._explore(settings, names, self._options(budget), progress, automatic_engine())
                 return
             ended_by = self._hunt(settings, names, self._options(budget, self.options.threads), progress)
             if ended_by.isdisjoint(names):
@@ -260,7 +259,7 @@ class SearchBeyond:
     def _explore(
         self, settings: Settings, names: Collection[str], options: Options, progress: OnProgress, engine: Engine
     ) -> bool:
-        """Let the interpreter explore an instance. Return whether no hunt can add to this."""
+        """Explore an instance. Return whether no hunt can add to this."""
         try:
             with _until_superseded(), suppress(TooCostly):
                 verdict = check(

@@ -10,7 +10,6 @@ import io
 import os
 import re
 import shlex
-import sys
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
@@ -29,6 +28,7 @@ from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head
 from quorate.language.syntax.soft_keywords import is_used_as_name
 from quorate.language.syntax.tree_builder import Builder, Leaf
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean, has_spec_suffix, is_module
+from quorate.support import prebuilt
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest
 from quorate.support.frozen import frozen
@@ -37,6 +37,7 @@ from quorate.support.store import Store
 MAX_BYTES = 4 * 1024 * 1024
 MAX_DEPTH = 100  # nesting of operations and statements; later stages recurse over the tree
 MAX_ERRORS = 100  # reported for one file
+_GRAMMAR_FILE = Path(__file__).with_name("grammar.lark")
 _REFINEMENT = re.compile(r"^(replace\s+)?refinement\b", re.MULTILINE)
 
 
@@ -412,23 +413,37 @@ class _Grammar:
 
 @lru_cache(maxsize=1)
 def _grammar() -> _Grammar:
-    text = Path(__file__).with_name("grammar.lark").read_text(encoding="utf-8")
-    key = f"{lark.__version__} {sys.version_info[:2]} {Builder.__module__}.{Builder.__qualname__} {_STARTS} {text}"
-    store, entry = Store(directory()), f"grammar-{digest(key)}.bin"
-    if tables := store.get(entry):
-        parser = Lark.load(io.BytesIO(tables))
-    else:
-        parser = Lark(
-            text, parser="lalr", lexer="basic", start=_STARTS, keep_all_tokens=True, maybe_placeholders=True,
-            transformer=Builder(),
-        )  # fmt: skip
-        _save_parser_tables(parser, store, entry)
+    parser = Lark.load(io.BytesIO(_find_or_build_tables()))
     terminals = {str(terminal.pattern.value): terminal.name for terminal in parser.terminals}
     return _Grammar(parser, terminals, {name: text for text, name in terminals.items()})
 
 
-def _save_parser_tables(parser: Lark, store: Store, name: str) -> None:
-    """Saves Lark's pickle of the tables. Building them takes ten times as long as loading them."""
+def prebuild_tables() -> None:
+    """Add the tables to the prebuilt files."""
+    (prebuilt.DIRECTORY / _tables_name()).write_bytes(_build_tables())
+
+
+def _find_or_build_tables() -> bytes:
+    name = _tables_name()
+    if file := prebuilt.find(name):
+        return file.read_bytes()
+    store = Store(directory())
+    if not (tables := store.get(name)):
+        store.put(name, tables := _build_tables())
+    return tables
+
+
+def _tables_name() -> str:
+    """The tables are plain data for one version of Lark, and for all versions of Python."""
+    key = f"{lark.__version__} {Builder.__module__}.{Builder.__qualname__} {_STARTS}"
+    return f"grammar-{digest(key, _GRAMMAR_FILE.read_bytes())}.bin"
+
+
+def _build_tables() -> bytes:
+    """Return Lark's pickle of the tables. Building them takes ten times as long as loading them."""
     buffer = io.BytesIO()
-    parser.save(buffer)
-    store.put(name, buffer.getvalue())
+    Lark(
+        _GRAMMAR_FILE.read_text(encoding="utf-8"), parser="lalr", lexer="basic", start=_STARTS, keep_all_tokens=True,
+        maybe_placeholders=True, transformer=Builder(),
+    ).save(buffer)  # fmt: skip
+    return buffer.getvalue()

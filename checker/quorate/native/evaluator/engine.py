@@ -5,7 +5,7 @@ A *brief* search raises Unavailable as soon as generated code seems the faster w
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from dataclasses import replace
 
@@ -15,7 +15,6 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, Optimiser, compiler_notes
 from quorate.native.compiler.interchangeable_sorts import (
-    MAX_SORTS,
     PermutedSort,
     explain_unpermuted_sorts,
     fix_liveness_elements,
@@ -26,7 +25,7 @@ from quorate.native.compiler.lower.functions.views import compile_view
 from quorate.native.compiler.shapes import UnsupportedError
 from quorate.native.engine import POLL_SECONDS, SearchMonitor, build_answer, settings
 from quorate.native.evaluator.hand_over import allowance
-from quorate.native.evaluator.library import BUNDLES, Allowance, GaveUp, Trouble, open_runtime
+from quorate.native.evaluator.library import Allowance, GaveUp, Trouble, liveness_macros, open_runtime, safety_macros
 from quorate.native.evaluator.program import OBSERVED, EvaluatedModel
 from quorate.native.fair_goals import FairGoals
 from quorate.native.fair_runs import NativeRuns, explore_fair_runs
@@ -61,7 +60,7 @@ def explore(
     """Solve a problem. Up to `unreduced` states are counted without symmetry reduction. Raises Unavailable."""
     clock, symmetric = Stopwatch(), options.symmetry is not False and not problem.exact
     sorts, why = _sorts(problem) if symmetric else ((), ())
-    defines = [f"SORTS={MAX_SORTS}", *([] if problem.view is None else [f"VIEW_AT={BUNDLES // 2}"])]
+    defines = safety_macros(has_view=problem.view is not None)
     try:
         with _model(problem, options, sorts, BREADTH_FIRST, defines, brief) as model, _raise_if_gave_up(model):
             running = _SearchRunner(model, progress, clock, brief)
@@ -90,9 +89,8 @@ def fair_runs(
         goals = FairGoals(interpreter)
     problem = Problem(interpreter, tuple(goals.goals), exact=True)
     sorts = () if options.symmetry is False else tuple(fix_liveness_elements(_sorts(problem)[0], interpreter.spec))
-    defines = ["FAIRNESS", *([f"SORTS={len(sorts)}"] if sorts else [])]  # each step stores a renaming of each sort
     with ExitStack() as resources:
-        model = resources.enter_context(_model(problem, options, sorts, FAIR_RUNS, defines, brief))
+        model = resources.enter_context(_model(problem, options, sorts, FAIR_RUNS, liveness_macros(len(sorts)), brief))
         model.use_symmetry()
         running = _SearchRunner(model, progress, clock, brief)
         library = model.runtime.library
@@ -125,7 +123,12 @@ def _sorts(problem: Problem) -> tuple[tuple[PermutedSort, ...], tuple[str, ...]]
 
 @contextmanager
 def _model(
-    problem: Problem, options: Options, sorts: tuple[PermutedSort, ...], kernel: str, defines: list[str], brief: bool
+    problem: Problem,
+    options: Options,
+    sorts: tuple[PermutedSort, ...],
+    kernel: str,
+    defines: Sequence[str],
+    brief: bool,
 ) -> Iterator[EvaluatedModel]:
     if options.hash_compact or options.inspects_states:
         raise Unavailable("the evaluator does not store hashes, count branches or keep its states")

@@ -10,7 +10,7 @@ from ctypes import c_int32, c_uint64, c_void_p
 from enum import IntEnum
 from pathlib import Path
 
-from quorate.native.compiler.interchangeable_sorts import PermutedSort
+from quorate.native.compiler.interchangeable_sorts import MAX_SORTS, PermutedSort
 from quorate.native.engine import QUICK
 from quorate.native.evaluator.code import Op
 from quorate.native.kernels import include_line, private_library
@@ -75,6 +75,15 @@ class CProgram(ctypes.Structure):
 def integers(values: Iterable[int]) -> ctypes.Array[c_int32]:
     listed = array("i", values)
     return (c_int32 * len(listed)).from_buffer(listed)
+
+
+def safety_macros(has_view: bool) -> tuple[str, ...]:
+    return f"SORTS={MAX_SORTS}", *[f"VIEW_AT={BUNDLES // 2}"] * has_view
+
+
+def liveness_macros(permuted_sorts: int) -> tuple[str, ...]:
+    """The number of sorts is exact, because each step stores a renaming of each."""
+    return "FAIRNESS", *([f"SORTS={permuted_sorts}"] if permuted_sorts else [])
 
 
 @contextmanager
