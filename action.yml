@@ -40,6 +40,7 @@ runs:
 
     # The job's environment stays as it is, so each step says where libpython is. Self-hosted runners need that.
     # `-I` keeps Python from importing modules of the checkout, which a pull request can add.
+    # An editable installation compiles nothing. Each job would do so again, whereas the cache keeps compiled code.
     - name: Install Quorate
       id: install
       shell: bash
@@ -50,7 +51,7 @@ runs:
         export LD_LIBRARY_PATH="${PYTHON%/bin/*}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         home="$RUNNER_TEMP/quorate"
         "$PYTHON" -I -m venv "$home/environment"
-        "$home/environment/bin/pip" install --quiet --disable-pip-version-check "$GITHUB_ACTION_PATH"
+        "$home/environment/bin/pip" install --quiet --disable-pip-version-check --editable "$GITHUB_ACTION_PATH"
         use=$(printf %s "$USE" | cksum | cut -d ' ' -f 1) # each use has its own cache entry and reports
         mkdir -p "$home/reports-$use"
         printf '%s\n' "home=$home" "use=$use" "reports=$home/reports-$use" >> "$GITHUB_OUTPUT"

@@ -20,7 +20,7 @@ jobs:
     uses: ./.github/workflows/test.yml
 
   build:
-    name: Wheel and source distribution
+    name: Source distribution
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
@@ -33,25 +33,49 @@ jobs:
         with:
           python-version: "3.13"
       - name: Build
-        run: pip install -q build && python -m build
+        run: pip install -q build && python -m build --sdist
       - name: Compare the tag with the version of the package
         run: test -f "dist/quorate_checker-${GITHUB_REF_NAME#v}.tar.gz"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: dist
+          name: source
           path: dist
+          if-no-files-found: error
+
+  wheel:
+    name: Wheel for ${{ matrix.system }}
+    needs: build
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 20
+    strategy:
+      matrix:
+        system: [ubuntu-latest, ubuntu-24.04-arm, macos-latest, macos-15-intel]
+    steps:
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.13"
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: source
+          path: dist
+      - name: Build, and check a module without a compiler # the settings are in pyproject.toml
+        run: pip install -q 'cibuildwheel>=4.4,<5' && cibuildwheel --output-dir wheels dist/*.tar.gz
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: wheel-${{ matrix.system }}
+          path: wheels
           if-no-files-found: error
 
   try:
     name: The wheel with Python ${{ matrix.python }} on ${{ matrix.system }}
-    needs: build
+    needs: wheel
     runs-on: ${{ matrix.system }}
     timeout-minutes: 10
     permissions:
       contents: read
     strategy:
       matrix:
-        system: [ubuntu-latest, macos-latest]
+        system: [ubuntu-latest, ubuntu-24.04-arm, macos-latest, macos-15-intel]
         python: ["3.11", "3.14"]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -62,7 +86,7 @@ jobs:
           python-version: ${{ matrix.python }}
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
-          name: dist
+          name: wheel-${{ matrix.system }}
           path: dist
       - name: Install the wheel in an empty environment
         run: python -m venv "$RUNNER_TEMP/empty" && "$RUNNER_TEMP/empty/bin/pip" install -q dist/*.whl
@@ -84,6 +108,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
-          name: dist
+          pattern: "{source,wheel-*}"
+          merge-multiple: true
           path: dist
       - uses: pypa/gh-action-pypi-publish@cef221092ed1bacb1cc03d23a2d87d1d172e277b # v1.14.0
