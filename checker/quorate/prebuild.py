@@ -11,23 +11,29 @@ import shutil
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
+from quorate.hunt import novelty
+from quorate.hunt.fair_walker import FairWalker
 from quorate.language.syntax.parser import prebuild_tables
 from quorate.native import build
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, BuildError, CompileJob
 from quorate.native.engine import QUICK
 from quorate.native.evaluator import library as spec_evaluator
-from quorate.native.kernels import include_line
+from quorate.native.kernels import include_line, runtime_job
+from quorate.native.walks.walker import Walker
 from quorate.support import machine, prebuilt
 from quorate.tla.direct.encoding import image
 from quorate.tla.direct.evaluator.interface import Kernel
+
+LEVEL_FOR_MODULES = "-O1"
+"""It compiles in two thirds of the time of `-O2`, and searches as fast."""
 
 
 def prebuilt_jobs() -> list[CompileJob]:
     """The programs of a wheel. Those that take longest to compile come first."""
     for_modules, for_specs = include_line(image.SOURCE), include_line(spec_evaluator.SOURCE)
-    kernels = (kernel.value for kernel in (Kernel.FAIR, Kernel.PLAIN, Kernel.VIEW))
     return [
-        *(CompileJob(for_modules, defines, "-O2", file) for file, defines in kernels),
+        *(CompileJob(for_modules, defines, LEVEL_FOR_MODULES, file) for file, defines in (x.value for x in Kernel)),
+        *map(runtime_job, (FairWalker.RUNTIME, novelty.SOURCE, Walker.RUNTIME)),
         *(CompileJob(for_specs, spec_evaluator.liveness_macros(sorts), QUICK, FAIR_RUNS) for sorts in range(3)),
         *(CompileJob(for_specs, spec_evaluator.safety_macros(view), QUICK, BREADTH_FIRST) for view in (False, True)),
     ]
