@@ -27,7 +27,7 @@ Engines can differ in which shortest counterexample they show, and in the counts
 file that is compiled with a model. `breadth_first.c` checks safety, `liveness/fair_runs.c` liveness, and `walker.c`
 takes walks. `tests/native/depth_first.c` shows how to add one.
 
-**Shared C code is compiled cheaply at first.** A brief search uses an evaluator with little optimisation, and the
-reduced search is optimised once it has run for long (`runtimes`). The wheel has no compiled code, so it fits any
-system.
+**Shared C code is prebuilt, or compiled cheaply at first.** A wheel has the search, the evaluators and the walks for
+all processors of its architecture (`quorate.prebuild`). The evaluator of specs has little optimisation there, as it has
+for any brief search. The reduced search is optimised once it has run for long (`runtimes`).
 """
