@@ -21,7 +21,7 @@ from quorate.support.frozen import frozen
 
 SOURCE = Path(__file__).parent / "runtime" / "evaluator.h"
 LEVEL = "-O2"
-"""A brief search and the prebuilt library use `QUICK` instead. It is a tenth slower, and compiles in a third of the time."""
+"""Brief searches and the prebuilt library use `QUICK`. It is a tenth slower, and compiles in a third of the time."""
 BUNDLES = 6  # as in program.h
 
 
