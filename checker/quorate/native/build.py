@@ -78,7 +78,7 @@ def compiler_notes() -> tuple[str, ...]:
     requested = os.environ.get("CC", "").strip()
     if not requested or (used := find_compiler()) is None or used.is_from_cc:
         return ()
-    return (f"`CC` is `{requested}`, which is not a working compiler, so `{shlex.join(used.command)}` was used",)
+    return (f"`CC` is `{requested}`, which is not a working compiler, so `{shlex.join(used.command)}` replaces it",)
 
 
 def _cc_variable_words() -> list[str]:
