@@ -202,7 +202,7 @@ def has_compiler() -> bool:
     return find_compiler() is not None
 
 
-def has_evaluator() -> bool:
+def _has_evaluator() -> bool:
     """Return whether the evaluator can run: it is prebuilt, or there is a C compiler."""
     from quorate.native.build import can_run_evaluators
 
@@ -228,7 +228,7 @@ def _explore_trial(problem: Problem, options: Options, _: OnProgress, *, on_disk
         metered = MeteredInterpreter(problem.interpreter, meter)
         return interpreter_up_to(SMALL_STATES).explore(replace(problem, interpreter=metered), options, None)
     except (TooCostly, RecursionError):
-        if has_compiler() if is_last else has_evaluator():
+        if has_compiler() if is_last else _has_evaluator():
             raise TooCostly from None
         return interpreter_up_to(SMALL_STATES).explore(problem, options, None)
     finally:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.check.engines import engine, has_evaluator
+from quorate.check.engines import engine, has_compiler
 from quorate.check.steering.route import interpreter_for
 from quorate.check.steering.waypoints import names_elements
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
@@ -16,7 +16,7 @@ from quorate.search.problem import Goal, Options, Problem
 from quorate.search.progress import OnProgress
 
 COMPILED_STATES, INTERPRETED_STATES = 10_000_000, 100_000
-"""The default limits, for C code and for the interpreter. Both take about a minute for a large spec."""
+"""The default limits, with and without a C compiler. Both take about a minute for a large spec."""
 
 
 def search_nearest(
@@ -35,7 +35,7 @@ def search_nearest(
         return (*(state[i] for i in kept), state[-1])
 
     problem = Problem(interpreter, goals, stop_on=frozenset({0}), starts=(reduced(start),))
-    most = most or (COMPILED_STATES if has_evaluator() else INTERPRETED_STATES)
+    most = most or (COMPILED_STATES if has_compiler() else INTERPRETED_STATES)
     options = Options(states=most, symmetry=False if names_elements(goals) else None)
     answer = engine("auto").answer(problem, options, progress)
     states = next((found.run[1:] for found in answer.found if found.subject == 0), ())
