@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from quorate.support.children import Child, Crash, Finished, ModuleChild, Pipe, connect_to_parent, run_task, send_answer
-from quorate.support.fork_server import ForkServer
+from quorate.support.forks import ForkedChild
 
 MODULE = "tests.support.test_children"
 TASKS: dict[str, Callable[[], object]] = {
@@ -37,10 +37,9 @@ def start(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> It
     monkeypatch.chdir(Path(__file__).parent)
     monkeypatch.setenv("PYTHONPATH", str(Path(__file__).parents[2]))
     children = []
-    server = ForkServer(["quorate.ci.job_process"])  # later tests of `ci` get the same server
 
     def start_child(name: str) -> Child:
-        children.append(ModuleChild(MODULE, name) if request.param == "module" else server.start(main, name))
+        children.append(ModuleChild(MODULE, name) if request.param == "module" else ForkedChild(main, name))
         assert children[-1].receive() == "begun"
         return children[-1]
 
@@ -69,6 +68,16 @@ def test_an_interrupted_child_answers(start: Callable[[str], Child]) -> None:
     child = start("waits")
     child.interrupt()
     assert child.receive() == Finished("interrupted")
+
+
+def test_a_child_does_not_run_the_signal_handlers_of_its_parent(start: Callable[[str], Child]) -> None:
+    before = signal.signal(signal.SIGTERM, lambda *_: None)
+    try:
+        child = start("waits")
+    finally:
+        signal.signal(signal.SIGTERM, before)
+    child.signal_group(signal.SIGTERM)
+    assert child.receive() == Finished(Crash("the process was killed by SIGTERM"))
 
 
 if __name__ == "__main__":
