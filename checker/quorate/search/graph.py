@@ -11,7 +11,7 @@ from quorate.search.answer import DEADLOCK, ERROR, TooManyStates
 from quorate.search.progress import OnProgress, Progress
 from quorate.search.stepper import State, Stepper
 from quorate.support.breadth_first import BreadthFirst
-from quorate.verdict import Edge, StateGraph
+from quorate.verdict import Edge, StateGraph, Step
 
 _STATES_PER_REPORT = 64
 
@@ -30,19 +30,22 @@ def build_state_graph(
     names = {DEADLOCK: "Deadlock", ERROR: "undefined operation", **dict(enumerate(stepper.goal_names))}
     states = BreadthFirst[State]()
     findings: list[set[int]] = []
-    edges: dict[Edge, None] = {}
+    edges: list[Edge] = []
 
     def sorted_names(subjects: Iterable[int]) -> tuple[str, ...]:
-        return tuple(sorted({names[subject] for subject in subjects}))
+        return tuple(sorted({names[subject] for subject in subjects})) if subjects else ()
 
-    def add_state(state: State, parent: State | None) -> None:
-        if not states.add(state, parent):
-            return
+    def add_state(state: State, parent: State | None) -> int:
+        """Return the number of a state, which is added if it is new."""
+        if (number := states.numbers.get(state)) is not None:
+            return number
+        states.add(state, parent)
         if len(states) > max_states:
             raise TooManyStates(max_states)
         findings.append(set(stepper.state_findings(state, is_initial=parent is None)))
         if progress is not None and len(states) % _STATES_PER_REPORT == 1:
             progress(Progress(len(states), len(edges), states.depths[-1], 0, 0.0))
+        return len(findings) - 1
 
     for state in stepper.initial_states():
         add_state(state, None)
@@ -54,10 +57,12 @@ def build_state_graph(
             findings[source].add(ERROR)
         if has_deadlock and expansion.stuck:
             findings[source].update(stepper.stuck_findings(state))
+        steps_to: dict[int, list[Step]] = {}
         for step, after in stepper.show_steps(state):
-            add_state(after, state)
-            violated = sorted_names(stepper.step_findings(state, after))
-            edges.setdefault(Edge(source, states.numbers[after], step, violated))
+            target = add_state(after, state)
+            if step not in (earlier := steps_to.setdefault(target, [])):
+                earlier.append(step)
+                edges.append(Edge(source, target, step, sorted_names(stepper.step_findings(state, after))))
     return StateGraph(
         spec=spec,
         instance=instance,

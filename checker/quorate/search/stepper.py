@@ -1,6 +1,6 @@
-"""Single steps of a spec or a module. The state graph and the random walks are written against this interface.
+"""Single steps of a spec or a module. The state graph is written against this interface.
 
-`interpreted/stepping.py` implements it for specs, and `tla/direct/walks/stepping.py` for modules.
+`interpreted/stepping.py` implements it for specs, and `tla/direct/walks/graphs.py` for modules.
 """
 
 from __future__ import annotations
@@ -24,13 +24,8 @@ class Stepper(Protocol[State]):
     @property
     def goal_names(self) -> Sequence[str]: ...
 
-    @property
-    def action_count(self) -> int: ...
-
     def initial_states(self) -> Iterator[State]:
         """Yield the initial states within the constraints. If there is none, raise an error that says why."""
-
-    def is_within_constraints(self, state: State) -> bool: ...
 
     def successors(self, state: State) -> Expansion: ...
 
@@ -40,9 +35,6 @@ class Stepper(Protocol[State]):
 
     def step_findings(self, before: State, after: State, known: Container[int] = ()) -> Iterable[int]:
         """Return the findings of the properties of steps."""
-
-    def cut_findings(self, before: State, after: State) -> Iterable[int]:
-        """Return the violations and errors of a step that a constraint cuts, and of the state after it."""
 
     def stuck_findings(self, state: State) -> Iterable[int]:
         """Return the findings of a state without steps: `DEADLOCK`, unless a run may end there."""

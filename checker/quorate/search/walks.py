@@ -1,4 +1,4 @@
-"""Random walks through a spec or a module, in Python. The same seed gives the same walks.
+"""Random walks through a spec, in Python. The same seed gives the same walks.
 
 A walk chooses an action, and then one of its steps, so an action with many steps does not crowd out the others. It ends
 at its full length, at an undefined step, or when no step changes the state. It tests the steps that it takes, and those
@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from random import Random
-from typing import Generic
+from typing import TYPE_CHECKING
 
 from quorate.bounds import Bound
 from quorate.interpret.expansion import Expansion
@@ -20,10 +20,13 @@ from quorate.search.answer import ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.check import Extent
 from quorate.search.progress import OnProgress, Progress
-from quorate.search.stepper import State, Stepper
 from quorate.support.budget import STOPS, Budget, Stopwatch
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Cut
+
+if TYPE_CHECKING:
+    from quorate.interpret.interpreter import State
+    from quorate.search.interpreted.stepping import SpecStepper
 
 ENGINE = "simulation"
 MAX_STARTS = 10_000  # initial states from which walks start
@@ -38,8 +41,6 @@ class Walks:
     number: int = 100
     length: int = 100
     seed: int = 0
-    tests_all_steps: bool = False
-    """Whether walks in Python also test the steps that they do not choose, as those of TLC do."""
 
 
 @frozen
@@ -55,12 +56,12 @@ class WalkSample:
     walks: int
 
 
-class RandomWalker(Generic[State]):
+class RandomWalker:
     """Takes the walks of one simulation. `is_enough` gets the run to each finding so far, and ends the simulation."""
 
     def __init__(
         self,
-        stepper: Stepper[State],
+        stepper: SpecStepper,
         walks: Walks,
         budget: Budget,
         progress: OnProgress,
@@ -128,8 +129,7 @@ class RandomWalker(Generic[State]):
             if step is None or expansion.has_error or self._is_over:
                 return
             action, after = step
-            if not self._walks.tests_all_steps:
-                self._test_step(run, after)
+            self._test_step(run, after)
             self._count_step(run, action, after)
             run.append(after)
 
@@ -155,10 +155,7 @@ class RandomWalker(Generic[State]):
     def _test_other_steps(self, run: list[State], expansion: Expansion) -> None:
         """Record the findings of the steps after a run that are tested whichever one is chosen."""
         state = run[-1]
-        steps = expansion.steps
-        if not self._walks.tests_all_steps:
-            steps = [step for step in steps if step[1] == state][:1]
-        for action, after in steps:
+        for action, after in [step for step in expansion.steps if step[1] == state][:1]:
             self._test_step(run, after)
             if self._is_over:
                 self._count_step(run, action, after)
@@ -169,7 +166,6 @@ class RandomWalker(Generic[State]):
                 return
 
     def _test_step(self, run: list[State], after: State) -> None:
-        # A state that is seen may still be new: for Python, a module's TRUE equals 1.
         self._record(self._stepper.state_findings(after, self._found, is_initial=False), run, after)
         self._record(self._stepper.step_findings(run[-1], after, self._found), run, after)
 

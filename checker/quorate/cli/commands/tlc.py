@@ -157,11 +157,9 @@ def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, prog
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
     walks = Walks(number, arguments.walk_length, model.request.seed)
     verdict = model.simulate(walks, options, progress)
-    if verdict.failures or verdict.cut or not model.module.has_behaviour:
-        return verdict
-    # This refuses a module that needs a translation, whose walks test only the steps that they take.
-    with model.open_stepper("-simulate", Options()):
-        return verdict
+    if not (verdict.failures or verdict.cut):
+        model.refuse_translation("-simulate", budget)  # whose walks test only the steps that they take
+    return verdict
 
 
 def _print_error(result: TlcResult, diagnostics: Sequence[Diagnostic], console: Console) -> TlcExit:

@@ -9,6 +9,7 @@ from quorate.native.build import compiler_notes
 from quorate.native.engine import POLL_SECONDS
 from quorate.native.library import SearchEnd, run_in_thread
 from quorate.native.walks.walker import Walker, WalkResult, WalkSearch, WalkTask, first_capacity
+from quorate.native.walks.walker import Walks as CompiledWalks
 from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.engine import Unavailable, empty_answer
@@ -52,7 +53,7 @@ def _sample_compiled(
             break
         capacity = 2 * walker.program.capacity
     end = _ENDS.get(result.ending) or End(walking.stopped)
-    return WalkSample(_build_answer(walker, result, end), result.walks + (end is End.FOUND))
+    return WalkSample(build_answer(walker, result, end), result.walks + (end is End.FOUND))
 
 
 def _run_with_progress(walking: WalkSearch, progress: OnProgress, clock: Stopwatch, budget: Budget) -> WalkResult:
@@ -66,7 +67,8 @@ def _run_with_progress(walking: WalkSearch, progress: OnProgress, clock: Stopwat
     return run_in_thread(walking.run, poll, POLL_SECONDS, walking.stop)
 
 
-def _build_answer(walker: Walker, result: WalkResult, end: End) -> Answer:
+def build_answer(walker: CompiledWalks, result: WalkResult, end: End) -> Answer:
+    """Return the answer of a sample, with the states of its runs."""
     found = [
         SearchFinding(subject, walker.prepare_shrink(subject, labelled, 0).run_to_states())
         for subject, labelled in result.found.items()

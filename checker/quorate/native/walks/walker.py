@@ -43,6 +43,7 @@ ALLOWED = Allowlist(
 
 _UNLIMITED = 1 << 60
 """Steps, walks or bytes that no search reaches. The runtime can multiply them by a small factor without overflow."""
+_PAUSE = 2  # as in sample.h
 _FIRST_QUEUE_CAPACITY, _FIRST_LIST_CAPACITY = 8, 32
 """Longer lists make each step slower. Shorter ones make it more likely that the model must be compiled again."""
 
@@ -147,6 +148,11 @@ class Walks(ABC):
         """Walks without memory. The limit on steps is that of each walk."""
         return WalkSearch(self, task, self.searches.sample, c_uint64(min(walks, _UNLIMITED)))
 
+    def prepare_simulation(self, task: WalkTask, numbers: range, max_states: int) -> WalkSearch:
+        """The walks with these numbers, which test all steps of a random action. It counts at most `max_states`."""
+        arguments = numbers.start, min(numbers.stop - numbers.start, _UNLIMITED), max_states
+        return WalkSearch(self, task, self.searches.simulate, *map(c_uint64, arguments))
+
     def prepare_shrink(
         self, subject: int, labelled: LabelledRun, effort: int, seed: int = 0, offers: int = _UNLIMITED
     ) -> ShrinkSearch:
@@ -250,6 +256,10 @@ class WalkSearch:
         """Make the search end soon. Without a cause, it is only no longer needed."""
         self.stopped = self.stopped or why
         self._stop.value = 1
+
+    def pause(self) -> None:
+        """Make a sample end after its current walk."""
+        self._stop.value = self._stop.value or _PAUSE
 
     def run(self) -> WalkResult:
         """Run the search in this thread, without the lock of the interpreter."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import PurePath
 from typing import Any
 
@@ -11,6 +11,7 @@ from quorate.verdict import MapValue, SeqValue, SetValue, ShownValue, StateGraph
 from quorate.verdict.values import TlaLiteral, show
 
 _COLORS = 12  # of the scheme `paired12` of Graphviz
+_quoted = json.JSONEncoder(ensure_ascii=False).encode
 
 
 def dump_entries(states: Iterable[Mapping[str, ShownValue]]) -> Iterator[str]:
@@ -22,14 +23,21 @@ def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Itera
     """Initial states are filled. The labels and colours of edges are those of their actions."""
     yield "strict digraph DiskGraph {\n"
     yield 'node [shape=box,style=rounded]\nedge [colorscheme="paired12"]\n'
+    texts: dict[int, str] = {}  # by the identity of a value or a step, since a graph shares them
+
+    def show_once(value: ShownValue) -> str:
+        return texts.get(id(value)) or texts.setdefault(id(value), show(value))
+
     for number, values in enumerate(graph.states):
-        label = _quoted(_state_formula(_state_by_name(graph.variables, values)))
+        label = _quoted(_state_formula(_state_by_name(graph.variables, values), show_once))
         yield f"{number} [label={label}{',style = filled' if number < graph.initial else ''}]\n"
     colors: dict[str, int] = {}
     for edge in graph.edges:
-        label = _quoted(_action_label(edge.step) if has_labels else "")
-        color = colors.setdefault(edge.step.action, len(colors) % _COLORS + 1) if has_colors else "black"
-        yield f'{edge.source} -> {edge.target} [label={label},color="{color}",fontcolor="{color}"];\n'
+        if id(step := edge.step) not in texts:
+            label = _quoted(_action_label(step) if has_labels else "")
+            color = colors.setdefault(step.action, len(colors) % _COLORS + 1) if has_colors else "black"
+            texts[id(step)] = f'label={label},color="{color}",fontcolor="{color}"'
+        yield f"{edge.source} -> {edge.target} [{texts[id(step)]}];\n"
     yield "}\n"
 
 
@@ -57,13 +65,9 @@ def _state_by_name(variables: Sequence[Variable], values: Sequence[ShownValue]) 
     return {variable.name: value for variable, value in zip(variables, values, strict=True)}
 
 
-def _state_formula(state: Mapping[str, ShownValue]) -> str:
+def _state_formula(state: Mapping[str, ShownValue], to_text: Callable[[ShownValue], str] = show) -> str:
     bullet = "/\\ " if len(state) > 1 else ""
-    return "\n".join(f"{bullet}{name} = {show(value)}" for name, value in state.items())
-
-
-def _quoted(text: str) -> str:
-    return json.dumps(text, ensure_ascii=False)
+    return "\n".join(f"{bullet}{name} = {to_text(value)}" for name, value in state.items())
 
 
 def _action_label(step: Step) -> str:

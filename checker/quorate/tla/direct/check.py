@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     from quorate.tla.direct.search.stored_states import StoredStates
 
 _ENGINE = "native"
+_WITHOUT_SYMMETRY = "the `SYMMETRY` is not used, because the module uses registers, random values or writes"
 _USE_CHECK = "search all states, as `quorate check` does"
 
 
@@ -69,7 +70,10 @@ class DirectCheck:
                 self._check_updates_in_assumptions()
             self._effects = effects = EffectLowering(self._model, self.module.reference, host)
             self._system = System(self._model, request.without, effects) if self.module.has_behaviour or named else None
-            self._postconditions = Postconditions(self.module, host, request.without)
+            self._postconditions = Postconditions(
+                self.module, host, request.without, is_volatile=bool(effects.volatile)
+            )
+        self._ordered = self._system.ordered if self._system else []
         self.name = self._model.modules.root.name
 
     def _check_updates_in_assumptions(self) -> None:
@@ -92,11 +96,11 @@ class DirectCheck:
 
     def needs_compiler(self) -> bool:
         """Return whether a check runs C code, and not only the reference evaluator."""
-        return bool(self.module.unchecked) or (self._system is not None and not self._effects.ordered)
+        return bool(self.module.unchecked) or (self._system is not None and not self._ordered)
 
     def find_obstacle_to_disk(self) -> str:
         """Return the part of the module that a stored search cannot repeat, or an empty text."""
-        for use in (*self._effects.ordered, *self._effects.exits, *self._effects.inputs):
+        for use in (*self._effects.volatile, *self._effects.exits, *self._effects.inputs):
             return f"`{use.effect.value}`"
         return "a `POSTCONDITION`" if self._postconditions.results else "a random value" * self._host.has_drawn
 
@@ -137,11 +141,13 @@ class DirectCheck:
         Raises a Refusal, and each of `STOPS` if it comes before the search. At a limit of the evaluator, it raises
         TooLarge or Unavailable.
         """
-        effects, post = self._effects, copy(self._postconditions)
+        post = copy(self._postconditions)
         if storage and (obstacle := self.find_obstacle_to_disk()):
             raise Unsupported(f"{obstacle} is not supported with `--disk`", None, "remove `--disk`")
         if keep or options.coverage:
-            refuse_uses(effects.ordered, "with a dump or with coverage", "remove that option")
+            refuse_uses(self._ordered, "with a dump or with coverage", "remove that option")
+        if self._effects.volatile:
+            options = replace(options, symmetry=False)
 
         def search(searches: Searches, undecided: Verdict) -> Verdict:
             system, reference, host = self._system, self.module.reference, self._host
@@ -149,15 +155,17 @@ class DirectCheck:
 
             def search_without_view(limits: Options) -> Verdict:
                 stage = stage_progress(progress, "without the view")
-                if effects.ordered:
+                if self._ordered:
                     return OrderedSearch(system, reference, host, limits, uses_view=False).decide(undecided, stage)
                 return searches.search_without_view(undecided, limits, stage)
 
             with host.restoring_registers():
-                if effects.ordered:
+                if self._ordered:
                     verdict = OrderedSearch(system, reference, host, options).decide(undecided, progress, post)
                 else:
                     verdict = searches.decide(undecided, options, progress, post)
+            if self._effects.volatile and self._model.config.symmetry:
+                verdict = replace(verdict, notes=(*verdict.notes, _WITHOUT_SYMMETRY))
             if self._request.replaces_tlc:
                 return verdict
             return with_tested_view(verdict, system, reference, options, search_without_view)
@@ -166,7 +174,7 @@ class DirectCheck:
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for a violation of safety, and leave liveness undecided. Raises as `check`."""
-        refuse_uses([*self._effects.ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
+        refuse_uses([*self._ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
         self._model.behaviour()
         return self._run_search(options, True, lambda searches, open_: searches.hunt(open_, plan, options, progress))
 
@@ -180,8 +188,7 @@ class DirectCheck:
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
         """Check the module on random walks, which test each step that they generate. Raises as `check`."""
-        walks = replace(walks, tests_all_steps=True)
-        refuse_uses([*self._effects.ordered, *self._effects.exits], "in a simulation", _USE_CHECK)
+        refuse_uses([*self._ordered, *self._effects.exits], "in a simulation", _USE_CHECK)
         return self._run_search(
             options, True, lambda searches, open_: searches.simulate(open_, walks, options, progress)
         )
@@ -190,11 +197,14 @@ class DirectCheck:
     def open_stepper(self, options: Options) -> Iterator[ModuleStepper]:
         """Yield a stepper for the module during a `with` block. Raises as `check`."""
         self._model.behaviour()
-        refuse_uses(self._effects.ordered, "in single steps or in a graph", _USE_CHECK)
+        refuse_uses([*self._ordered, *self._effects.unrepeatable.values()], "in single steps or in a graph", _USE_CHECK)
         assert self._system is not None
-        with open_runtime(
-            Kernel.PLAIN, self._system.lowering, self._model.order, options.budget, self._flagged
-        ) as runtime:
+        with (
+            self._host.restoring_registers(),
+            open_runtime(
+                Kernel.PLAIN, self._system.lowering, self._model.order, options.budget, self._flagged
+            ) as runtime,
+        ):
             with allow_deep_calls(self._request.path):
                 stepper = ModuleStepper(self._system, self.module.reference, runtime)
             yield stepper
@@ -225,6 +235,7 @@ class DirectCheck:
                         self._system, self.module, self._flagged, hunt, storage, keep, replace_tlc=is_tlc
                     )
                     with self._host.restoring_registers():
+                        self._draw_initial_states(self._system, options)
                         verdict = search(searches, verdict)
         except NoValue:
             raise Unavailable("the evaluator has failed where the reference has a value") from None
@@ -233,6 +244,12 @@ class DirectCheck:
         )
         verdict = as_random_sample(verdict, self._host.seed) if self._host.has_drawn else verdict
         return replace(verdict, seconds=clock.seconds)
+
+    def _draw_initial_states(self, system: System, options: Options) -> None:
+        """Let the reference list the initial states for the evaluator in C, if they need random values or writes."""
+        if self._effects.unrepeatable and not self._ordered:
+            with strict_guard(options.budget), self._host.deciding_by_reference():
+                system.set_initial_states(self.module.reference.draw_initial_states())
 
     def _start_verdict(self, options: Options, liveness: bool) -> Verdict:
         """Return the verdict with which a search begins. It lacks the postconditions."""

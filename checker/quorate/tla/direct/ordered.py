@@ -1,4 +1,4 @@
-"""The search of a model whose steps use registers, draw random values or write files.
+"""The search of a model whose steps draw random values, write files, or need the current value of a register.
 
 Such steps cannot be taken twice, or in several threads. So the reference evaluator takes each once, in the order of
 TLC with one worker. A run that it finds is one of the module, for the values that were drawn.
@@ -38,7 +38,6 @@ from quorate.verdict import ActionCount, Census, PropertyResult, Status, Step, T
 
 ENGINE = "interpreter"
 _NOTE = "the steps use registers, random values or files, so the search is slow: it has one thread and no symmetry"
-_WITH_SYMMETRY = "not checked: TLC takes other steps with a `SYMMETRY`, so its registers can differ; remove it"
 
 
 class _Visit(NamedTuple):
@@ -92,9 +91,7 @@ class OrderedSearch:
         verdict = with_safety_results(verdict, results, reach, self._statistics(answer))
         verdict = with_view(verdict, self._system) if self._uses_view else verdict
         verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
-        if post and self._config.symmetry:
-            post.leave_open(_WITH_SYMMETRY)
-        elif post and self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
+        if post and self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
             post.evaluate(verdict.census, self._find_deepest_run, may_exit=has_exited)
         return mark_if_violated(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
 

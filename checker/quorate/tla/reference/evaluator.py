@@ -70,6 +70,7 @@ class Evaluator:
         self._root = Names(modules, config.settings, _RULES).root
         self._frame: Frame = ({},)
         self._terms: dict[str, Term] = {}
+        self._drawn_starts: list[State] | None = None
         self._conjuncts: dict[tuple[Value, ...], list[temporal.Conjunct]] = {}
         self.variables = tuple(k for k, entry in self._root.context.declared.items() if isinstance(entry, Variable))
         self._config, self._machine = config, Machine(order, _RULES, len(self.variables), is_exact)
@@ -161,7 +162,14 @@ class Evaluator:
         root.entries[module.name] = scope.entries[module.name]
 
     def initial_states(self) -> Iterator[State]:
+        if self._drawn_starts is not None:
+            return iter(self._drawn_starts)
         return self._generate_states(self._specification.init, None)
+
+    def draw_initial_states(self) -> list[State]:
+        """Evaluate an initial predicate with random values or writes. Its states are from then on the initial ones."""
+        self._drawn_starts = [*self._generate_states(self._specification.init, None)]
+        return self._drawn_starts
 
     def last_initial_states(self, count: int, work: int) -> list[State]:
         """Return up to `count` initial states from the other end of each choice, as far as this work finds them."""
@@ -188,6 +196,8 @@ class Evaluator:
         return states
 
     def is_initial(self, state: State) -> bool:
+        if self._drawn_starts is not None:
+            return state in self._drawn_starts
         conjuncts = self._specification.init
         try:
             return bool(conjuncts) and all(self._holds(t, frame, [state], None) for t, frame in conjuncts)

@@ -235,8 +235,8 @@ HOT void count_bounds(Walk *walk)
     FOR_EACH_BIT(bound, walk->worker.cuts) walk->counts->bounds[bound]++;
 }
 
-/* Call `visit` for each step from the current state. The result is whether the state is a deadlock. */
-static bool expand_all(Walk *walk, void (*visit)(Worker *))
+/* Let the next calls of `act` call `visit` for each step from the current state. */
+static void begin_expansion(Walk *walk, void (*visit)(Worker *))
 {
     Worker *w = &walk->worker;
     w->choice = EACH;
@@ -244,6 +244,13 @@ static bool expand_all(Walk *walk, void (*visit)(Worker *))
     w->admitted = walk->everyone;
     w->alive = w->has_error = false;
     w->cuts = 0;
+}
+
+/* Call `visit` for each step from the current state. The result is whether the state is a deadlock. */
+static bool expand_all(Walk *walk, void (*visit)(Worker *))
+{
+    Worker *w = &walk->worker;
+    begin_expansion(walk, visit);
     for (uint32_t action = 0; action < walk->model->actions; action++) walk->model->act(w, action);
     return !w->alive && !walk->model->terminal(w);
 }

@@ -11,7 +11,13 @@ int sweep(const Task *task, Counts *counts)
 
 int sample(const Task *task, Counts *counts, uint64_t walks)
 {
-    Sample search = {.walks = walks};
+    Sample search = {.take_step = step_to_any_successor, .walks = walks, .most_states = UINT64_MAX};
+    return perform(&search.walk, task, counts, sample_walks);
+}
+
+int simulate(const Task *task, Counts *counts, uint64_t first, uint64_t walks, uint64_t most_states)
+{
+    Sample search = {.take_step = step_by_any_action, .first = first, .walks = walks, .most_states = most_states};
     return perform(&search.walk, task, counts, sample_walks);
 }
 

@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from ctypes import c_uint64
 from enum import Enum, IntFlag
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import chain, pairwise
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple, TypeAlias, TypeVar
 
 from quorate.native.build import BREADTH_FIRST, WALKER
 from quorate.native.kernels import compile_errors_as_unavailable, include_line, private_library
@@ -33,7 +33,7 @@ from quorate.tla.direct.encoding.image import (
 from quorate.tla.direct.encoding.program import Program
 from quorate.tla.direct.evaluator.acceleration import Accelerator
 from quorate.tla.direct.evaluator.permutations import Permutation
-from quorate.tla.direct.model.graph import Node
+from quorate.tla.direct.model.graph import Code, Node
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.effects.printing import Printer, describe_unprinted, format_line, on_print
 from quorate.tla.errors import Difference, TooLarge
@@ -41,6 +41,11 @@ from quorate.tla.values import Atom, Order, Value
 
 Row: TypeAlias = "tuple[Value, ...]"
 """A state as the values of the variables, in their order."""
+Words: TypeAlias = "tuple[int, ...]"
+"""The words of some values in the heap. Equal values have the same word."""
+WordStep: TypeAlias = "tuple[int, int, Words]"
+"""The number of a step's label, the word for the tuple of its arguments, and the state after it."""
+_T = TypeVar("_T")
 
 
 class Kernel(Enum):
@@ -57,6 +62,7 @@ MIN_GROWTH_TO_COLLECT = 64 << 20
 
 _PRINTER = ctypes.CFUNCTYPE(ctypes.c_bool, *[ctypes.c_uint32] * 3)  # as in effects.h
 _NO_MEMORY, _NO_ROOM = 4, 6  # as in types.h
+_MAX_INTEGER = (1 << 63) - 1
 
 
 class NodeFlag(IntFlag):
@@ -79,6 +85,12 @@ class FlaggedPlaces:
         for n, flags in runtime.node_flags():
             for flag in flags:
                 self.places[flag][n.span] = None
+
+
+class _Stored(ctypes.Structure):
+    """As in effects.h."""
+
+    _fields_ = (("least", ctypes.c_int64), ("greatest", ctypes.c_int64), ("first", ctypes.c_uint32))
 
 
 class NoValue(Exception):
@@ -130,6 +142,7 @@ class Runtime:
         self.atoms: list[Atom] = [*lowering.model_values, *order.words]
         self._codec = Codec(library, self.atoms, order, self._require_word)
         self._state_words = 64 if kernel is Kernel.WALKS else 4  # as in sizes.h
+        self._stops: list[Cause] | None = None  # during `run_queries`
         self._tables: object = None  # the library reads them
         strings = array("I", [n for each in self.atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
         types = (value.type_letter.encode()[0] if value.type_letter else 0 for value in lowering.model_values)
@@ -184,6 +197,10 @@ class Runtime:
         self._program = None
         self.evaluator.load(program.image)
         self._program = program
+        self._stored = (_Stored * len(program.nodes))()
+        for number in (number for number, n in enumerate(program.nodes) if n.code is Code.SET_REGISTER):
+            self._stored[number] = _Stored(least=_MAX_INTEGER, greatest=-_MAX_INTEGER - 1)
+        self._c.module_record_registers(self._stored)
 
     @property
     def nodes(self) -> Sequence[Node]:
@@ -232,6 +249,15 @@ class Runtime:
         assert self._program is not None
         query = self._c.module_evaluate if evaluates else self._c.module_known_constant
         return int(query(self._program.numbers[n]))
+
+    def stored_values(self, update: Node) -> Sequence[Value]:
+        """Return the least and the greatest number that a `TLCSet` has stored, or else its constant, or nothing."""
+        assert self._program is not None
+        if update not in self._program.numbers or not (stored := self._stored[self._program.numbers[update]]).first:
+            return ()
+        return (
+            (stored.least, stored.greatest) if stored.least <= stored.greatest else [self._codec.value_of(stored.first)]
+        )
 
     def set_feature_parts(
         self, nodes: Sequence[Value], parts: Iterable[tuple[Sequence[int], Sequence[Value | None]]]
@@ -350,14 +376,30 @@ class Runtime:
 
         Those that a constraint cuts are included.
         """
-        words = array("I", map(self._codec.word_of, values)).tobytes()
-        link = self.run_query(lambda: self._c.module_steps(words, True))
+        return [
+            Successor(label, self.items_of(arguments), (*map(self._codec.value_of, after),))
+            for label, arguments, after in self.word_steps(self.words_of(values))
+        ]
+
+    def word_steps(self, state: Iterable[int], *, are_interpreted: bool = True) -> list[WordStep]:
+        """Return the `successors` as words. Generated code gives no arguments."""
+        words, items_of = array("I", state).tobytes(), self._codec.items
+        link = self.run_query(lambda: self._c.module_steps(words, are_interpreted))
         steps = []
-        while items := self._codec.items(link):
-            label, arguments, link, *values = items
-            shown = map(self._codec.value_of, self._codec.items(arguments))
-            steps.append(Successor(label - ZERO, (*shown,), (*map(self._codec.value_of, values),)))
+        while items := items_of(link):
+            steps.append((items[0] - ZERO, items[1], tuple(items[3:])))
+            link = items[2]
         return steps[::-1]
+
+    def words_of(self, values: Iterable[Value]) -> Words:
+        return (*map(self._codec.word_of, values),)
+
+    def value_of(self, word: int) -> Value:
+        return self._codec.value_of(word)
+
+    def items_of(self, word: int) -> tuple[Value, ...]:
+        """Return the items of a tuple."""
+        return (*map(self._codec.value_of, self._codec.items(word)),)
 
     def steps_along(self, run: Sequence[Row]) -> list[Successor]:
         """Return a step between each two states of a run, and free the values that this needs. Raises Difference."""
@@ -373,24 +415,23 @@ class Runtime:
 
     def compare_generated_steps(self, words: Iterable[int]) -> None:
         """Raises Difference unless generated code takes the evaluator's steps from a state, in the same order."""
-        state = array("I", words).tobytes()
+        state = [*words]
 
-        def steps(*, are_interpreted: bool) -> tuple[list[tuple[int, ...]], bool]:
-            link = self.run_query(lambda: self._c.module_steps(state, are_interpreted))
-            taken = []
-            while items := self._codec.items(link):
-                label, _, link, *values = items
-                taken.append((label, *values))
-            return taken, self.has_failed
+        def steps(*, are_interpreted: bool) -> tuple[list[tuple[int, Words]], bool]:
+            taken = self.word_steps(state, are_interpreted=are_interpreted)
+            return [(label, after) for label, _, after in taken], self.has_failed
 
         if self.evaluator.has_generated_code and steps(are_interpreted=False) != steps(are_interpreted=True):
             raise Difference("generated code has other steps than the evaluator")
 
     def meets_goal(self, finding: int, states: Iterable[Iterable[Value]]) -> bool | None:
         """Whether the goal with a finding is true in one state, or for a step between two. None if it is undefined."""
-        words = array("I", map(self._codec.word_of, chain(*states)))
+        return self.meets_goal_in_words(finding, self.words_of(chain(*states)))
+
+    def meets_goal_in_words(self, finding: int, words: Words) -> bool | None:
+        packed = array("I", words).tobytes()
         try:
-            return self.run_query(lambda: self._c.module_test_goal(finding, words.tobytes(), len(words))) > FALSE
+            return self.run_query(lambda: self._c.module_test_goal(finding, packed, len(words))) > FALSE
         except NoValue:
             return None
 
@@ -405,21 +446,37 @@ class Runtime:
 
         The call returns 0 if it fails.
         """
-        stops, wait = list[Cause](), on_wait.get()
+        if self._stops is None:
+            return self._require_word(self.run_queries(query))
+        word = query()
+        if self._stops:
+            raise stop_for(self._stops[0])
+        return self._require_word(word)
+
+    def run_queries(self, work: Callable[[], _T], report: Callable[[], None] | None = None) -> _T:
+        """Return the result of some work, whose queries share one thread. Only a query can stop it.
+
+        The calling thread regularly calls `report`, or else reports that it waits.
+        """
+        stops, wait = list[Cause](), report or partial(on_wait.get(), "evaluating the module")
 
         def watch() -> None:
             self._budget.check_time()
-            wait("evaluating the module")
+            wait()
 
         def stop(why: Cause) -> None:
             stops.append(why)
             self.set_stopped(True)
 
-        word = run_in_thread(query, watch, REPORT_SECONDS, stop)
-        self.set_stopped(False)
+        self._stops = stops
+        try:
+            result = run_in_thread(work, watch, REPORT_SECONDS, stop)
+        finally:
+            self._stops = None
+            self.set_stopped(False)
         if stops:
             raise stop_for(stops[0])
-        return self._require_word(word)
+        return result
 
     def _require_word(self, word: int) -> int:
         """Return the word of a query. Raises Stopped or NoValue if it is 0."""

@@ -1,13 +1,15 @@
 """The nodes for the operators that use the host.
 
-What a module reads is constant, so it becomes data. An operator whose result or effect depends on the order of the
-search gets no operation: such a model is searched by the reference evaluator, in `ordered`.
+The files, variables and `registers` that a module reads are constant, so they become data. A random value or a write
+gets no operation, because its evaluation cannot be repeated. The reference evaluator lists the initial states of such
+a model. If the steps or the properties have one, it also searches the model, in `ordered`.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
+from functools import cached_property
 from typing import Any, NamedTuple
 
 from quorate.source import Span
@@ -30,7 +32,7 @@ from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_reachable
 from quorate.tla.resolve.model import Model
-from quorate.tla.values import Order, Value
+from quorate.tla.values import Order, Value, make_function
 
 _EXIT_TESTS = frozenset({Op.LITERAL, Op.EQUAL, Op.COMPARE, Op.IN, Op.NOT})
 """TLC exits only for its own `TRUE`, which these give, and not for one that was read from JSON."""
@@ -43,12 +45,16 @@ class EffectUse(NamedTuple):
 
 
 class EffectLowering:
-    """Lowers the operators of one model. `ordered` has those that need the reference, and `inputs` those with data."""
+    """Lowers the operators of one model.
+
+    `inputs` has those with data, `registers` those of registers, and `unrepeatable` those that need the reference.
+    """
 
     def __init__(self, model: Model, reference: Evaluator, host: Host) -> None:
         self._model, self._reference, self._host = model, reference, host
         self._constants = _ConstantsWithInputs(model.order, host)
-        self.ordered: list[EffectUse] = []
+        self.unrepeatable: dict[Node, EffectUse] = {}
+        self.registers: dict[Node, EffectUse] = {}
         self.inputs: list[EffectUse] = []
         self.exits: list[EffectUse] = []
         self.register_calls: dict[Node, RegisterCall] = {}
@@ -83,13 +89,35 @@ class EffectLowering:
                     raise Unsupported("the value of an exit must be a literal or a comparison", e.span, hint)
                 self.exits.append(use)
                 return g.node(Code.EXIT, parts[1])
-        self.ordered.append(use)
+            case Effect.GET | Effect.SET:
+                return self._lower_register_call(g, use, first, *parts)
         call = g.node(Code.TUPLE, g.literal(use.effect.value), *parts)
         node = g.node(Code.OPAQUE, g.node(Code.CASE, g.node(Code.UNDEFINED), call, g.true))
-        if use.effect in (Effect.GET, Effect.SET):
-            number, value = first if type(first) is int else None, parts[1] if use.effect is Effect.SET else None
-            self.register_calls.setdefault(node, RegisterCall(number, parts[0], value, e.span))
+        self.unrepeatable.setdefault(node, use)
         return node
+
+    def _lower_register_call(
+        self, g: Graph, use: EffectUse, constant_key: Value | None, key: Node, value: Node | None = None
+    ) -> Node:
+        if value:
+            node = g.node(Code.SET_REGISTER, key, value)
+        elif constant_key == ALL_REGISTERS_KEY:
+            node = g.node(Code.DATA, detail=Data(self._host.tlc_get(ALL_REGISTERS_KEY)))
+        else:
+            node = g.node(Code.APPLY, g.node(Code.DATA, detail=self._assumed_registers), key)
+        number = constant_key if type(constant_key) is int else None
+        self.register_calls.setdefault(node, RegisterCall(node, number, key, value, use.span))
+        self.registers.setdefault(node, use)
+        return node
+
+    @cached_property
+    def _assumed_registers(self) -> Data:
+        return Data(make_function({**self._host.registers}))
+
+    @property
+    def volatile(self) -> list[EffectUse]:
+        """The uses of registers, random values and writes."""
+        return [*self.registers.values(), *self.unrepeatable.values()]
 
     def lower_settings(self, g: Graph, record: Expr) -> Node | None:
         """Return the node for `TLCGet("config")` or a name for it, or None. Only a selection of a field may use it."""

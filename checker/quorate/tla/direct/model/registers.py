@@ -2,11 +2,14 @@
 
 TLC evaluates a formula more or less often than Quorate, and in another order. So a register that a search changes can
 be read only if it is a flag, a maximum or a minimum, and only by its own update or after the search.
+
+So the evaluator in C needs no changing registers. Each `TLCGet` has the value from before the search, and each `TLCSet`
+only records what it stores. An update that compares with that old value stores more numbers, but the same extreme.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from enum import Enum, auto
 from typing import NamedTuple
 
@@ -15,6 +18,7 @@ from quorate.tla.direct.model.graph import Code, Node, walk_nodes
 from quorate.tla.effects.operators import Effect
 from quorate.tla.errors import Unsupported, UntranslatedEffect
 from quorate.tla.resolve.expressions import Definition, Expr, Op, walk_reachable
+from quorate.tla.values import Value
 
 ALL_REGISTERS_KEY = "all"
 _HINT = "keep a flag or a maximum, as in `IF n > TLCGet(1) THEN TLCSet(1, n) ELSE TRUE`, for a `POSTCONDITION` to read"
@@ -54,15 +58,21 @@ def refuse_updates_in_several_modules(assumptions: Iterable[Definition]) -> None
 
 def _find_update(formulas: Iterable[Expr]) -> Expr | None:
     """Return a `TLCSet` that formulas can evaluate, or None."""
-    for e in walk_reachable([*formulas]):
-        if isinstance(e, Expr) and isinstance(e.data, UntranslatedEffect) and e.data.effect is Effect.SET:
-            return e
-    return None
+    return next((e for e in _expressions_in(formulas) if _is_call(e, Effect.SET)), None)
+
+
+def _expressions_in(formulas: Iterable[Expr]) -> Iterator[Expr]:
+    return (e for e in walk_reachable([*formulas]) if isinstance(e, Expr))
+
+
+def _is_call(e: Expr, effect: Effect) -> bool:
+    return isinstance(e.data, UntranslatedEffect) and e.data.effect is effect
 
 
 class RegisterCall(NamedTuple):
     """A `TLCSet` with its `value`, or a `TLCGet`. Without a `number`, it can be about any register."""
 
+    node: Node
     number: int | None
     key: Node
     value: Node | None
@@ -82,6 +92,48 @@ class _Update(NamedTuple):
     extreme: _Extreme | None = None
 
 
+class RegisterUpdates:
+    """The updates of the registers in a search."""
+
+    def __init__(self, updates: Sequence[_Update] = ()) -> None:
+        self._updates = updates
+
+    def _commutes_with_all(self, update: _Update) -> bool:
+        return all(_commute(update, other) for other in _updates_of(update.call.number, self._updates))
+
+    def refuse_reads(self, postconditions: Sequence[Expr]) -> None:
+        """Raise Unsupported if a postcondition can read a register that depends on the order of the search."""
+        for number in _numbers_read(postconditions):
+            for update in _updates_of(number, self._updates):
+                if not self._commutes_with_all(update):
+                    message = "this `TLCSet` is not supported, because its register depends on the order of the search"
+                    raise Unsupported(message, update.call.span, _HINT)
+
+    def can_be_recorded(self, formulas: Sequence[Expr], steps: Sequence[Node]) -> bool:
+        """Whether a search that only records the updates has TLC's results. The `steps` are those of the `formulas`.
+
+        TLC keeps the value of a name for a register, so a second update may compare with an outdated number.
+        """
+        if any(each.call.number is None or each.call.number < 0 for each in self._updates):
+            return False
+        extremes = [each for each in self._updates if each.extreme]
+        if not all(map(self._commutes_with_all, extremes)):
+            return False
+        in_steps = {*walk_nodes(steps)}
+        may_repeat = any(x.call.node in in_steps or len(_updates_of(x.call.number, extremes)) > 1 for x in extremes)
+        return not (may_repeat and _may_name_register(formulas))
+
+    def apply(self, before: Mapping[int, Value], stored_by: Callable[[Node], Sequence[Value]]) -> dict[int, Value]:
+        """Return the registers after a search. Those that no postcondition may read keep their values."""
+        registers = dict(before)
+        for call, _, extreme in filter(self._commutes_with_all, self._updates):
+            assert call.number is not None
+            if values := stored_by(call.node):
+                choose = max if extreme is _Extreme.MAXIMUM else min
+                registers[call.number] = choose(registers[call.number], *values) if extreme else values[0]  # type: ignore[type-var]
+        return registers
+
+
 class RegisterRules:
     """Refuses the uses of registers whose result can depend on the number or the order of evaluations."""
 
@@ -89,8 +141,8 @@ class RegisterRules:
         self._calls = calls
         self._values = values
 
-    def check(self, formulas: Sequence[Node], properties: Sequence[Node], postconditions: Sequence[Expr]) -> None:
-        """Raise Unsupported for such a use. `formulas` are all that a search evaluates, also the `properties`."""
+    def check(self, formulas: Sequence[Node], properties: Sequence[Node]) -> RegisterUpdates:
+        """Return the updates, or raise Unsupported. `formulas` are all that a search evaluates, also `properties`."""
         tests = (n for n in walk_nodes(formulas) if n.code in (Code.ENABLED, Code.BOX, Code.ANGLE))
         for n in walk_nodes([*properties, *tests, *self._values]):
             call = self._calls.get(n)
@@ -103,11 +155,7 @@ class RegisterRules:
             if _updates_of(read.number, updates):
                 message = "this `TLCGet` is not supported, because the search changes its register"
                 raise Unsupported(message, read.span, _HINT)
-        for number in _numbers_read(postconditions):
-            for update in _updates_of(number, updates):
-                if not all(_commute(update, other) for other in _updates_of(update.call.number, updates)):
-                    message = "this `TLCSet` is not supported, because its register depends on the order of the search"
-                    raise Unsupported(message, update.call.span, _HINT)
+        return RegisterUpdates(updates)
 
     def _classify(self, formulas: Sequence[Node]) -> tuple[list[_Update], list[RegisterCall]]:
         """Return the updates, and the reads other than that of a maximum or a minimum by its own update."""
@@ -183,12 +231,23 @@ def _commute(first: _Update, second: _Update) -> bool:
     return first.extreme is second.extreme and (first.extreme is not None or is_same_flag)
 
 
+def _may_name_register(formulas: Sequence[Expr]) -> bool:
+    """Whether a `TLCGet` of a register is written elsewhere than in a `TLCSet` or as an operand of a condition."""
+    expressions = [*_expressions_in(formulas)]
+    in_updates = [e for e in expressions if _is_call(e, Effect.SET)]
+    for e in in_updates:  # the list grows
+        in_updates += e.args
+    tests = (e.args[0] for e in expressions if e.op in (Op.IF, Op.IMPLIES) and e.args[0].op is Op.COMPARE)
+    unnamed = {*in_updates, *(operand for test in tests for operand in test.args)}
+    return any(_is_call(e, Effect.GET) and not isinstance(e.args[0].data, str) for e in {*expressions} - unnamed)
+
+
 def _numbers_read(formulas: Sequence[Expr]) -> Iterator[int | None]:
     """Yield the numbers of the registers that formulas can read, with None for any."""
-    for e in walk_reachable([*formulas]):
-        if isinstance(e, Expr) and isinstance(e.data, UntranslatedEffect) and e.data.effect is Effect.GET:
+    for e in _expressions_in(formulas):
+        if _is_call(e, Effect.GET):
             key = e.args[0].data if e.args[0].op is Op.LITERAL else ALL_REGISTERS_KEY
             if key == ALL_REGISTERS_KEY or type(key) is int:
                 yield key if isinstance(key, int) else None
-        elif isinstance(e, Expr) and e.op is Op.UNSUPPORTED and not isinstance(e.data, UntranslatedEffect):
+        elif e.op is Op.UNSUPPORTED and not isinstance(e.data, UntranslatedEffect):
             yield None  # such as `TLCGet` as an argument, which the reference evaluator has

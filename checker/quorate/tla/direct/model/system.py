@@ -10,18 +10,18 @@ from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.configuration import Word
 from quorate.tla.direct.model.actions import Actions
-from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
-from quorate.tla.direct.model.graph import PRIMES, Code, Node, flatten_tuples, walk_nodes
+from quorate.tla.direct.model.effects import EffectLowering, EffectUse, refuse_uses
+from quorate.tla.direct.model.graph import PRIMES, Code, Data, Node, flatten_tuples, walk_nodes
 from quorate.tla.direct.model.level_bounds import LevelBounds
 from quorate.tla.direct.model.lowering import Lowering
-from quorate.tla.direct.model.registers import RegisterRules
+from quorate.tla.direct.model.registers import RegisterRules, RegisterUpdates
 from quorate.tla.direct.model.statements import Mode
 from quorate.tla.direct.model.temporal import constant_set, stuttering_value
 from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level
 from quorate.tla.resolve.model import Model
-from quorate.tla.values import LEVEL
+from quorate.tla.values import LEVEL, State
 
 _MAX_CONSTRAINTS = 64  # as in model.h
 
@@ -83,7 +83,8 @@ class System:
     """The variables, steps, claims and constraints of a model, as nodes. Raises a Refusal.
 
     `names` are those of the `variables`, and end with `TLCGet("level")` if the module reads it. `assumed` has the
-    temporal conjuncts of the specification. Properties that are `left_out` have no claims.
+    temporal conjuncts of the specification. Properties that are `left_out` have no claims. `ordered` has
+    the calls because of which only the reference evaluator can take the steps.
     """
 
     def __init__(self, model: Model, left_out: Collection[str], effects: EffectLowering) -> None:
@@ -121,6 +122,8 @@ class System:
             if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
+        self.ordered = self._find_unrepeatable_calls()
+        self.register_updates = RegisterUpdates()
         if effects.register_calls or effects.exits:
             self._check_registers()
         self.has_level = lowering.uses_level
@@ -130,16 +133,24 @@ class System:
             raise Unsupported(message, behaviour.next.expr.span, "count the steps in a variable")
         if self.liveness_claims:
             refuse_uses(
-                [*effects.ordered, *effects.exits], "together with liveness", "leave out the property with `--without`"
+                [*effects.volatile, *effects.exits], "together with liveness", "leave out the property with `--without`"
             )
         if self.has_level:
             self.variables.append(lowering.level_variable())
 
+    def _tests_of_search(self) -> list[Node]:
+        return [*self.view, *(each.formula for each in self.claims), *(each.formula for each in self.constraints)]
+
+    def _find_unrepeatable_calls(self) -> list[EffectUse]:
+        """Return the random values and writes outside of the initial predicate."""
+        if not (calls := self.effects.unrepeatable):
+            return []
+        evaluated = {*walk_nodes([self.lowering.lower_closure(self.model.behaviour().next), *self._tests_of_search()])}
+        return [use for node, use in calls.items() if node in evaluated]
+
     def _check_registers(self) -> None:
-        model, behaviour = self.model, self.model.behaviour()
-        formulas = [*map(self.lowering.lower_closure, (*behaviour.inits, behaviour.next)), *self.view]
-        formulas += (each.formula for each in self.claims)
-        formulas += (each.formula for each in self.constraints)
+        model, config, behaviour = self.model, self.model.config, self.model.behaviour()
+        steps = [*map(self.lowering.lower_closure, (*behaviour.inits, behaviour.next))]
         names = {word.text for word in model.config.properties}
         properties = [each.formula for each in self.claims if each.origin in names]
         after = [
@@ -148,7 +159,27 @@ class System:
         for n in walk_nodes(map(self.lowering.lower_closure, behaviour.inits)):
             if n.code is Code.EXIT:
                 raise Unsupported("an exit is not supported in the initial predicate", n.span, "move it to `Next`")
-        RegisterRules(self.effects.register_calls, self.lowering.values).check(formulas, properties, after)
+        rules = RegisterRules(self.effects.register_calls, self.lowering.values)
+        self.register_updates = rules.check([*steps, *self._tests_of_search()], properties)
+        self.register_updates.refuse_reads(after)
+        words = [config.specification, config.init, config.next, config.view]
+        words += (*config.invariants, *config.constraints, *config.action_constraints)
+        written = [model.formula_named(word).expr for word in words if word and word.text not in self._left_out]
+        if not self.register_updates.can_be_recorded(written, steps):
+            self.ordered += self.effects.registers.values()
+
+    def set_initial_states(self, states: Sequence[State]) -> None:
+        """Replace the initial predicate by a list of its states."""
+        g = self.graph
+        rows = g.node(Code.DATA, detail=Data(tuple((*state.values(),) for state in states)))
+        (position,) = g.fresh_names(1, 0)
+        row = g.node(Code.APPLY, rows, position)
+        assignments = (
+            g.node(Code.ASSIGN, g.variable(name), g.node(Code.APPLY, row, g.literal(number)))
+            for number, name in enumerate(self.model.variables, 1)
+        )
+        positions = g.node(Code.RANGE, g.literal(1), g.literal(len(states)))
+        self._initial = [g.node(Code.PICK, position, positions, self.lowering.statements.sequence(assignments))]
 
     @property
     def safety_claims(self) -> list[Claim]:
@@ -164,7 +195,11 @@ class System:
         A constraint also sees successors that are known. Only a view or the level can make it exit for one of them.
         """
         of_steps = [self.actions.statement, *(each.formula for each in self.constraints if each.is_of_steps)]
-        if self.model.config.symmetry or any(n.code is Code.EXIT for n in walk_nodes(of_steps)):
+        if (
+            self.model.config.symmetry
+            or self.effects.volatile
+            or any(n.code is Code.EXIT for n in walk_nodes(of_steps))
+        ):
             return False
         if self.has_level:
             return any(n.code is Code.OPAQUE and n.parts[0] is self.variables[-1] for n in self.view)
@@ -241,8 +276,9 @@ class System:
         A copy of the system tries it first, since a refusal spoils a lowering.
         """
         trial = System(self.model, self._left_out, self.effects.fresh_copy())
-        trial._lower_named(word, Level.STATE)
-        refuse_uses(trial.effects.ordered, "in a condition", "remove it")
+        parts, effects = {*walk_nodes([trial._lower_named(word, Level.STATE)])}, trial.effects
+        uses = [use for node, use in (effects.registers | effects.unrepeatable).items() if node in parts]
+        refuse_uses(uses, "in a condition", "remove it")
         if trial.lowering.uses_level and not self.has_level:
             message = '`TLCGet("level")` is not supported here, because the model does not read it'
             raise Unsupported(message, word.span, "remove it from the condition")

@@ -20,6 +20,7 @@ from quorate.verdict import Census, PropertyResult, Status, Trace
 POSTCONDITION_KIND = "postcondition"
 _NOT_CHECKED = "not checked: it needs a search of all states"
 _AFTER_EXIT = 'not checked: TLC may stop in another state; remove `TLCSet("exit", …)` to search all states'
+_WITH_SYMMETRY = "not checked: TLC takes other steps with a `SYMMETRY`, so its registers can differ; remove it"
 _MAX_CHARACTERS = 400
 _WORK_OF_EXPLANATION = 5_000_000
 
@@ -32,9 +33,13 @@ class DeepestRun(NamedTuple):
 
 
 class Postconditions:
-    """Those of a configuration that are not `left_out`. Their `results` are open until `evaluate`. Raises a Refusal."""
+    """Those of a configuration that are not `left_out`. Their `results` are open until `evaluate`. Raises a Refusal.
 
-    def __init__(self, module: LoadedModule, host: Host, left_out: Sequence[str]) -> None:
+    The search of a model that `is_volatile` uses registers, random values or writes.
+    """
+
+    def __init__(self, module: LoadedModule, host: Host, left_out: Sequence[str], *, is_volatile: bool) -> None:
+        self._is_volatile = is_volatile
         self._model = module.model
         self._reference = module.reference
         self._host = host
@@ -64,9 +69,12 @@ class Postconditions:
         TLC then stops after the steps from one state, but this search after those from all states of its depth.
         So TLC may get less far, unless there is only one such state, or a stored state that `has_final_depth` exits.
         """
+        if self._is_volatile and self._model.config.symmetry:
+            self._leave_open(_WITH_SYMMETRY)
+            return
         is_single_run = census.states - census.frontier == census.depth and not self._model.config.symmetry
         if census.frontier and not (is_single_run or has_final_depth):
-            self.leave_open(_AFTER_EXIT)
+            self._leave_open(_AFTER_EXIT)
             return
         statistics = Function(worker=0)  # only those that are known to have TLC's value
         if not self._model.config.symmetry:  # TLC may merge other states
@@ -84,7 +92,7 @@ class Postconditions:
             ]
         self.results = results
 
-    def leave_open(self, reason: str) -> None:
+    def _leave_open(self, reason: str) -> None:
         self.results = [replace(result, message=reason) for result in self.results]
 
     def _evaluate(self, result: PropertyResult) -> PropertyResult:

@@ -75,7 +75,7 @@ def with_view(verdict: Verdict, system: System) -> Verdict:
             'as in TLC, states that differ only in `TLCGet("level")` are merged; '
             "to check them all, count the steps in a variable"
         )
-    if any(use.effect is Effect.GET for use in system.effects.ordered) and not config.view:
+    if any(use.effect is Effect.GET for use in system.effects.volatile) and not config.view:
         notes.append("as in TLC, states that differ only in registers are merged; to check them all, use a variable")
     whole = f"<<{', '.join(system.model.variables)}>>"
     view = f"VIEW {config.view.text if config.view else whole}" if config.view or notes else ""

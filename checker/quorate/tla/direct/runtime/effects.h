@@ -39,6 +39,37 @@ OPERATION(exit)
     return TRUE_VALUE;
 }
 
+/* What a `TLCSet` has stored: its first value, and the range of its numbers. As in interface.py. */
+typedef struct {
+    int64_t least, greatest;
+    Value first;
+} Stored;
+
+static Stored *stored_by_node;
+
+/* `entries` has one for each node of the loaded program, and must stay until the next program. */
+void module_record_registers(Stored *entries) { stored_by_node = entries; }
+
+static void extend_range(int64_t *end, int64_t i, bool is_upper)
+{
+    int64_t old = __atomic_load_n(end, __ATOMIC_RELAXED);
+    while (is_upper ? i > old : i < old)
+        if (__atomic_compare_exchange_n(end, &old, i, true, __ATOMIC_RELAXED, __ATOMIC_RELAXED)) return;
+}
+
+/* `TLCSet` with a key and a value. No evaluation sees its effect, so neither threads nor memos change the result; see
+ * registers.py. */
+OPERATION(set_register)
+{
+    Value v = evaluate(m, n->b);
+    Stored *stored = &stored_by_node[n->number];
+    if (!__atomic_load_n(&stored->first, __ATOMIC_RELAXED)) __atomic_store_n(&stored->first, v, __ATOMIC_RELAXED);
+    if (!is_integer(v)) return TRUE_VALUE;
+    extend_range(&stored->least, integer(m, v), false);
+    extend_range(&stored->greatest, integer(m, v), true);
+    return TRUE_VALUE;
+}
+
 /* --- JSON, as in json_values.py ----------------------------------------------------------------------------------- */
 
 typedef enum { ANY_JSON, JSON_ARRAY, JSON_OBJECT } JsonForm;

@@ -36,14 +36,14 @@ def with_tested_view(
     has_claims = verdict.error_free or any(each.status is Status.HOLDS for each in verdict.properties)
     if not (verdict.assumes_view and has_claims) or verdict.cut:
         return verdict
-    if system.effects.ordered and not (system.model.config.view or system.has_level):
+    if system.effects.volatile and not (system.model.config.view or system.has_level):
         return verdict  # only registers are hidden, and each search shares them among its runs
     depth = MAX_DEPTH if options.depth is None else options.depth
-    states = _MAX_ORDERED_STATES if system.effects.ordered else _MAX_STATES
+    states = _MAX_ORDERED_STATES if system.ordered else _MAX_STATES
     printer = on_print.set(None)
     try:
         further = search(replace(options, depth=depth, states=states, threads=1, symmetry=False, coverage=False))
-        differing = None if system.effects.ordered else _find_differing_action(system, reference, depth)
+        differing = None if system.effects.volatile else _find_differing_action(system, reference, depth)
     except (Refusal, NoValue):  # the hidden states exceed a limit of the evaluator
         return verdict
     except STOPS as stop:
@@ -59,7 +59,7 @@ def with_tested_view(
     if further.cut not in ("", "states"):
         return without_claims(replace(verdict, cut=further.cut), f"{cut_text(further.cut)} in the test of the view")
     is_whole = further.assurance is Assurance.EXHAUSTIVE or (further.assurance in COVERED and options.depth is not None)
-    if is_whole and not system.effects.ordered:
+    if is_whole and not system.effects.volatile:
         note = "the results do not assume the view: a search without it has decided them"
         return replace(verdict, assumes_view=False, notes=(*verdict.notes, note))
     if differing is not None:

@@ -51,7 +51,10 @@ def build_hunt_library(budget: Budget) -> ctypes.CDLL:
 
 
 class ModuleWalks(NoveltyWalks):
-    """Walks from the `starts`. The `goals` are the subjects from 0 on, and `deadlock` says whether that is one too."""
+    """Walks from the `starts`. The `goals` are the subjects from 0 on, and `deadlock` says whether that is one too.
+
+    `stops` has the effect of each subject. Only a hunt needs the features of states.
+    """
 
     DESCRIPTOR = "sized_walker"
 
@@ -63,15 +66,17 @@ class ModuleWalks(NoveltyWalks):
         starts: Sequence[Row],
         goals: Sequence[Goal],
         deadlock: Stop,
+        *,
+        has_features: bool = True,
     ) -> None:
         self.runtime = runtime
         self.model = runtime.c_library
         self.searches = searches
         self.starts = starts
         self._system, self._goals = system, goals
-        self._stops = {DEADLOCK: deadlock, ERROR: Stop.ALONE} | {n: each.stop for n, each in enumerate(goals)}
-        self._features = Features(starts[0][: len(system.model.variables)], system.model.order)
-        self.subjects = [*self._stops]
+        self.stops = {DEADLOCK: deadlock, ERROR: Stop.ALONE} | {n: each.stop for n, each in enumerate(goals)}
+        self._features = Features(starts[0][: len(system.model.variables)] if has_features else (), system.model.order)
+        self.subjects = [*self.stops]
         self.actions = len(system.actions.labels)
         self.roles = [*map(len, self._features.roles)]
         self.bounds = [Constraint(each.name) for each in system.constraints]
@@ -93,6 +98,10 @@ class ModuleWalks(NoveltyWalks):
         self._packed: dict[int, bytes] = {}
         self.bytes_after_load = self.runtime.bytes_used
 
+    def empty_heap(self) -> None:
+        self.runtime.reset()
+        self.load()
+
     def pack_state(self, state: Row) -> bytes:
         if id(state) not in self._packed:  # it is one of the starts
             self._packed[id(state)] = self.runtime.pack(state)
@@ -113,7 +122,7 @@ class ModuleWalks(NoveltyWalks):
         return None in results if subject == ERROR else any(results)
 
     def stop_on(self, subject: int) -> Stop:
-        return self._stops[subject]
+        return self.stops[subject]
 
     @cached_property
     def facts(self) -> ModelFacts:
@@ -168,7 +177,7 @@ class ModuleHunter(Hunter):
         if self._has_ended and not self.may_begin_round():
             raise Stopped("memory")
         if not self.pending and not self.may_begin_round():
-            self._empty_heap()
+            self.walker.empty_heap()
 
     def stop_rounds(self) -> None:
         super().stop_rounds()
@@ -178,9 +187,5 @@ class ModuleHunter(Hunter):
     def build_answer(self, end: End) -> Answer:
         self.walker.runtime.set_stopped(False)
         if self.found:
-            self._empty_heap()
+            self.walker.empty_heap()
         return super().build_answer(end)
-
-    def _empty_heap(self) -> None:
-        self.walker.runtime.reset()
-        self.walker.load()

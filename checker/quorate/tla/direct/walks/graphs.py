@@ -1,0 +1,108 @@
+"""The state graph of a module. Its states are words of the evaluator, so each value is converted only once."""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterator, Sequence
+from functools import cache
+from itertools import islice
+
+from quorate.bounds import Constraint
+from quorate.interpret.expansion import Expansion
+from quorate.search.answer import DEADLOCK, ERROR
+from quorate.search.graph import build_state_graph
+from quorate.search.progress import OnProgress, Progress
+from quorate.tla.direct.evaluator.interface import Row, Successor, Words, WordStep
+from quorate.tla.direct.model.system import ClaimLevel
+from quorate.tla.direct.search.safety import FIRST_GOAL
+from quorate.tla.direct.walks.stepping import ModuleStepper
+from quorate.tla.shown import to_shown
+from quorate.verdict import ShownValue, StateGraph, Step, Variable
+
+
+def build_module_graph(
+    stepper: ModuleStepper,
+    instance: str,
+    max_states: int,
+    max_depth: int | None,
+    progress: OnProgress,
+    *,
+    has_deadlock: bool,
+) -> StateGraph:
+    """Return the graph, as `build_state_graph` does. One thread makes all calls of C, and this one reports."""
+    words = _WordStepper(stepper, [*islice(stepper.initial_states(), max_states + 1)])
+    name, reports = stepper.system.model.modules.root.name, list[Progress]()
+
+    def build() -> StateGraph:
+        return build_state_graph(
+            words, name, instance, max_states, max_depth, reports.append, has_deadlock=has_deadlock
+        )
+
+    def report() -> None:
+        if progress is not None and reports:
+            progress(reports[-1])
+
+    return stepper.runtime.run_queries(build, report)
+
+
+class _WordStepper:
+    """The `Stepper` of a module. A finding is an index into the claims of safety."""
+
+    def __init__(self, stepper: ModuleStepper, starts: Sequence[Row]) -> None:
+        self._system, self._runtime, self._traces = stepper.system, stepper.runtime, stepper.replay.traces
+        self._starts = starts
+        claims = self._system.safety_claims
+        self.goal_names = [claim.name for claim in claims]
+        self._claims = {level: [n for n, each in enumerate(claims) if each.level is level] for level in ClaimLevel}
+        self._constraints = [*enumerate(self._system.constraints, FIRST_GOAL + len(claims))]
+        self._expanded: tuple[Words, list[WordStep]] = (), []
+        self._show_word, self._show_step = cache(self._convert_word), cache(self._convert_step)
+
+    def initial_states(self) -> Iterator[Words]:
+        return map(self._runtime.words_of, self._starts)
+
+    def successors(self, state: Words) -> Expansion:
+        steps, has_error = self._runtime.word_steps(state), self._runtime.has_failed
+        allowed, cuts = list[WordStep](), set[Constraint]()
+        for step in steps:
+            for finding, constraint in self._constraints:
+                if not (holds := self._runtime.meets_goal_in_words(finding, state + step[2])):
+                    cuts.add(Constraint(constraint.name))
+                    has_error |= holds is None
+                    break
+            else:
+                allowed.append(step)
+        self._expanded = state, allowed
+        return Expansion([(label, after) for label, _, after in allowed], frozenset(cuts), has_error)
+
+    def state_findings(self, state: Words, known: Container[int] = (), *, is_initial: bool) -> list[int]:
+        initial = self._claims[ClaimLevel.INITIALLY] if is_initial else []
+        return self._test_claims(initial + self._claims[ClaimLevel.IN_STATES], state)
+
+    def step_findings(self, before: Words, after: Words, known: Container[int] = ()) -> list[int]:
+        claims = self._claims[ClaimLevel.IN_STEPS]
+        return claims and self._test_claims(claims, before + after)
+
+    def stuck_findings(self, state: Words) -> list[int]:
+        return [DEADLOCK]
+
+    def _test_claims(self, claims: Sequence[int], words: Words) -> list[int]:
+        """Return the findings of the claims that are false or undefined in a state or a step."""
+        values = ((n, self._runtime.meets_goal_in_words(FIRST_GOAL + n, words)) for n in claims)
+        return [ERROR if holds is None else n for n, holds in values if not holds]
+
+    def show_variables(self, state: Words) -> tuple[Variable, ...]:
+        return tuple(map(Variable, self._system.model.variables))
+
+    def show_state(self, state: Words) -> tuple[ShownValue, ...]:
+        return tuple(map(self._show_word, state[: len(self._system.model.variables)]))
+
+    def show_steps(self, state: Words) -> Iterator[tuple[Step, Words]]:
+        if self._expanded[0] is not state:
+            self.successors(state)
+        return ((self._show_step(label, arguments), after) for label, arguments, after in self._expanded[1])
+
+    def _convert_word(self, word: int) -> ShownValue:
+        return to_shown(self._runtime.value_of(word), self._system.model.order)
+
+    def _convert_step(self, label: int, arguments: int) -> Step:
+        return self._traces.step(Successor(label, self._runtime.items_of(arguments), ()))
