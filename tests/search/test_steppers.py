@@ -1,15 +1,11 @@
-"""A spec and a module with the same steps have the same state graph, and the same walks in Python."""
+"""A spec and a module with the same steps have the same state graph."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
 import pytest
-import quorate
 from quorate.cli import run
-from quorate.search.interpreted.simulate import simulate
-from quorate.search.walks import Walks
-from quorate.verdict import Verdict
 
 from tests.edits import replaced
 
@@ -58,18 +54,6 @@ def test_both_languages_have_the_same_graph(depth: str, code: int, edges: int) -
     graph = draw("Climb.spec")
     assert graph.count(" -> ") == edges
     assert draw("Climb.tla") == graph
-
-
-@pytest.mark.parametrize("seed", [1, 2])
-def test_both_languages_take_the_same_walks(seed: int) -> None:
-    def findings(verdict: Verdict) -> object:
-        runs = {each.name: each.trace and each.trace.states for each in verdict.violations}
-        return runs, verdict.census.states, verdict.census.transitions, verdict.census.depth
-
-    spec = quorate.load("Climb.spec").typed
-    of_spec = simulate(spec, spec.instances[0], Walks(20, 10, seed, tests_all_steps=True))
-    assert of_spec.violations
-    assert findings(quorate.load("Climb.tla").simulate(walks=20, length=10, seed=seed)) == findings(of_spec)
 
 
 @pytest.mark.every_commit

@@ -76,7 +76,8 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("Assert(x < 5, TLCSet(1, 1))", ""),
         ("LET Both(p) == IF p THEN p ELSE FALSE IN Both(x >= 0 \\/ TLCSet(1, 7))", ""),
         ('LET Both(p) == ~~p /\\ p IN Both(x >= 0 \\/ TLCSet("exit", TRUE))', ""),
-        ("TLCSet(3, {s \\in SUBSET {1} : TLCGet(2) = 3})", ""),
+        ("TLCSet(3 + 0 * x, {s \\in SUBSET {1} : TLCGet(2) = 3})", ""),
+        ("LET old == TLCGet(1) IN (x + 2 > old => TLCSet(1, x + 2)) /\\ (x + 1 > old => TLCSet(1, x + 1))", ""),
         ("LET Test(m) == Assert(x < 5, m) IN Test(TLCSet(1, 1))", ""),
         ("DOMAIN [i \\in 1..3 |-> TLCSet(1, 1)] = 1..3", ""),
         ("LET First(a) == <<TRUE, a>>[1] IN First(TLCSet(1, 1))", ""),
@@ -196,7 +197,7 @@ def test_a_postcondition_does_not_skip_a_printed_assertion(tlc):
 )
 @pytest.mark.parametrize("section", ["INVARIANT", "POSTCONDITION"])
 def test_the_reference_alone_does_not_take_one_for_true(formula, section, tmp_path, capsys):
-    text = f"{HEAD}Next == TLCSet(1, 1) /\\ x' = x\nF == LET one == 1 IN {formula}\n-- {section} F"
+    text = f"{HEAD}Next == TLCSet(x, 1) /\\ x' = x\nF == LET one == 1 IN {formula}\n-- {section} F"
     code, output = run(["check", written(tmp_path, text)]), " ".join("".join(capsys.readouterr()).split())
     assert code == 1 or (
         code and any(reason in output for reason in ("a number and a Boolean", "Q1105", "be evaluated"))
@@ -224,7 +225,7 @@ def test_the_reference_alone_does_not_take_one_for_true(formula, section, tmp_pa
 )
 def test_the_reference_alone_warns_of_values_of_different_kinds(formula, is_flagged, tlc):
     formula = f"LET one == 1 IN {formula}"
-    in_search = tlc("TLCSet(1, 1)", more=f"I == {formula}\n-- INVARIANT I")
+    in_search = tlc("TLCSet(x, 1)", more=f"I == {formula}\n-- INVARIANT I")
     for code, output in (in_search, tlc("TRUE", formula), tlc("TRUE", more=f"ASSUME {formula}")):
         assert (code, "Q1113" in output) == (255 * is_flagged, is_flagged)
 
@@ -235,7 +236,7 @@ def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
     for seed in range(150):
         text = f"VARIABLE x\nInit == x = 1\nNext == x' = x\nI == x = 1 => {random_comparison(seed)}\n-- INVARIANT I\n"
         usual, ordered = (
-            run(["tlc", written(tmp_path, text + more)]) for more in ("", "K == TLCSet(1, x)\n-- CONSTRAINT K")
+            run(["tlc", written(tmp_path, text + more)]) for more in ("", "K == TLCSet(x, 1)\n-- CONSTRAINT K")
         )
         assert ordered in (usual, 255) or (usual, ordered) == (255, 75), seed  # 255 is perhaps an error
         passed.add(ordered == 0)
@@ -245,7 +246,7 @@ def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
 @pytest.mark.parametrize(
     "text",
     [
-        'Init == x \\in (1..70) \\cup {"a"}\nNext == TLCSet(1, 1) /\\ UNCHANGED x',
+        'Init == x \\in (1..70) \\cup {"a"}\nNext == RandomElement({TRUE}) /\\ UNCHANGED x',
         "Drawn == IF <<1, 2>> # <<TRUE, 3>> THEN RandomElement({1}) ELSE 1\nInit == x = Drawn\nNext == UNCHANGED x",
     ],
 )
@@ -286,5 +287,5 @@ def test_a_printed_field_of_the_settings_is_evaluated(tlc):
 
 
 def test_a_step_from_one_to_true_is_a_change(tmp_path):
-    text = "EXTENDS TLC\nVARIABLE x\nInit == x = 1\nNext == TLCSet(1, 1) /\\ x' = TRUE\nP == [][FALSE]_x\n-- PROPERTY P"
+    text = "EXTENDS TLC\nVARIABLE x\nInit == x = 1\nNext == RandomElement({TRUE}) /\\ x' = TRUE\nP == [][FALSE]_x\n-- PROPERTY P"
     assert run(["check", str(written(tmp_path, text))]) == 1

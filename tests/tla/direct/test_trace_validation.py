@@ -12,10 +12,12 @@ from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
+from quorate.search.engine import Unavailable
 from quorate.search.problem import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration
 from quorate.tla.direct.search import orbits
+from quorate.tla.effects.printing import on_print
 from quorate.tla.errors import Forbidden, Refusal, Undefined, Unsupported
 from quorate.tla.loading import LoadedModule
 from quorate.tla.request import Request
@@ -208,11 +210,84 @@ def test_registers_start_in_each_search_from_the_assumptions():
 
 
 @pytest.mark.every_commit
+@pytest.mark.parametrize("seed", range(8))
+def test_both_searches_of_a_random_module_leave_the_same_registers(seed, monkeypatch):
+    text = random_module(seed) + "\nASSUME TLCSet(1, -9) /\\ TLCSet(2, 9) /\\ TLCSet(3, FALSE)\n"
+    text += (
+        "High == n > TLCGet(1) => TLCSet(1, n)\nLow == TLCSet(2, IF n' - n < TLCGet(2) THEN n' - n ELSE TLCGet(2))\n"
+    )
+    text += 'Seen == n = 2 => TLCSet(3, <<"seen">>)\nPost == PrintT(TLCGet("all"))\n'
+    text += "-- CONSTRAINT High ACTION_CONSTRAINT Low INVARIANT Seen POSTCONDITION Post"
+
+    def search():
+        lines = []
+        printer = on_print.set(lambda _, line: lines.append(line) or True)
+        verdict = verdict_of(text, Options(threads=2, stop_at_first=False, ends_early=False))
+        on_print.reset(printer)
+        return verdict.engine, statuses(verdict), verdict.census.states, lines[-1]
+
+    engine, *recorded = search()
+    monkeypatch.setattr(DirectCheck, "_needs_ordered_search", lambda *_: True)
+    assert engine == "native" and search() == ("interpreter", *recorded)
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("more", "engine"),
+    [
+        ("Mark == LET old == TLCGet(1) IN x > old => TLCSet(1, x)\n--", "native"),
+        ("Mark == x > TLCGet(1) => TLCSet(1, x)\nAll == <<x>>\n-- VIEW All", "native"),
+        ("Mark == x > TLCGet(1) => TLCSet(1, x)\nPart == x + 1\n-- VIEW Part", "interpreter"),
+        ("Mark == LET k == 1 + x - x IN x > TLCGet(k) => TLCSet(k, x)\n--", "interpreter"),
+    ],
+)
+def test_a_watermark_needs_the_reference_only_if_the_order_can_matter(more, engine):
+    text = f"{COUNTER}ASSUME TLCSet(1, 0)\nNext == Step\nRight == TLCGet(1) = 3\nWrong == TLCGet(1) = 2\n"
+    verdict = verdict_of(f"{text}{more} CONSTRAINT Mark POSTCONDITION Right Wrong")
+    assert (verdict.engine, statuses(verdict)) == (engine, {"Right": Status.HOLDS, "Wrong": Status.VIOLATED})
+
+
+def test_a_watermark_needs_no_compiler(monkeypatch):
+    def refuse(*_):
+        raise Unavailable("no compiler")
+
+    monkeypatch.setattr("quorate.tla.direct.check.open_runtime", refuse)
+    text = f"{COUNTER}ASSUME TLCSet(1, 0)\nNext == Step /\\ (x > TLCGet(1) => TLCSet(1, x))\nPost == TLCGet(1) = 2\n"
+    verdict = verdict_of(text + "-- POSTCONDITION Post")
+    assert (verdict.engine, statuses(verdict)) == ("interpreter", {"Post": Status.HOLDS})
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("limit", [999, 2000])
+def test_both_searches_begin_in_the_same_random_states(limit, monkeypatch):
+    text = (
+        f"{HEAD}CONSTANT m\nVARIABLES x, y\nInit == x \\in RandomSubset(5, 1..999) /\\ y = <<m, RandomElement(1..9)>>\n"
+    )
+    text += f"Next == x < 1000 /\\ x' = x + 1 /\\ y' = y\nLow == x < {limit}\n-- CONSTANT m = m INVARIANT Low"
+
+    def search():
+        verdict = verdict_of(text, Options(stop_at_first=False, ends_early=False), seed=3)
+        return verdict.engine, verdict.assurance, verdict.census.states, [x.trace.states for x in verdict.failures]
+
+    engine, assurance, *found = search()
+    assert (engine, assurance) == ("native", Assurance.SAMPLED if limit > 1000 else Assurance.VIOLATED)
+    monkeypatch.setattr(DirectCheck, "_needs_ordered_search", lambda *_: True)
+    assert search() == ("interpreter", assurance, *found)
+
+
+@pytest.mark.parametrize(("limit", "code"), [(3, 12), (9, 0)])
+def test_a_simulation_allows_registers_and_a_random_start(limit, code, quorate):
+    text = f"{HEAD}VARIABLE x\nASSUME TLCSet(1, 0)\nInit == x = RandomElement(0..2)\nNext == x' = (x + 1) % 5\n"
+    text += f"Low == x < {limit} /\\ (x > TLCGet(1) => TLCSet(1, x))\n-- INVARIANT Low"
+    assert quorate("tlc -simulate num=2 Main", text)[0] == code
+
+
+@pytest.mark.every_commit
 def test_the_ordered_search_of_random_modules_agrees_with_the_usual_one():
     found = set()
     for seed in range(12):
         options, text = Options(threads=1, stop_at_first=False, ends_early=False), random_module(seed)
-        usual, ordered = (verdict_of(text + more, options) for more in ("", "\nK == TLCSet(1, n)\n-- CONSTRAINT K"))
+        usual, ordered = (verdict_of(text + more, options) for more in ("", "\nK == TLCSet(n - n, n)\n-- CONSTRAINT K"))
         lengths = [[x.trace and len(x.trace.steps) for x in verdict.properties] for verdict in (usual, ordered)]
         assert ordered.engine == "interpreter" and statuses(usual) == statuses(ordered), seed
         assert (usual.census.states, lengths[0]) == (ordered.census.states, lengths[1]), seed
@@ -262,7 +337,7 @@ def test_the_seed_decides_the_counterexample(start):
 @pytest.mark.parametrize(
     ("steps", "words"),
     [
-        ("Step /\\ TLCSet(1, x)", "hunt"),
+        ("Step /\\ TLCSet(x, 1)", "hunt"),
         ("x' = RandomElement({1})", "simulate"),
         ("x' = RandomElement({1})", "check --coverage"),
         ('Step /\\ TLCSet("exit", x = 1)', "simulate"),

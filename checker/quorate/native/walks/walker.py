@@ -148,9 +148,12 @@ class Walks(ABC):
         """Walks without memory. The limit on steps is that of each walk."""
         return WalkSearch(self, task, self.searches.sample, c_uint64(min(walks, _UNLIMITED)))
 
-    def prepare_simulation(self, task: WalkTask, numbers: range, max_states: int) -> WalkSearch:
-        """The walks with these numbers, which test all steps of a random action. It counts at most `max_states`."""
-        arguments = numbers.start, min(numbers.stop - numbers.start, _UNLIMITED), max_states
+    def prepare_simulation(self, task: WalkTask, numbers: range, max_states: int, words: int) -> WalkSearch:
+        """The walks with these numbers, which test all steps of a random action.
+
+        They count at most `max_states`, which differ in their first `words`.
+        """
+        arguments = numbers.start, min(numbers.stop - numbers.start, _UNLIMITED), max_states, words
         return WalkSearch(self, task, self.searches.simulate, *map(c_uint64, arguments))
 
     def prepare_shrink(

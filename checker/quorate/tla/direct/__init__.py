@@ -9,7 +9,7 @@ The entry point is `check`, which starts the `searches`. The packages are in the
 5. `results/` makes the verdict.
 
 The C code is not trusted. The reference evaluator repeats each counterexample, and tests each "holds" on a sample.
-It also searches an `ordered` model, whose steps have effects.
+It also searches an `ordered` model, whose steps draw random values or write files.
 
 Types and ranges would have to be guessed, so the evaluator has neither. It is compiled once for all modules.
 

@@ -95,8 +95,8 @@ class DirectCheck:
         )
 
     def needs_compiler(self) -> bool:
-        """Return whether a check runs C code, and not only the reference evaluator."""
-        return bool(self.module.unchecked) or (self._system is not None and not self._ordered)
+        """Return whether a check needs C code, because the reference evaluator cannot take its place."""
+        return bool(self.module.unchecked) or (self._system is not None and not self._effects.volatile)
 
     def find_obstacle_to_disk(self) -> str:
         """Return the part of the module that a stored search cannot repeat, or an empty text."""
@@ -144,8 +144,9 @@ class DirectCheck:
         post = copy(self._postconditions)
         if storage and (obstacle := self.find_obstacle_to_disk()):
             raise Unsupported(f"{obstacle} is not supported with `--disk`", None, "remove `--disk`")
+        ordered = self._effects.volatile if self._needs_ordered_search(options) else []
         if keep or options.coverage:
-            refuse_uses(self._ordered, "with a dump or with coverage", "remove that option")
+            refuse_uses(ordered, "with a dump or with coverage", "remove that option")
         if self._effects.volatile:
             options = replace(options, symmetry=False)
 
@@ -155,22 +156,37 @@ class DirectCheck:
 
             def search_without_view(limits: Options) -> Verdict:
                 stage = stage_progress(progress, "without the view")
-                if self._ordered:
+                if ordered:
                     return OrderedSearch(system, reference, host, limits, uses_view=False).decide(undecided, stage)
                 return searches.search_without_view(undecided, limits, stage)
 
             with host.restoring_registers():
-                if self._ordered:
+                if ordered:
                     verdict = OrderedSearch(system, reference, host, options).decide(undecided, progress, post)
                 else:
                     verdict = searches.decide(undecided, options, progress, post)
-            if self._effects.volatile and self._model.config.symmetry:
+            if self._effects.volatile and not ordered and self._model.config.symmetry:
                 verdict = replace(verdict, notes=(*verdict.notes, _WITHOUT_SYMMETRY))
             if self._request.replaces_tlc:
                 return verdict
             return with_tested_view(verdict, system, reference, options, search_without_view)
 
         return self._run_search(options, liveness, search, storage, keep, post)
+
+    def _needs_ordered_search(self, options: Options) -> bool:
+        """Whether a model with registers, random values or writes must be searched by the reference evaluator.
+
+        If a view hides a variable, the order of the search decides which states are kept.
+        """
+        if (system := self._system) is None or not self._effects.volatile:
+            return False
+        if system.ordered or not {*map(system.graph.variable, self._model.variables)} <= {*system.view}:
+            return True
+        try:
+            with open_runtime(Kernel.PLAIN, system.lowering, self._model.order, options.budget, self._flagged):
+                return False
+        except Unavailable:
+            return True
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for a violation of safety, and leave liveness undecided. Raises as `check`."""

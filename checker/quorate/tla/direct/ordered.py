@@ -37,7 +37,7 @@ from quorate.tla.shown import to_shown
 from quorate.verdict import ActionCount, Census, PropertyResult, Status, Step, Trace, Verdict
 
 ENGINE = "interpreter"
-_NOTE = "the steps use registers, random values or files, so the search is slow: it has one thread and no symmetry"
+_NOTE = "the module uses registers, random values or files, so the search is slow: it has one thread and no symmetry"
 
 
 class _Visit(NamedTuple):

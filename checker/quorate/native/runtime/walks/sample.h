@@ -14,6 +14,7 @@ struct Sample {
     bool (*take_step)(Sample *); /* from the current state, if the walk goes on */
     uint64_t first, walks;       /* the number of the first walk, which decides its seed, and how many follow */
     uint64_t most_states;        /* that are counted */
+    uint32_t hashed_words;       /* the first ones of a state, which decide the others */
     HashTable seen;
     uint32_t *actions; /* in the order in which they were last tried */
 
@@ -109,7 +110,7 @@ static bool step_by_any_action(Sample *sample)
         sample->actions[left] = action;
         walk->model->act(w, action);
     }
-    sample->hash = hash_state(walk, sample->chosen);
+    sample->hash = hash_words(sample->chosen, sample->hashed_words);
     if (!conclude_state(sample, here, !w->alive)) return false;
     PUSH(walk, walk->recent, w->label);
     advance(walk);
@@ -129,7 +130,7 @@ static int sample_walks(Walk *walk)
             for (uint32_t action = 0; action < walk->model->actions; action++) sample->actions[action] = action;
         }
         uint32_t start = below(walk, task->start_count);
-        sample->hash = hash_state(walk, start_state(walk, start));
+        sample->hash = hash_words(start_state(walk, start), sample->hashed_words);
         count_state(sample);
         begin_at(walk, start);
         do

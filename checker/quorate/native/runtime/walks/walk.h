@@ -159,12 +159,14 @@ static __attribute__((noinline)) int perform(Walk *walk, const Task *task, Count
 HOT uint32_t below(Walk *walk, uint64_t count) { return (uint32_t)((draw(&walk->worker) >> 32) * count >> 32); }
 HOT bool chance(Walk *walk, uint32_t percent) { return below(walk, 100) < percent; }
 
-static uint64_t hash_state(const Walk *walk, const uint64_t *state)
+HOT uint64_t hash_words(const uint64_t *words, uint32_t count)
 {
     uint64_t hash = 0;
-    for (uint32_t i = 0; i < walk->words; i++) hash = scrambled(hash + i + scrambled(state[i]));
+    for (uint32_t i = 0; i < count; i++) hash = scrambled(hash + i + scrambled(words[i]));
     return hash;
 }
+
+static uint64_t hash_state(const Walk *walk, const uint64_t *state) { return hash_words(state, walk->words); }
 
 /* --- permutations: for each node, the node that plays its part ---------------------------------------------------- */
 

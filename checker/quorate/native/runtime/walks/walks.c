@@ -11,13 +11,20 @@ int sweep(const Task *task, Counts *counts)
 
 int sample(const Task *task, Counts *counts, uint64_t walks)
 {
-    Sample search = {.take_step = step_to_any_successor, .walks = walks, .most_states = UINT64_MAX};
+    Sample search = {.take_step = step_to_any_successor,
+                     .walks = walks,
+                     .most_states = UINT64_MAX,
+                     .hashed_words = task->model->words};
     return perform(&search.walk, task, counts, sample_walks);
 }
 
-int simulate(const Task *task, Counts *counts, uint64_t first, uint64_t walks, uint64_t most_states)
+int simulate(const Task *task, Counts *counts, uint64_t first, uint64_t walks, uint64_t most_states, uint64_t words)
 {
-    Sample search = {.take_step = step_by_any_action, .first = first, .walks = walks, .most_states = most_states};
+    Sample search = {.take_step = step_by_any_action,
+                     .first = first,
+                     .walks = walks,
+                     .most_states = most_states,
+                     .hashed_words = (uint32_t)words};
     return perform(&search.walk, task, counts, sample_walks);
 }
 

@@ -7,6 +7,7 @@ import struct
 from array import array
 from collections.abc import Callable, Iterable, Sequence
 from enum import IntEnum
+from itertools import repeat
 
 from quorate.tla.direct.encoding.image import FALSE, FIRST_ATOM, FIRST_NUMBER, FIRST_STORED, ZERO
 from quorate.tla.errors import TooLarge
@@ -22,6 +23,10 @@ class _Form(IntEnum):
     FUNCTION = 3
     TEXT = 4
     LARGE_NUMBER = 5
+
+
+_FORMS = {form.value: form for form in _Form}  # a call or an attribute of an `Enum` is slow
+_FUNCTION = _Form.FUNCTION.value
 
 
 class Codec:
@@ -73,7 +78,8 @@ class Codec:
     def items(self, word: int) -> list[int]:
         """Return the words after the header of a stored value. A function has one more than its length."""
         header = self._c.module_header(word)
-        items: list[int] = header[1 : 1 + (header[0] >> 3) + (header[0] & 7 == _Form.FUNCTION)]
+        first = header[0]
+        items: list[int] = header[1 : 1 + (first >> 3) + (first & 7 == _FUNCTION)]
         return items
 
     def value_of(self, word: int) -> Value:
@@ -83,11 +89,12 @@ class Codec:
         if word < FIRST_STORED:
             return word - ZERO if word >= FIRST_NUMBER else word > FALSE
         if word not in self._values:
-            form = _Form(self._c.module_header(word)[0] & 7)
+            form = _FORMS[self._c.module_header(word)[0] & 7]
             items = self.items(word)
             self._values[word] = self._decode_stored(form, items)
-            self._sizes[word] = 1 + sum(self._sizes.get(each, 1) for each in items) if form < _Form.TEXT else 1
-            self._depths[word] = 1 + max((self._depths.get(each, 0) for each in items if form < _Form.TEXT), default=0)
+            parts = items if form <= _FUNCTION else ()
+            self._sizes[word] = 1 + sum(map(self._sizes.get, parts, repeat(1)))
+            self._depths[word] = 1 + max(map(self._depths.get, parts, repeat(0)), default=0)
             if self._depths[word] > _MAX_NESTING:
                 message = f"a value is nested more than {_MAX_NESTING:,} levels deep"
                 raise TooLarge(message, None, "keep a chain in a sequence, or limit it with a `CONSTRAINT`")

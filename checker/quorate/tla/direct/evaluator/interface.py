@@ -470,13 +470,12 @@ class Runtime:
 
         self._stops = stops
         try:
-            result = run_in_thread(work, watch, REPORT_SECONDS, stop)
+            return run_in_thread(work, watch, REPORT_SECONDS, stop)
         finally:
             self._stops = None
             self.set_stopped(False)
-        if stops:
-            raise stop_for(stops[0])
-        return result
+            if stops:  # in place of the result, or of the failure that the stop has caused
+                raise stop_for(stops[0]) from None
 
     def _require_word(self, word: int) -> int:
         """Return the word of a query. Raises Stopped or NoValue if it is 0."""

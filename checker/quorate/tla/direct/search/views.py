@@ -39,7 +39,7 @@ def with_tested_view(
     if system.effects.volatile and not (system.model.config.view or system.has_level):
         return verdict  # only registers are hidden, and each search shares them among its runs
     depth = MAX_DEPTH if options.depth is None else options.depth
-    states = _MAX_ORDERED_STATES if system.ordered else _MAX_STATES
+    states = _MAX_ORDERED_STATES if system.effects.volatile else _MAX_STATES
     printer = on_print.set(None)
     try:
         further = search(replace(options, depth=depth, states=states, threads=1, symmetry=False, coverage=False))

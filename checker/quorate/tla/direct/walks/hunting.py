@@ -1,4 +1,4 @@
-"""The evaluator as a model for the rounds of `hunt`.
+"""The evaluator as a model for the rounds of `hunt`, and for a `simulation`.
 
 The heap keeps each value that a walk has passed. So it is emptied between rounds when it has grown. The labels of a run
 do not depend on the heap, and stay valid.
@@ -96,7 +96,11 @@ class ModuleWalks(NoveltyWalks):
         )
         self.runtime.set_feature_parts(features.nodes, parts)
         self._packed: dict[int, bytes] = {}
-        self.bytes_after_load = self.runtime.bytes_used
+        self._bytes_after_load = self.runtime.bytes_used
+
+    def is_heap_full(self, free_bytes: int) -> bool:
+        """Whether it is time to empty the heap, if so many bytes were free at the start."""
+        return self.runtime.bytes_used > self._bytes_after_load + min(HEAP_BYTES, free_bytes // 8)
 
     def empty_heap(self) -> None:
         self.runtime.reset()
@@ -151,9 +155,8 @@ class ModuleHunter(Hunter):
             return super().run()
 
     def prepare(self) -> None:
-        free = self.options.budget.memory_left
-        self.share_memory(free // 2)
-        self._max_heap_growth = min(HEAP_BYTES, free // 8)
+        self._free_bytes = self.options.budget.memory_left
+        self.share_memory(self._free_bytes // 2)
 
     def sample_starts(self, chance: Random) -> Sequence[Row]:
         return chance.sample(self.walker.starts, SAMPLED_STARTS)
@@ -167,7 +170,7 @@ class ModuleHunter(Hunter):
         return End.MEMORY if result.dropped else None
 
     def may_begin_round(self) -> bool:
-        return self.walker.runtime.bytes_used <= self.walker.bytes_after_load + self._max_heap_growth
+        return not self.walker.is_heap_full(self._free_bytes)
 
     def maintain_walker(self) -> None:
         """Empty the heap between rounds if it has grown.

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 from dataclasses import replace
+from functools import partial
 from operator import add
 
 from quorate.bounds import Bound
@@ -19,11 +20,13 @@ from quorate.search.answer import End
 from quorate.search.progress import OnProgress
 from quorate.search.walks import WalkProgress, Walks, WalkSample
 from quorate.support.budget import Budget, Cause, Stopwatch
-from quorate.tla.direct.walks.hunting import HEAP_BYTES, ModuleWalks
+from quorate.tla.direct.walks.hunting import ModuleWalks
 
-MAX_COUNTED_STATES = 1 << 22
+MAX_COUNTED_STATES = 1 << 20
 """The distinct states that are counted. Without a limit, an endless simulation would fill the memory."""
 
+_BYTES_PER_STATE = 512  # of the free memory, so that their table leaves most of it
+_WORDS_OF_VARIABLES = 4  # before the features, as in sizes.h
 _UNCOUNTED = "the walks may have passed more distinct states than were counted"
 
 
@@ -35,6 +38,8 @@ class Simulation:
         self._clock = Stopwatch()
         self._total = WalkResult(SearchEnd.STEPS, 0, 0, 0, 0, 0, (0,) * walker.actions, (0,) * walker.actions, {}, {})
         self._rounds = 0
+        self._free_bytes = budget.memory_left
+        self._max_states = min(MAX_COUNTED_STATES, self._free_bytes // _BYTES_PER_STATE)
 
     def take_walks(self) -> WalkSample:
         """Return the results of all walks, or of those before a limit. Raises Stopped while a run is repeated."""
@@ -45,17 +50,17 @@ class Simulation:
         total = self._total
         if total.found and self._rounds > 1:
             walker.empty_heap()
-        answer = walker.runtime.run_queries(lambda: build_answer(walker, total, end))
-        notes = (_UNCOUNTED,) * (self._rounds > 1 or total.states >= MAX_COUNTED_STATES)
+        build = partial(build_answer, walker, total, end)
+        answer = walker.runtime.run_queries(build) if total.found else build()
+        notes = (_UNCOUNTED,) * (self._rounds > 1 or total.states >= self._max_states)
         return WalkSample(replace(answer, seconds=self._clock.seconds, notes=notes), total.walks + (end is End.FOUND))
 
     def _run_round(self) -> End | None:
         """Take walks until the heap has grown. Return why the simulation ends, or None."""
         walker, runtime, before = self._walker, self._walker.runtime, self._total
-        free = self._budget.memory_left
-        task = WalkTask(walker.starts, self._walks.seed, self._walks.length, free // 2)
-        counted = 0 if self._rounds else MAX_COUNTED_STATES  # another heap has other words for the same states
-        walking = walker.prepare_simulation(task, range(before.walks, self._walks.number), counted)
+        task = WalkTask(walker.starts, self._walks.seed, self._walks.length, self._free_bytes // 2)
+        counted = 0 if self._rounds else self._max_states  # another heap has other words for the same states
+        walking = walker.prepare_simulation(task, range(before.walks, self._walks.number), counted, _WORDS_OF_VARIABLES)
 
         def stop(why: Cause) -> None:
             walking.stop(why)
@@ -64,7 +69,7 @@ class Simulation:
         def poll() -> None:
             self._report_progress(walking)
             self._budget.check_time()
-            if runtime.bytes_used > walker.bytes_after_load + min(HEAP_BYTES, free // 8):
+            if walker.is_heap_full(self._free_bytes):
                 walking.pause()
 
         result = run_in_thread(walking.run, poll, POLL_SECONDS, stop)
