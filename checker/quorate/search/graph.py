@@ -11,7 +11,7 @@ from quorate.search.answer import DEADLOCK, ERROR, TooManyStates
 from quorate.search.progress import OnProgress, Progress
 from quorate.search.stepper import State, Stepper
 from quorate.support.breadth_first import BreadthFirst
-from quorate.verdict import Edge, StateGraph, Step
+from quorate.verdict import Edge, StateGraph
 
 _STATES_PER_REPORT = 64
 
@@ -33,12 +33,10 @@ def build_state_graph(
     edges: list[Edge] = []
 
     def sorted_names(subjects: Iterable[int]) -> tuple[str, ...]:
-        return tuple(sorted({names[subject] for subject in subjects})) if subjects else ()
+        return tuple(sorted({names[subject] for subject in subjects}))
 
     def add_state(state: State, parent: State | None) -> int:
-        """Return the number of a state, which is added if it is new."""
-        if (number := states.numbers.get(state)) is not None:
-            return number
+        """Add a new state, and return its number."""
         states.add(state, parent)
         if len(states) > max_states:
             raise TooManyStates(max_states)
@@ -48,7 +46,8 @@ def build_state_graph(
         return len(findings) - 1
 
     for state in stepper.initial_states():
-        add_state(state, None)
+        if state not in states:
+            add_state(state, None)
     for source, (state, depth) in enumerate(states):
         if depth == max_depth:
             break
@@ -57,12 +56,10 @@ def build_state_graph(
             findings[source].add(ERROR)
         if has_deadlock and expansion.stuck:
             findings[source].update(stepper.stuck_findings(state))
-        steps_to: dict[int, list[Step]] = {}
-        for step, after in stepper.show_steps(state):
-            target = add_state(after, state)
-            if step not in (earlier := steps_to.setdefault(target, [])):
-                earlier.append(step)
-                edges.append(Edge(source, target, step, sorted_names(stepper.step_findings(state, after))))
+        for step, after, violated in stepper.show_steps(state):
+            if (target := states.numbers.get(after)) is None:
+                target = add_state(after, state)
+            edges.append(Edge(source, target, step, sorted_names(violated) if violated else ()))
     return StateGraph(
         spec=spec,
         instance=instance,

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Collection, Container, Hashable, Iterable, Iterator, Sequence
 from typing import Protocol, TypeVar
 
 from quorate.interpret.expansion import Expansion
@@ -33,9 +33,6 @@ class Stepper(Protocol[State]):
 
     def state_findings(self, state: State, known: Container[int] = (), *, is_initial: bool) -> Iterable[int]: ...
 
-    def step_findings(self, before: State, after: State, known: Container[int] = ()) -> Iterable[int]:
-        """Return the findings of the properties of steps."""
-
     def stuck_findings(self, state: State) -> Iterable[int]:
         """Return the findings of a state without steps: `DEADLOCK`, unless a run may end there."""
 
@@ -45,5 +42,5 @@ class Stepper(Protocol[State]):
 
     def show_state(self, state: State) -> tuple[ShownValue, ...]: ...
 
-    def show_steps(self, state: State) -> Iterator[tuple[Step, State]]:
-        """Yield each step within the constraints, with the state after it."""
+    def show_steps(self, state: State) -> Iterable[tuple[Step, State, Collection[int]]]:
+        """Return the different steps within the constraints, each with the state after it and with its findings."""

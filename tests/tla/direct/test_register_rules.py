@@ -287,5 +287,5 @@ def test_a_printed_field_of_the_settings_is_evaluated(tlc):
 
 
 def test_a_step_from_one_to_true_is_a_change(tmp_path):
-    text = "EXTENDS TLC\nVARIABLE x\nInit == x = 1\nNext == RandomElement({TRUE}) /\\ x' = TRUE\nP == [][FALSE]_x\n-- PROPERTY P"
+    text = "VARIABLE x\nInit == x = 1\nNext == RandomElement({TRUE}) /\\ x' = TRUE\nP == [][FALSE]_x\n-- PROPERTY P"
     assert run(["check", str(written(tmp_path, text))]) == 1

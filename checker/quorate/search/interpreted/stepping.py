@@ -70,9 +70,10 @@ class SpecStepper:
     def show_state(self, state: State) -> tuple[ShownValue, ...]:
         return self._writer(state).show_state(state)
 
-    def show_steps(self, state: State) -> Iterator[tuple[Step, State]]:
+    def show_steps(self, state: State) -> Iterator[tuple[Step, State, list[int]]]:
         writer = self._writer(state)
-        return ((writer.show_step(state, taken), taken.state) for taken in self._interpreter.enabled_steps(state))
+        steps = ((writer.show_step(state, taken), taken.state) for taken in self._interpreter.enabled_steps(state))
+        return ((step, after, [*self.step_findings(state, after)]) for step, after in dict.fromkeys(steps))
 
     def _writer(self, state: State) -> TraceWriter:
         valuation = self._interpreter.valuation_index(state)

@@ -8,11 +8,13 @@ from array import array
 from collections.abc import Callable, Iterable, Sequence
 from enum import IntEnum
 from itertools import repeat
+from typing import Any
 
 from quorate.tla.direct.encoding.image import FALSE, FIRST_ATOM, FIRST_NUMBER, FIRST_STORED, ZERO
 from quorate.tla.errors import TooLarge
 from quorate.tla.values import Atom, Function, InexactNumber, ModelValue, Order, Value, entries
 
+_UNIT = 2  # as in types.h
 _MAX_NESTING = 1000  # reports need several calls of Python for each level
 _MAX_PARTS = 20_000_000  # the heap shares equal parts of a value, but Python visits each of them
 
@@ -44,7 +46,8 @@ class Codec:
         self.clear_cache()
 
     def clear_cache(self) -> None:
-        """Drop the cached values. Call this once words may have been freed."""
+        """Drop the cached values. Call this once words may have been freed, or the heap is replaced."""
+        self._heap: Any = None  # a pointer to its words
         self._values: dict[int, Value] = {}
         self._sizes: dict[int, int] = {}
         self._depths: dict[int, int] = {}
@@ -77,10 +80,14 @@ class Codec:
 
     def items(self, word: int) -> list[int]:
         """Return the words after the header of a stored value. A function has one more than its length."""
-        header = self._c.module_header(word)
-        first = header[0]
-        items: list[int] = header[1 : 1 + (first >> 3) + (first & 7 == _FUNCTION)]
+        heap, start = self._heap or self._locate_heap(), word * _UNIT + 1
+        header = heap[start - 1]
+        items: list[int] = heap[start : start + (header >> 3) + (header & 7 == _FUNCTION)]
         return items
+
+    def _locate_heap(self) -> Any:
+        self._heap = self._c.module_header(0)
+        return self._heap
 
     def value_of(self, word: int) -> Value:
         """Return the value of a word. Raises TooLarge if it is too deep or has too many parts."""
@@ -89,8 +96,8 @@ class Codec:
         if word < FIRST_STORED:
             return word - ZERO if word >= FIRST_NUMBER else word > FALSE
         if word not in self._values:
-            form = _FORMS[self._c.module_header(word)[0] & 7]
             items = self.items(word)
+            form = _FORMS[self._heap[word * _UNIT] & 7]
             self._values[word] = self._decode_stored(form, items)
             parts = items if form <= _FUNCTION else ()
             self._sizes[word] = 1 + sum(map(self._sizes.get, parts, repeat(1)))

@@ -52,7 +52,10 @@ class _WordStepper:
         self._starts = starts
         claims = self._system.safety_claims
         self.goal_names = [claim.name for claim in claims]
-        self._claims = {level: [n for n, each in enumerate(claims) if each.level is level] for level in ClaimLevel}
+        self._initial, self._of_states, self._of_steps = (
+            [number for number, claim in enumerate(claims) if claim.level is level]
+            for level in (ClaimLevel.INITIALLY, ClaimLevel.IN_STATES, ClaimLevel.IN_STEPS)
+        )
         self._constraints = [*enumerate(self._system.constraints, FIRST_GOAL + len(claims))]
         self._expanded: tuple[Words, list[WordStep]] = (), []
         self._show_word, self._show_step = cache(self._convert_word), cache(self._convert_step)
@@ -61,7 +64,7 @@ class _WordStepper:
         return map(self._runtime.words_of, self._starts)
 
     def successors(self, state: Words) -> Expansion:
-        steps, has_error = self._runtime.word_steps(state), self._runtime.has_failed
+        steps, has_error = dict.fromkeys(self._runtime.word_steps(state)), self._runtime.has_failed
         allowed, cuts = list[WordStep](), set[Constraint]()
         for step in steps:
             for finding, constraint in self._constraints:
@@ -75,12 +78,7 @@ class _WordStepper:
         return Expansion([(label, after) for label, _, after in allowed], frozenset(cuts), has_error)
 
     def state_findings(self, state: Words, known: Container[int] = (), *, is_initial: bool) -> list[int]:
-        initial = self._claims[ClaimLevel.INITIALLY] if is_initial else []
-        return self._test_claims(initial + self._claims[ClaimLevel.IN_STATES], state)
-
-    def step_findings(self, before: Words, after: Words, known: Container[int] = ()) -> list[int]:
-        claims = self._claims[ClaimLevel.IN_STEPS]
-        return claims and self._test_claims(claims, before + after)
+        return self._test_claims(self._initial * is_initial + self._of_states, state)
 
     def stuck_findings(self, state: Words) -> list[int]:
         return [DEADLOCK]
@@ -96,10 +94,14 @@ class _WordStepper:
     def show_state(self, state: Words) -> tuple[ShownValue, ...]:
         return tuple(map(self._show_word, state[: len(self._system.model.variables)]))
 
-    def show_steps(self, state: Words) -> Iterator[tuple[Step, Words]]:
+    def show_steps(self, state: Words) -> list[tuple[Step, Words, Sequence[int]]]:
         if self._expanded[0] is not state:
             self.successors(state)
-        return ((self._show_step(label, arguments), after) for label, arguments, after in self._expanded[1])
+        claims = self._of_steps
+        return [
+            (self._show_step(label, arguments), after, claims and self._test_claims(claims, state + after))
+            for label, arguments, after in self._expanded[1]
+        ]
 
     def _convert_word(self, word: int) -> ShownValue:
         return to_shown(self._runtime.value_of(word), self._system.model.order)
