@@ -76,7 +76,7 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
         ("Assert(x < 5, TLCSet(1, 1))", ""),
         ("LET Both(p) == IF p THEN p ELSE FALSE IN Both(x >= 0 \\/ TLCSet(1, 7))", ""),
         ('LET Both(p) == ~~p /\\ p IN Both(x >= 0 \\/ TLCSet("exit", TRUE))', ""),
-        ("TLCSet(3 + 0 * x, {s \\in SUBSET {1} : TLCGet(2) = 3})", ""),
+        ("TLCSet(3, {s \\in SUBSET {1} : TLCGet(2) = 3})", ""),
         ("LET old == TLCGet(1) IN (x + 2 > old => TLCSet(1, x + 2)) /\\ (x + 1 > old => TLCSet(1, x + 1))", ""),
         ("LET Test(m) == Assert(x < 5, m) IN Test(TLCSet(1, 1))", ""),
         ("DOMAIN [i \\in 1..3 |-> TLCSet(1, 1)] = 1..3", ""),
@@ -252,6 +252,14 @@ def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
 )
 def test_a_listed_union_and_a_drawn_constant_get_the_warning(text, tmp_path, capsys):
     assert run(["tlc", written(tmp_path, f"VARIABLE x\n{text}")]) == 255 and "Q1113" in capsys.readouterr().err
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(("value", "code"), [(7, 0), (3, 12)])
+def test_a_search_reads_the_register_that_a_long_assumption_sets(value, code, tlc, monkeypatch):
+    monkeypatch.setattr("quorate.tla.direct.check.BRIEF_WORK", 50)
+    more = f"ASSUME (\\A i \\in 1..99 : i > 0) /\\ TLCSet(2, 7)\nI == TLCGet(2) = {value}\n-- INVARIANT I"
+    assert tlc("TRUE", more=more)[0] == code
 
 
 def test_an_assumption_can_set_registers_in_a_loop(tlc):

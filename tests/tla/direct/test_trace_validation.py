@@ -226,6 +226,8 @@ def test_both_searches_of_a_random_module_leave_the_same_registers(seed, monkeyp
         on_print.reset(printer)
         return verdict.engine, statuses(verdict), verdict.census.states, lines[-1]
 
+    if seed < 2:
+        monkeypatch.setattr(acceleration, "COMPILE_MODE", acceleration.CompileMode.AT_ONCE)
     engine, *recorded = search()
     monkeypatch.setattr(DirectCheck, "_needs_ordered_search", lambda *_: True)
     assert engine == "native" and search() == ("interpreter", *recorded)

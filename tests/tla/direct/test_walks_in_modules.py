@@ -12,6 +12,7 @@ from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration
 from quorate.tla.direct.walks import simulation
+from quorate.tla.effects.printing import on_print
 from quorate.tla.request import Request
 from quorate.verdict import Assurance
 
@@ -81,6 +82,33 @@ def test_a_seed_repeats_the_walks_with_generated_code_and_with_emptied_heaps(tmp
         CompiledWalks, "prepare_simulation", lambda self, task, numbers, *rest: prepare(self, task, numbers[:3], *rest)
     )
     assert walk(1) == first != walk(2)
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("mode", [acceleration.CompileMode.NEVER, acceleration.CompileMode.AT_ONCE])
+def test_a_walk_finds_the_only_arguments_that_have_a_step(mode, tmp_path, monkeypatch):
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", mode)
+    text = "VARIABLE x\nInit == x = 0\nStep(a, b) == 12 * a + b = x /\\ x' \\in {x, x + 1}\n"
+    text += "Next == \\E a \\in 0..5 : \\E b \\in 0..11 \\cup {} : Step(a, b) \\/ \\E c \\in {} : x' = c\n"
+    (deadlock,) = simulate(written(tmp_path, text + "-- CHECK_DEADLOCK TRUE"), Walks(1, 99)).failures
+    assert len(deadlock.trace.steps) == 72
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("other", ["\\E k \\in 0..9 : x' = x + 1 + 0 \\div k", "Fail \\/ Up \\/ Down"])
+def test_a_walk_that_passes_an_undefined_step_is_replayed(other, tmp_path):
+    text = "VARIABLE x\nInit == x = 0\nFail == x' = 1 \\div (x - 1)\nUp == x' = x + 1\nDown == x' = x + 2\n"
+    path = written(tmp_path, f"{text}Next == {other}\nLow == x < 4\n-- INVARIANT Low")
+    assert {result_of(simulate(path, Walks(9, 9, seed))) for seed in range(8)} <= {"error", "violated"}
+
+
+def test_a_walk_takes_the_steps_of_one_constant_argument(tmp_path):
+    lines = []
+    printer = on_print.set(lambda _, line: lines.append(line) or True)
+    text = "VARIABLE x\nInit == x = 0\nNext == \\E k \\in 1..99 : x' = k /\\ PrintT(k)"
+    simulate(written(tmp_path, text), Walks(1, 3))
+    on_print.reset(printer)
+    assert 1 <= len(lines) <= 4
 
 
 def test_a_simulation_says_when_it_stops_counting_states(tmp_path, monkeypatch):

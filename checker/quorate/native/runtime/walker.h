@@ -23,6 +23,7 @@ struct Worker {
     /* Set by the caller. */
     const uint64_t *state;
     Choice choice;
+    bool picks_one; /* with EACH, a model may keep to one random choice of the action's arguments */
     Label like;
     void (*visit)(Worker *);
     uint64_t random;         /* the state of the generator */

@@ -149,7 +149,7 @@ class Walks(ABC):
         return WalkSearch(self, task, self.searches.sample, c_uint64(min(walks, _UNLIMITED)))
 
     def prepare_simulation(self, task: WalkTask, numbers: range, max_states: int, words: int) -> WalkSearch:
-        """The walks with these numbers, which test all steps of a random action.
+        """The walks with these numbers, which test the steps of a random action.
 
         They count at most `max_states`, which differ in their first `words`.
         """

@@ -242,6 +242,7 @@ class DirectCheck:
                 if self.module.unchecked:
                     with strict_guard(options.budget):
                         check_long_assumptions(self.module, self._flagged, options.budget)
+                    self._effects.read_registers()
                 if self._system is None:
                     verdict = self._assumptions_verdict(verdict)
                 else:

@@ -96,7 +96,7 @@ static bool step_to_any_successor(Sample *sample)
     return true;
 }
 
-/* Tries the actions in a random order until one changes the state, and tests all of its steps. */
+/* Tries the actions in a random order until one changes the state, and tests all steps that the model offers. */
 static bool step_by_any_action(Sample *sample)
 {
     Walk *walk = &sample->walk;
@@ -104,6 +104,7 @@ static bool step_by_any_action(Sample *sample)
     uint64_t here = sample->hash;
     sample->least = UINT64_MAX;
     begin_expansion(walk, inspect_and_consider);
+    w->picks_one = true;
     for (uint32_t left = walk->model->actions; left && sample->least == UINT64_MAX && !w->has_error;) {
         uint32_t at = below(walk, left--), action = sample->actions[at];
         sample->actions[at] = sample->actions[left];

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from quorate.source import Span
-from quorate.tla.direct.model.graph import Code, Node, all_reads
+from quorate.tla.direct.model.graph import NAMES, Code, Node, all_reads
 from quorate.tla.direct.model.lowering import Env, Lowering, inner_quantifiers
 from quorate.tla.direct.model.statements import Mode
 from quorate.tla.errors import TooLarge
@@ -39,6 +39,16 @@ class Actions:
         """Return, for each label, the statement with only its branches."""
         statements = self._split_by_label(self.statement)
         return [statements[number] for number in self.labels.values()]
+
+    def pick_arguments_once(self, n: Node) -> Node:
+        """Return a statement for a simulation. As in TLC, each element of a constant set has an action of its own."""
+        g = self._graph
+        if n.code is Code.ANY:
+            return g.node(n.code, *map(self.pick_arguments_once, n.parts))
+        if n.code in (Code.PICK, Code.BIND) and not n.parts[1].reads & ~NAMES:
+            code = Code.PICK_ONE if n.code is Code.PICK else n.code
+            return g.node(code, *n.parts[:2], self.pick_arguments_once(n.parts[2]))
+        return n
 
     def _split_by_label(self, n: Node) -> dict[int, Node]:
         g = self._graph

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from functools import cached_property
 from typing import Any, NamedTuple
 
 from quorate.source import Span
@@ -58,6 +57,8 @@ class EffectLowering:
         self.inputs: list[EffectUse] = []
         self.exits: list[EffectUse] = []
         self.register_calls: dict[Node, RegisterCall] = {}
+        self._by_number, self._all_registers = Data(()), Data(())
+        self.read_registers()
 
     def fresh_copy(self) -> EffectLowering:
         """Return one for another graph."""
@@ -102,17 +103,18 @@ class EffectLowering:
         if value:
             node = g.node(Code.SET_REGISTER, key, value)
         elif constant_key == ALL_REGISTERS_KEY:
-            node = g.node(Code.DATA, detail=Data(self._host.tlc_get(ALL_REGISTERS_KEY)))
+            node = g.node(Code.DATA, detail=self._all_registers)
         else:
-            node = g.node(Code.APPLY, g.node(Code.DATA, detail=self._assumed_registers), key)
+            node = g.node(Code.APPLY, g.node(Code.DATA, detail=self._by_number), key)
         number = constant_key if type(constant_key) is int else None
         self.register_calls.setdefault(node, RegisterCall(node, number, key, value, use.span))
         self.registers.setdefault(node, use)
         return node
 
-    @cached_property
-    def _assumed_registers(self) -> Data:
-        return Data(make_function({**self._host.registers}))
+    def read_registers(self) -> None:
+        """Give each `TLCGet` the value that its register has now. Call it again after a long assumption."""
+        self._by_number.value = make_function({**self._host.registers})
+        self._all_registers.value = self._host.tlc_get(ALL_REGISTERS_KEY)
 
     @property
     def volatile(self) -> list[EffectUse]:

@@ -46,6 +46,7 @@ class Code(Enum):
     BOX, ANGLE = auto(), auto()  # `[A]_v` and `<<A>>_v`, with the parts A and `UNCHANGED v`
 
     ALL, ANY, BRANCH, GUARD, PICK, EACH, BIND, RECUR = auto(), auto(), auto(), auto(), auto(), auto(), auto(), auto()
+    PICK_ONE = auto()  # a `PICK` in which a simulation takes only one element that has a step
     ASSIGN, ASSIGN_ANY, KEEP, COMPOSE, MARK, LABEL = auto(), auto(), auto(), auto(), auto(), auto()
 
     ALWAYS, EVENTUALLY = auto(), auto()
@@ -68,7 +69,7 @@ INFINITE = frozenset({Code.NAT, Code.INT, Code.STRINGS, Code.SEQUENCES})
 _TEMPORAL = frozenset({Code.ALWAYS, Code.EVENTUALLY, Code.FAIR})
 _BINDERS = {Code.FOLD: 2} | dict.fromkeys((
     Code.LET, Code.FORALL, Code.FORALL_VALUES, Code.EXISTS, Code.EXISTS_OF_ALL, Code.FILTER, Code.SELECT, Code.IMAGE,
-    Code.FUNCTION, Code.CHOOSE, Code.CHOOSE_SUBSET, Code.EXCEPT, Code.PICK, Code.EACH, Code.BIND,
+    Code.FUNCTION, Code.CHOOSE, Code.CHOOSE_SUBSET, Code.EXCEPT, Code.PICK, Code.PICK_ONE, Code.EACH, Code.BIND,
 ), 1)  # fmt: skip
 """The number of first parts that are names. Their scope is the last part."""
 

@@ -9,7 +9,7 @@ only records what it stores. An update that compares with that old value stores 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from enum import Enum, auto
 from typing import NamedTuple
 
@@ -109,19 +109,22 @@ class RegisterUpdates:
                     message = "this `TLCSet` is not supported, because its register depends on the order of the search"
                     raise Unsupported(message, update.call.span, _HINT)
 
-    def can_be_recorded(self, formulas: Sequence[Expr], steps: Sequence[Node]) -> bool:
+    def can_be_recorded(self, formulas: Sequence[Expr], steps: Sequence[Node], calls: Container[Node]) -> bool:
         """Whether a search that only records the updates has TLC's results. The `steps` are those of the `formulas`.
 
-        TLC keeps the value of a name for a register, so a second update may compare with an outdated number.
+        TLC keeps the value of a name for a register, so a second update may compare with an outdated number. It
+        can also store a set or a function whose `calls` it evaluates later.
         """
         if any(each.call.number is None or each.call.number < 0 for each in self._updates):
+            return False
+        if any(n in calls for n in walk_nodes(each.operand for each in self._updates if not each.extreme)):
             return False
         extremes = [each for each in self._updates if each.extreme]
         if not all(map(self._commutes_with_all, extremes)):
             return False
         in_steps = {*walk_nodes(steps)}
         may_repeat = any(x.call.node in in_steps or len(_updates_of(x.call.number, extremes)) > 1 for x in extremes)
-        return not (may_repeat and _may_name_register(formulas))
+        return not (may_repeat and _may_name_register(formulas, {x.call.number for x in extremes}))
 
     def apply(self, before: Mapping[int, Value], stored_by: Callable[[Node], Sequence[Value]]) -> dict[int, Value]:
         """Return the registers after a search. Those that no postcondition may read keep their values."""
@@ -231,15 +234,16 @@ def _commute(first: _Update, second: _Update) -> bool:
     return first.extreme is second.extreme and (first.extreme is not None or is_same_flag)
 
 
-def _may_name_register(formulas: Sequence[Expr]) -> bool:
-    """Whether a `TLCGet` of a register is written elsewhere than in a `TLCSet` or as an operand of a condition."""
+def _may_name_register(formulas: Sequence[Expr], numbers: Container[int | None]) -> bool:
+    """Whether a `TLCGet` of these registers is written elsewhere than in a `TLCSet` or as an operand of a condition."""
     expressions = [*_expressions_in(formulas)]
     in_updates = [e for e in expressions if _is_call(e, Effect.SET)]
     for e in in_updates:  # the list grows
         in_updates += e.args
     tests = (e.args[0] for e in expressions if e.op in (Op.IF, Op.IMPLIES) and e.args[0].op is Op.COMPARE)
     unnamed = {*in_updates, *(operand for test in tests for operand in test.args)}
-    return any(_is_call(e, Effect.GET) and not isinstance(e.args[0].data, str) for e in {*expressions} - unnamed)
+    keys = (e.args[0] for e in expressions if _is_call(e, Effect.GET) and e not in unnamed)
+    return any(key.op is not Op.LITERAL or key.data in numbers for key in keys)
 
 
 def _numbers_read(formulas: Sequence[Expr]) -> Iterator[int | None]:

@@ -165,7 +165,7 @@ class System:
         words = [config.specification, config.init, config.next, config.view]
         words += (*config.invariants, *config.constraints, *config.action_constraints)
         written = [model.formula_named(word).expr for word in words if word and word.text not in self._left_out]
-        if not self.register_updates.can_be_recorded(written, steps):
+        if not self.register_updates.can_be_recorded(written, steps, self.effects.register_calls):
             self.ordered += self.effects.registers.values()
 
     def set_initial_states(self, states: Sequence[State]) -> None:
@@ -234,8 +234,11 @@ class System:
         step = self._with_level_increment(self.actions.statement)
         return Roots(self.lowering.statements.sequence(initial), step, g.literal(0), of_states, of_steps)
 
-    def steps_by_label(self) -> list[Node]:
-        return [*map(self._with_level_increment, self.actions.statements_by_label())]
+    def steps_by_label(self, *, is_simulation: bool) -> list[Node]:
+        steps = self.actions.statements_by_label()
+        return [
+            *map(self._with_level_increment, map(self.actions.pick_arguments_once, steps) if is_simulation else steps)
+        ]
 
     def _with_level_increment(self, step: Node) -> Node:
         if not self.has_level:

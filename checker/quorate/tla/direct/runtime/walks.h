@@ -17,6 +17,51 @@ typedef struct {
     uint32_t tallies[TALLIES];
 } Offers;
 
+/* Within `pick_one`, a step is named by the `path` of elements and by its order after them. So its name does not depend
+ * on the other elements that were tried. */
+typedef struct {
+    Worker *worker;
+    uint64_t path, steps;
+    Value element;
+    const Rest *rest;
+} Picks;
+
+static _Thread_local Picks picks;
+
+static uint64_t common_divisor(uint64_t a, uint64_t b) { return b ? common_divisor(b, a % b) : a; }
+
+static Value execute_picked(Machine *m, const Node *n)
+{
+    Value element = picks.element;
+    execute_with(m, n, &element, 1, picks.rest);
+    return TRUE_VALUE;
+}
+
+/* Tries the elements from a random one on, with a random stride. When a walk is repeated, an element that it has not
+ * tried can be undefined. */
+STATEMENT(pick_one)
+{
+    Value set = evaluate_set(m, n->b);
+    Picks outer = picks;
+    Worker *w = outer.worker;
+    uint64_t count = length_of(set), least = w->least;
+    if (!count) return;
+    uint64_t position = draw(w) % count, stride = draw(w) % count;
+    while (common_divisor(count, stride) != 1) stride++;
+    if (w->picks_one) w->least = UINT64_MAX; /* until a step is taken */
+    for (uint64_t left = count; left-- && (!w->picks_one || w->least == UINT64_MAX); position += stride) {
+        position %= count;
+        picks = (Picks){w, mix(mix(outer.path, n->number), position) | 1, 0, items_of(set)[position], rest};
+        spend(m, 2);
+        if (w->choice == LIKE)
+            attempt_up_to(m, execute_picked, n, TOO_DEEP);
+        else
+            execute_picked(m, n);
+    }
+    if (least < w->least) w->least = least;
+    picks = outer;
+}
+
 /* Adds a value to the nodes of a step, if it is one. Returns whether the walk admits it. */
 HOT bool add_participant(const Worker *w, Value v, uint64_t *party)
 {
@@ -30,6 +75,11 @@ static void offer_step(Machine *m, const Rest *rest)
 {
     Offers *offers = (Offers *)rest;
     Worker *w = offers->task.worker;
+    if (picks.path) {
+        offer(w, mix(picks.path, picks.steps++), 0, false);
+        if (accepts(w)) finish_step(m, rest);
+        return;
+    }
     uint64_t key = 0, party = 0;
     bool is_admitted = true;
     for (const Value *choice = m->choices; choice < m->choices + MAX_CHOICES; choice++) {
@@ -63,6 +113,7 @@ static void test_step(Machine *m, const Rest *rest UNUSED)
 static inline void expand_action(Worker *w, uint32_t action, const State *s)
 {
     if (action >= roots.actions->count) return;
+    picks = (Picks){.worker = w};
     Offers offers = {.task = {{offer_step}, .worker = w, .state = s, .action = action}};
     if (!is_error(w, run_job(true, take_action_steps, &offers))) return;
     if (is_error(w, run_job(true, take_module_steps, &(Task){{test_step}, .state = s}))) undefined(w, ERROR, action);

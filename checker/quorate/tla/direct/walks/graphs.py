@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Container, Iterator, Sequence
+from contextlib import ExitStack
 from functools import cache
 from itertools import islice
 
@@ -41,7 +43,13 @@ def build_module_graph(
         if progress is not None and reports:
             progress(reports[-1])
 
-    return stepper.runtime.run_queries(build, report)
+    with ExitStack() as restore:
+        if (
+            gc.isenabled()
+        ):  # a graph has many objects and no cycles, so looking for these would take a third of the time
+            restore.callback(gc.enable)
+            gc.disable()
+        return stepper.runtime.run_queries(build, report)
 
 
 class _WordStepper:

@@ -53,7 +53,7 @@ def build_hunt_library(budget: Budget) -> ctypes.CDLL:
 class ModuleWalks(NoveltyWalks):
     """Walks from the `starts`. The `goals` are the subjects from 0 on, and `deadlock` says whether that is one too.
 
-    `stops` has the effect of each subject. Only a hunt needs the features of states.
+    `stops` has the effect of each subject. The states of a simulation have no features.
     """
 
     DESCRIPTOR = "sized_walker"
@@ -67,15 +67,15 @@ class ModuleWalks(NoveltyWalks):
         goals: Sequence[Goal],
         deadlock: Stop,
         *,
-        has_features: bool = True,
+        is_simulation: bool = False,
     ) -> None:
         self.runtime = runtime
         self.model = runtime.c_library
         self.searches = searches
         self.starts = starts
-        self._system, self._goals = system, goals
+        self._system, self._goals, self._is_simulation = system, goals, is_simulation
         self.stops = {DEADLOCK: deadlock, ERROR: Stop.ALONE} | {n: each.stop for n, each in enumerate(goals)}
-        self._features = Features(starts[0][: len(system.model.variables)] if has_features else (), system.model.order)
+        self._features = Features(() if is_simulation else starts[0][: len(system.model.variables)], system.model.order)
         self.subjects = [*self.stops]
         self.actions = len(system.actions.labels)
         self.roles = [*map(len, self._features.roles)]
@@ -85,7 +85,8 @@ class ModuleWalks(NoveltyWalks):
     def load(self) -> None:
         """Loads the model into an empty runtime."""
         system, features = self._system, self._features
-        roots = with_goals(system, system.roots(), self._goals)._replace(actions=system.steps_by_label())
+        actions = system.steps_by_label(is_simulation=self._is_simulation)
+        roots = with_goals(system, system.roots(), self._goals)._replace(actions=actions)
         self.runtime.load_model(system.root_node(roots), system.variables, len(self.subjects))
         parts = (
             (
