@@ -143,6 +143,7 @@ class Runtime:
         self._codec = Codec(library, self.atoms, order, self._require_word)
         self._state_words = 64 if kernel is Kernel.WALKS else 4  # as in sizes.h
         self._stops: list[Cause] | None = None  # during `run_queries`
+        self._has_answered = False  # a query has ended since `run_queries` has last looked
         self._tables: object = None  # the library reads them
         strings = array("I", [n for each in self.atoms if isinstance(each, str) for n in (len(each), *map(ord, each))])
         types = (value.type_letter.encode()[0] if value.type_letter else 0 for value in lowering.model_values)
@@ -403,15 +404,17 @@ class Runtime:
 
     def steps_along(self, run: Sequence[Row]) -> list[Successor]:
         """Return a step between each two states of a run, and free the values that this needs. Raises Difference."""
-        steps = []
-        with self._garbage_collection(None):
+
+        def find_steps() -> Iterator[Successor]:
             for before, after in pairwise(run):
                 if (step := next((each for each in self.successors(before) if each.values == after), None)) is None:
                     raise Difference("a step of the search cannot be taken again")
-                steps.append(step)
+                yield step
                 if self._c.module_collect_if_due():
                     self._codec.clear_cache()
-        return steps
+
+        with self._garbage_collection(None):
+            return self.run_queries(lambda: [*find_steps()])
 
     def compare_generated_steps(self, words: Iterable[int]) -> None:
         """Raises Difference unless generated code takes the evaluator's steps from a state, in the same order."""
@@ -448,7 +451,7 @@ class Runtime:
         """
         if self._stops is None:
             return self._require_word(self.run_queries(query))
-        word = query()
+        word, self._has_answered = query(), True
         if self._stops:
             raise stop_for(self._stops[0])
         return self._require_word(word)
@@ -456,19 +459,22 @@ class Runtime:
     def run_queries(self, work: Callable[[], _T], report: Callable[[], None] | None = None) -> _T:
         """Return the result of some work, whose queries share one thread. Only a query can stop it.
 
-        The calling thread regularly calls `report`, or else reports that it waits.
+        The calling thread regularly calls `report`, or else reports that it waits. Only a long query ends at the time
+        limit, so the runs of a search that has reached it can still be shown.
         """
         stops, wait = list[Cause](), report or partial(on_wait.get(), "evaluating the module")
 
         def watch() -> None:
-            self._budget.check_time()
+            if not self._has_answered:
+                self._budget.check_time()
+            self._has_answered = False
             wait()
 
         def stop(why: Cause) -> None:
             stops.append(why)
             self.set_stopped(True)
 
-        self._stops = stops
+        self._stops, self._has_answered = stops, False
         try:
             return run_in_thread(work, watch, REPORT_SECONDS, stop)
         finally:

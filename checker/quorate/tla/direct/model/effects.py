@@ -69,7 +69,7 @@ class EffectLowering:
         use = EffectUse(e.data.effect, e.span)
         parts = [*map(lower_part, e.args)]
         closure = _constant_closure(e.args[0], env) if e.args else None
-        first = closure and self._constants.value(closure)
+        first = self._constants.value(closure) if closure else None
         match use.effect:
             case form if form in CONVERSIONS:
                 names = g.literal(tuple(value.name for value in self._model.config.model_values(self._model.order)))

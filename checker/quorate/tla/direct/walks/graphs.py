@@ -12,6 +12,7 @@ from quorate.bounds import Constraint
 from quorate.interpret.expansion import Expansion
 from quorate.search.answer import DEADLOCK, ERROR
 from quorate.search.graph import build_state_graph
+from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.tla.direct.evaluator.interface import Row, Successor, Words, WordStep
 from quorate.tla.direct.model.system import ClaimLevel
@@ -25,7 +26,7 @@ def build_module_graph(
     stepper: ModuleStepper,
     instance: str,
     max_states: int,
-    max_depth: int | None,
+    options: Options,
     progress: OnProgress,
     *,
     has_deadlock: bool,
@@ -36,10 +37,11 @@ def build_module_graph(
 
     def build() -> StateGraph:
         return build_state_graph(
-            words, name, instance, max_states, max_depth, reports.append, has_deadlock=has_deadlock
+            words, name, instance, max_states, options.depth, reports.append, has_deadlock=has_deadlock
         )
 
     def report() -> None:
+        options.budget.check_time()
         if progress is not None and reports:
             progress(reports[-1])
 
