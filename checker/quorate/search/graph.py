@@ -30,22 +30,24 @@ def build_state_graph(
     names = {DEADLOCK: "Deadlock", ERROR: "undefined operation", **dict(enumerate(stepper.goal_names))}
     states = BreadthFirst[State]()
     findings: list[set[int]] = []
-    edges: dict[Edge, None] = {}
+    edges: list[Edge] = []
 
     def sorted_names(subjects: Iterable[int]) -> tuple[str, ...]:
         return tuple(sorted({names[subject] for subject in subjects}))
 
-    def add_state(state: State, parent: State | None) -> None:
-        if not states.add(state, parent):
-            return
+    def add_state(state: State, parent: State | None) -> int:
+        """Add a new state, and return its number."""
+        states.add(state, parent)
         if len(states) > max_states:
             raise TooManyStates(max_states)
         findings.append(set(stepper.state_findings(state, is_initial=parent is None)))
         if progress is not None and len(states) % _STATES_PER_REPORT == 1:
             progress(Progress(len(states), len(edges), states.depths[-1], 0, 0.0))
+        return len(findings) - 1
 
     for state in stepper.initial_states():
-        add_state(state, None)
+        if state not in states:
+            add_state(state, None)
     for source, (state, depth) in enumerate(states):
         if depth == max_depth:
             break
@@ -54,10 +56,10 @@ def build_state_graph(
             findings[source].add(ERROR)
         if has_deadlock and expansion.stuck:
             findings[source].update(stepper.stuck_findings(state))
-        for step, after in stepper.show_steps(state):
-            add_state(after, state)
-            violated = sorted_names(stepper.step_findings(state, after))
-            edges.setdefault(Edge(source, states.numbers[after], step, violated))
+        for step, after, violated in stepper.show_steps(state):
+            if (target := states.numbers.get(after)) is None:
+                target = add_state(after, state)
+            edges.append(Edge(source, target, step, sorted_names(violated) if violated else ()))
     return StateGraph(
         spec=spec,
         instance=instance,

@@ -1,11 +1,11 @@
-"""Single steps of a spec or a module. The state graph and the random walks are written against this interface.
+"""Single steps of a spec or a module. The state graph is written against this interface.
 
-`interpreted/stepping.py` implements it for specs, and `tla/direct/walks/stepping.py` for modules.
+`interpreted/stepping.py` implements it for specs, and `tla/direct/walks/graphs.py` for modules.
 """
 
 from __future__ import annotations
 
-from collections.abc import Container, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Collection, Container, Hashable, Iterable, Iterator, Sequence
 from typing import Protocol, TypeVar
 
 from quorate.interpret.expansion import Expansion
@@ -24,25 +24,14 @@ class Stepper(Protocol[State]):
     @property
     def goal_names(self) -> Sequence[str]: ...
 
-    @property
-    def action_count(self) -> int: ...
-
     def initial_states(self) -> Iterator[State]:
         """Yield the initial states within the constraints. If there is none, raise an error that says why."""
-
-    def is_within_constraints(self, state: State) -> bool: ...
 
     def successors(self, state: State) -> Expansion: ...
 
     # --- findings -----------------------------------------------------------------------------------
 
     def state_findings(self, state: State, known: Container[int] = (), *, is_initial: bool) -> Iterable[int]: ...
-
-    def step_findings(self, before: State, after: State, known: Container[int] = ()) -> Iterable[int]:
-        """Return the findings of the properties of steps."""
-
-    def cut_findings(self, before: State, after: State) -> Iterable[int]:
-        """Return the violations and errors of a step that a constraint cuts, and of the state after it."""
 
     def stuck_findings(self, state: State) -> Iterable[int]:
         """Return the findings of a state without steps: `DEADLOCK`, unless a run may end there."""
@@ -53,5 +42,5 @@ class Stepper(Protocol[State]):
 
     def show_state(self, state: State) -> tuple[ShownValue, ...]: ...
 
-    def show_steps(self, state: State) -> Iterator[tuple[Step, State]]:
-        """Yield each step within the constraints, with the state after it."""
+    def show_steps(self, state: State) -> Iterable[tuple[Step, State, Collection[int]]]:
+        """Return the different steps within the constraints, each with the state after it and with its findings."""

@@ -159,12 +159,14 @@ static __attribute__((noinline)) int perform(Walk *walk, const Task *task, Count
 HOT uint32_t below(Walk *walk, uint64_t count) { return (uint32_t)((draw(&walk->worker) >> 32) * count >> 32); }
 HOT bool chance(Walk *walk, uint32_t percent) { return below(walk, 100) < percent; }
 
-static uint64_t hash_state(const Walk *walk, const uint64_t *state)
+HOT uint64_t hash_words(const uint64_t *words, uint32_t count)
 {
     uint64_t hash = 0;
-    for (uint32_t i = 0; i < walk->words; i++) hash = scrambled(hash + i + scrambled(state[i]));
+    for (uint32_t i = 0; i < count; i++) hash = scrambled(hash + i + scrambled(words[i]));
     return hash;
 }
+
+static uint64_t hash_state(const Walk *walk, const uint64_t *state) { return hash_words(state, walk->words); }
 
 /* --- permutations: for each node, the node that plays its part ---------------------------------------------------- */
 
@@ -235,8 +237,8 @@ HOT void count_bounds(Walk *walk)
     FOR_EACH_BIT(bound, walk->worker.cuts) walk->counts->bounds[bound]++;
 }
 
-/* Call `visit` for each step from the current state. The result is whether the state is a deadlock. */
-static bool expand_all(Walk *walk, void (*visit)(Worker *))
+/* Let the next calls of `act` call `visit` for each step from the current state. */
+static void begin_expansion(Walk *walk, void (*visit)(Worker *))
 {
     Worker *w = &walk->worker;
     w->choice = EACH;
@@ -244,6 +246,13 @@ static bool expand_all(Walk *walk, void (*visit)(Worker *))
     w->admitted = walk->everyone;
     w->alive = w->has_error = false;
     w->cuts = 0;
+}
+
+/* Call `visit` for each step from the current state. The result is whether the state is a deadlock. */
+static bool expand_all(Walk *walk, void (*visit)(Worker *))
+{
+    Worker *w = &walk->worker;
+    begin_expansion(walk, visit);
     for (uint32_t action = 0; action < walk->model->actions; action++) walk->model->act(w, action);
     return !w->alive && !walk->model->terminal(w);
 }

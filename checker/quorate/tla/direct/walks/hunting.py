@@ -1,4 +1,4 @@
-"""The evaluator as a model for the rounds of `hunt`.
+"""The evaluator as a model for the rounds of `hunt`, and for a `simulation`.
 
 The heap keeps each value that a walk has passed. So it is emptied between rounds when it has grown. The labels of a run
 do not depend on the heap, and stay valid.
@@ -51,7 +51,10 @@ def build_hunt_library(budget: Budget) -> ctypes.CDLL:
 
 
 class ModuleWalks(NoveltyWalks):
-    """Walks from the `starts`. The `goals` are the subjects from 0 on, and `deadlock` says whether that is one too."""
+    """Walks from the `starts`. The `goals` are the subjects from 0 on, and `deadlock` says whether that is one too.
+
+    `stops` has the effect of each subject. The states of a simulation have no features.
+    """
 
     DESCRIPTOR = "sized_walker"
 
@@ -63,15 +66,17 @@ class ModuleWalks(NoveltyWalks):
         starts: Sequence[Row],
         goals: Sequence[Goal],
         deadlock: Stop,
+        *,
+        is_simulation: bool = False,
     ) -> None:
         self.runtime = runtime
         self.model = runtime.c_library
         self.searches = searches
         self.starts = starts
-        self._system, self._goals = system, goals
-        self._stops = {DEADLOCK: deadlock, ERROR: Stop.ALONE} | {n: each.stop for n, each in enumerate(goals)}
-        self._features = Features(starts[0][: len(system.model.variables)], system.model.order)
-        self.subjects = [*self._stops]
+        self._system, self._goals, self._is_simulation = system, goals, is_simulation
+        self.stops = {DEADLOCK: deadlock, ERROR: Stop.ALONE} | {n: each.stop for n, each in enumerate(goals)}
+        self._features = Features(() if is_simulation else starts[0][: len(system.model.variables)], system.model.order)
+        self.subjects = [*self.stops]
         self.actions = len(system.actions.labels)
         self.roles = [*map(len, self._features.roles)]
         self.bounds = [Constraint(each.name) for each in system.constraints]
@@ -80,7 +85,8 @@ class ModuleWalks(NoveltyWalks):
     def load(self) -> None:
         """Loads the model into an empty runtime."""
         system, features = self._system, self._features
-        roots = with_goals(system, system.roots(), self._goals)._replace(actions=system.steps_by_label())
+        actions = system.steps_by_label(is_simulation=self._is_simulation)
+        roots = with_goals(system, system.roots(), self._goals)._replace(actions=actions)
         self.runtime.load_model(system.root_node(roots), system.variables, len(self.subjects))
         parts = (
             (
@@ -91,7 +97,15 @@ class ModuleWalks(NoveltyWalks):
         )
         self.runtime.set_feature_parts(features.nodes, parts)
         self._packed: dict[int, bytes] = {}
-        self.bytes_after_load = self.runtime.bytes_used
+        self._bytes_after_load = self.runtime.bytes_used
+
+    def is_heap_full(self, free_bytes: int) -> bool:
+        """Whether it is time to empty the heap, if so many bytes were free at the start."""
+        return self.runtime.bytes_used > self._bytes_after_load + min(HEAP_BYTES, free_bytes // 8)
+
+    def empty_heap(self) -> None:
+        self.runtime.reset()
+        self.load()
 
     def pack_state(self, state: Row) -> bytes:
         if id(state) not in self._packed:  # it is one of the starts
@@ -113,7 +127,7 @@ class ModuleWalks(NoveltyWalks):
         return None in results if subject == ERROR else any(results)
 
     def stop_on(self, subject: int) -> Stop:
-        return self._stops[subject]
+        return self.stops[subject]
 
     @cached_property
     def facts(self) -> ModelFacts:
@@ -142,9 +156,8 @@ class ModuleHunter(Hunter):
             return super().run()
 
     def prepare(self) -> None:
-        free = self.options.budget.memory_left
-        self.share_memory(free // 2)
-        self._max_heap_growth = min(HEAP_BYTES, free // 8)
+        self._free_bytes = self.options.budget.memory_left
+        self.share_memory(self._free_bytes // 2)
 
     def sample_starts(self, chance: Random) -> Sequence[Row]:
         return chance.sample(self.walker.starts, SAMPLED_STARTS)
@@ -158,7 +171,7 @@ class ModuleHunter(Hunter):
         return End.MEMORY if result.dropped else None
 
     def may_begin_round(self) -> bool:
-        return self.walker.runtime.bytes_used <= self.walker.bytes_after_load + self._max_heap_growth
+        return not self.walker.is_heap_full(self._free_bytes)
 
     def maintain_walker(self) -> None:
         """Empty the heap between rounds if it has grown.
@@ -168,7 +181,7 @@ class ModuleHunter(Hunter):
         if self._has_ended and not self.may_begin_round():
             raise Stopped("memory")
         if not self.pending and not self.may_begin_round():
-            self._empty_heap()
+            self.walker.empty_heap()
 
     def stop_rounds(self) -> None:
         super().stop_rounds()
@@ -178,9 +191,5 @@ class ModuleHunter(Hunter):
     def build_answer(self, end: End) -> Answer:
         self.walker.runtime.set_stopped(False)
         if self.found:
-            self._empty_heap()
+            self.walker.empty_heap()
         return super().build_answer(end)
-
-    def _empty_heap(self) -> None:
-        self.walker.runtime.reset()
-        self.walker.load()
