@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ctypes
 import threading
+from array import array
 from collections.abc import Callable, Iterator, Sequence
 from enum import IntEnum
 from queue import SimpleQueue
@@ -500,6 +501,17 @@ class NativeFairGraph:
     def outcome(self) -> SearchEnd:
         """What stopped the work, if the status is STOPPED."""
         return SearchEnd(self._c.fair_outcome(self._graph))
+
+    def unfold(self, quotients: array[int], images: array[int], permutations: int) -> None:
+        """Replace a graph of orbits by that of all states; see unfolding.h. Check `status` afterwards."""
+        self._c.fair_unfold.restype = ctypes.c_void_p
+        tables = quotients.tobytes(), images.tobytes(), permutations, len(images) // permutations
+        orbits, self._graph = self._graph, ctypes.c_void_p()
+        self._graph = ctypes.c_void_p(self._search.call(lambda: self._c.fair_unfold(orbits, *tables)))
+
+    def permutation_at(self, place: int) -> int:
+        """The number of the permutation that a state of the last run needs, if the graph is unfolded."""
+        return int(self._c.fair_permutation(self._graph, place))
 
     def find_run(self, wanted: NativeQuery) -> tuple[list[bytes], int] | None:
         """The packed states of a run, and where its loop begins. None if there is none, or the status has changed."""

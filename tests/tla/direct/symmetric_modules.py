@@ -43,6 +43,14 @@ _CONSTANTS = [
 ]
 
 
+def summary(verdict):
+    """Return the parts of a verdict about safety that no symmetry may change."""
+    census = verdict.census
+    results = [(each.name, each.status, each.trace and len(each.trace.steps)) for each in verdict.properties]
+    taken, new = [each.taken for each in census.actions], sum(each.discovered for each in census.actions)
+    return results, census.states, census.transitions, census.depth, census.frontier, census.bounds, taken, new
+
+
 def random_symmetric_module(seed):
     chance = random.Random(seed)
 
@@ -71,3 +79,67 @@ Step == [][\\A n \\in up : count'[n] >= count[n] \\/ {test("n")}]_<<up, count>>
 Few == \\A k \\in up : count[k] < 2
 Slow == \\A k \\in up : count'[k] <= count[k]
 -- CONSTANTS {chance.choice(_CONSTANTS)} Nil = Nil INVARIANT Inv PROPERTY Step {bounds}"""
+
+
+_GUARDS = [
+    "TRUE",
+    "owner = Nil",
+    "owner = n",
+    "owner # n",
+    r"owner \in {Nil, n}",
+    r"\A k \in Node \ {n} : pc[k] # 2",
+    r"\E k \in Node \ {n} : pc[k] = pc[n]",
+    r"\A k \in Node : pc[k] >= pc[n]",
+]
+_OWNERS = ["owner' = owner", "owner' = n", "owner' = Nil", r"owner' \in Node \ {n}"]
+_FAIRNESS = [
+    "WF_vars(Next)",
+    r"\A n \in Node : WF_vars(Step(n))",
+    r"\A n \in Node : SF_vars(Step(n))",
+    r"\A n \in Node : WF_vars(A0(n)) /\ SF_vars(A1(n)) /\ WF_vars(A2(n))",
+    r"\A n \in Node : WF_pc(A1(n) \/ A2(n))",
+    r"\A q \in Quorum : SF_vars(\E n \in q : Step(n))",
+    r"\A n \in Node : \A k \in Node \ {n} : SF_vars(Step(n) /\ owner' = k) /\ WF_vars(Step(n))",
+    r"\A n \in Node \ {First} : WF_vars(Step(n))",
+]
+_PROPERTIES = [
+    r"\A n \in Node : {p} ~> {q}",
+    r"\A n \in Node : []<>({p})",
+    r"\A n \in Node : <>[]({p}) \/ []<>({q})",
+    r"\E n \in Node : []<>({p})",
+    r"[]<>(\E n \in Node : {p})",
+    r"(\E n \in Node : {p}) ~> (\E n \in Node : {q})",
+    r"\A n, k \in Node : (pc[k] = 1 /\ {p}) ~> (pc[k] # 1 \/ {q})",
+    r"\A n \in Node : WF_vars(A1(n))",
+    r"\A n \in Node : []<><<Step(n)>>_vars",
+    r"\A n \in Node : [](({p}) => <>({q} /\ <>(pc[n] = 0)))",
+    r"LET n == First IN {p} ~> {q}",
+    r"[]<>(LET n == CHOOSE k \in Node : pc[k] < 3 IN {p})",
+]
+_CONDITIONS = ["pc[n] = 0", "pc[n] = 1", "pc[n] = 2", "pc[n] # 1", "owner = n", "owner # n"]
+
+
+def random_fair_module(seed):
+    """Return a module whose nodes go round three places, with fairness and a property of liveness."""
+    chance = random.Random(seed)
+
+    def action(place):
+        guard = chance.choice(_GUARDS) if chance.random() < 0.6 else "TRUE"
+        move = f"pc' = [pc EXCEPT ![n] = {chance.choice([(place + 1) % 3] * 5 + [place])}]"
+        return f"A{place}(n) == pc[n] = {place} /\\ ({guard}) /\\ {move} /\\ {chance.choice(_OWNERS)}\n"
+
+    p, q = chance.sample(_CONDITIONS, 2)
+    constants = chance.choice([*_CONSTANTS, "Node = {a, b, c, d} Quorum = {{a, b}, {c, d}}"])
+    section = chance.choice(["", "", "", "CONSTRAINT Few", "VIEW vars"])
+    return f"""EXTENDS Integers, FiniteSets
+CONSTANTS Node, Quorum, Nil
+VARIABLES pc, owner
+vars == <<pc, owner>>
+First == CHOOSE k \\in Node : TRUE
+{"".join(map(action, range(3)))}Step(n) == A0(n) \\/ A1(n) \\/ A2(n)
+Next == \\E n \\in Node : Step(n)
+Spec == pc = [n \\in Node |-> 0] /\\ owner \\in {chance.choice(["{Nil}", "Node"])} /\\ [][Next]_vars
+    /\\ {chance.choice(_FAIRNESS)}
+Live == {chance.choice(_PROPERTIES).format(p=p, q=q)}
+Few == Cardinality({{n \\in Node : pc[n] = 2}}) < 3
+-- SPECIFICATION Spec CONSTANTS {constants} Nil = Nil PROPERTY Live {section}"""

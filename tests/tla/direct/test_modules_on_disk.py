@@ -18,11 +18,13 @@ from quorate.source import SpecError
 from quorate.support.budget import Budget
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.disk import checkpoints, flat, search
-from quorate.tla.direct.search import safety
+from quorate.tla.direct.search import orbits, safety
 from quorate.tla.request import Request
 from quorate.verdict import Assurance
 
+from tests.catalogue import THOROUGH
 from tests.tla.direct.random_modules import random_module
+from tests.tla.direct.symmetric_modules import random_symmetric_module, summary
 from tests.tla.importing import direct_verdict_of, models, result_of, was_repeated, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
@@ -283,3 +285,92 @@ Next == n' = n + 1 /\ (n < 3 \/ \A a, b, c \in 1..9000 : a + b + c + n > 0)"""
     check.check(Options(threads=1, depth=1))  # it compiles the evaluator
     verdict = check.check(Options(threads=1, budget=Budget(seconds=2)), storage=Storage(tmp_path / "states"))
     assert verdict.cut == "time"
+
+
+# --- a found symmetry -------------------------------------------------------------------------------
+
+_ALL = Options(threads=2, stop_at_first=False, ends_early=False)
+
+
+def is_merged(verdict):
+    return any("is symmetric in" in each for each in verdict.notes)
+
+
+@pytest.fixture
+def resumed(from_memory, monkeypatch, tmp_path):
+    """Searches some levels in memory and the others on disk, and compares the result with that of a plain search."""
+    monkeypatch.setattr(orbits, "MIN_STATES", 3)
+
+    def check(text, depth, options=_ALL, directory="states"):
+        from_memory(text, replace(options, depth=depth), directory, interval=0.0)
+        verdict = from_memory(text, options, directory, resume=True)
+        assert summary(verdict) == summary(direct_verdict_of(written(tmp_path, text), replace(options, symmetry=False)))
+        return verdict
+
+    return check
+
+
+@pytest.mark.parametrize("first", range(0, 300 if THOROUGH else 10, 10))
+def test_random_modules_with_a_symmetry_have_the_results_of_a_plain_search(first, resumed):
+    verdicts = (
+        resumed(random_symmetric_module(seed), 3, replace(_ALL, depth=6), str(seed))
+        for seed in range(first, first + 10)
+    )
+    assert sum(is_merged(each) and each.notes[0].startswith("resumed") for each in verdicts)
+
+
+NODES = r"""CONSTANT Node
+VARIABLES f, last
+Init == f = [n \in Node |-> 0] /\ last \in Node
+Next == \E n \in Node : f[n] < 3 /\ f' = [f EXCEPT ![n] = @ + 1] /\ last' = n
+Again == [][last' = last]_<<f, last>>
+Twice == [][f[last'] = 0 \/ last' = last]_<<f, last>>
+Inv == {invariant}
+-- CONSTANT Node = {{"a", "bb", "ccc"}} INVARIANT Inv PROPERTIES Again Twice"""
+
+
+def test_runs_lead_through_the_orbits_on_disk(resumed, monkeypatch):
+    monkeypatch.setattr(orbits, "MIN_STATES", 30)  # `Again` and `Twice` are violated before that
+    verdict = resumed(NODES.format(invariant=r"\E n \in Node : f[n] < 2"), 5)
+    assert is_merged(verdict) and "MiB" in verdict.notes[1] and len(verdict.violations) == 3
+
+
+@pytest.mark.parametrize(
+    "late",
+    [
+        r"f[CHOOSE n \in Node : f[n] > 0] # VALUE",
+        r"\A n \in Node : Len(n) = 2 => f[n] # VALUE",
+        r"\E n \in Node : <<TRUE>>[IF f[n] = VALUE THEN 2 ELSE 1]",
+    ],
+)
+@pytest.mark.parametrize("value", ["1", "3"])
+def test_a_symmetry_that_breaks_on_disk_is_given_up(late, value, resumed):
+    invariant = r"{f[k] : k \in Node} = 1..3 => " + late.replace("VALUE", value)
+    verdict = resumed(NODES.format(invariant=invariant), 4)
+    assert not is_merged(verdict) and any(each.name == "Inv" or each.is_error for each in verdict.violations)
+
+
+def test_a_constant_with_a_tie_that_is_first_needed_on_disk_hides_no_violation(resumed):
+    invariant = r"{f[k] : k \in Node} = 1..3 => f[CHOOSE n \in Node : TRUE] # 2"
+    assert not is_merged(resumed(NODES.format(invariant=invariant), 4))
+
+
+def test_a_resumed_search_keeps_the_states_that_it_began_with(from_memory, monkeypatch):
+    monkeypatch.setattr(orbits, "MIN_STATES", 3)
+    text, plain = NODES.format(invariant="TRUE"), replace(_ALL, symmetry=False)
+    from_memory(text, replace(plain, depth=4), "plain", interval=0.0)
+    whole = from_memory(text, _ALL, "plain", resume=True)
+    assert whole.notes[0].startswith("resumed") and not is_merged(whole)
+    from_memory(text, replace(_ALL, depth=4), "merged", interval=0.0)
+    with pytest.raises(SpecError, match="cannot be resumed"):
+        from_memory(text, plain, "merged", resume=True)
+
+
+def test_orbits_without_room_start_again_on_disk(resumed, monkeypatch):
+    monkeypatch.setattr(checkpoints.Checkpoints, "_estimate_capacity", lambda _: ROOM // 2)
+    text = r"""CONSTANT Node
+VARIABLES s, n
+Init == s = <<>> /\ n \in Node
+Next == Len(s) < 90 /\ s' = Append(s, 1) /\ n' \in Node \ {n}
+-- CONSTANT Node = {a, b, c}"""
+    assert is_merged(resumed(text, 4))

@@ -13,7 +13,7 @@ from quorate.tla.direct.search import orbits
 from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH
-from tests.tla.direct.symmetric_modules import random_symmetric_module
+from tests.tla.direct.symmetric_modules import random_symmetric_module, summary
 from tests.tla.importing import direct_verdict_of, result_of, was_repeated, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
@@ -36,13 +36,6 @@ def _with_and_without_generated_code(request, monkeypatch):
 
 def note_of(verdict):
     return next((each for each in verdict.notes if "is symmetric in" in each), "")
-
-
-def summary(verdict):
-    census = verdict.census
-    results = [(each.name, each.status, each.trace and len(each.trace.steps)) for each in verdict.properties]
-    taken, new = [each.taken for each in census.actions], sum(each.discovered for each in census.actions)
-    return results, census.states, census.transitions, census.depth, census.frontier, census.bounds, taken, new
 
 
 def compared(path, options=_ALL):

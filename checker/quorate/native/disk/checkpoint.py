@@ -116,7 +116,8 @@ class SearchIdentity:
     The digests are of the typed spec (`program`), of its text (`source`), of the sizes, constants and goals
     (`instance`), and of the packed states (`layout`). Two digests of programs can be compared only if they have the
     same `form` (`language.canonical.VERSION`). `assumed`: the search was resumed without a proof that its spec was
-    unchanged. `meaning`: the `MEANING` with which all expanded states were checked.
+    unchanged. `meaning`: the `MEANING` with which all expanded states were checked. If the files of a module have one
+    state of each orbit, `group` has the permutations: the images of some atoms by their numbers, the identity first.
     """
 
     engine: str
@@ -129,6 +130,7 @@ class SearchIdentity:
     assumed: bool = False
     meaning: int = 1
     form: int = 0
+    group: tuple[tuple[int, ...], ...] = ()
 
 
 @frozen
@@ -136,7 +138,8 @@ class Manifest:
     """A search whose `files` have the levels up to `depth`. The last of them is the frontier, and may be empty.
 
     `totals` are those of the levels before it. `room`: the capacity of lists, by its name in stored checkpoints.
-    `sequence` grows with each checkpoint. `finished`: the search has its verdict.
+    `sequence` grows with each checkpoint. `finished`: the search has its verdict. `twins` counts the states for which
+    the files have a symmetric one, and includes the `frontier_twins`. `totals.expanded` counts none of them.
     """
 
     identity: SearchIdentity
@@ -150,6 +153,12 @@ class Manifest:
     totals: StepTotals = StepTotals()
     level: OpenLevel = NOT_BEGUN
     format: int = FORMAT
+    twins: int = 0
+    frontier_twins: int = 0
+
+    @property
+    def states(self) -> int:
+        return total_rows(self.files) + self.twins
 
     @property
     def all_files(self) -> tuple[StateFile, ...]:

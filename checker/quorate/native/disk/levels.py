@@ -131,7 +131,8 @@ class LevelSearch:
         return done
 
     def _close_level(self, state: Manifest) -> Manifest:
-        frontier, discovered = merge_files(self.shards, state.level.spills, state.files)
+        frontier, counts = merge_files(self.shards, state.level.spills, state.files)
+        *discovered, twins = counts or (0,)
         return replace(
             state,
             depth=state.depth + 1,
@@ -139,4 +140,6 @@ class LevelSearch:
             discovered=add_counts(state.discovered, discovered),
             totals=state.totals + state.level.totals,
             level=NOT_BEGUN,
+            twins=state.twins + twins,
+            frontier_twins=twins,
         )

@@ -31,7 +31,7 @@ def task_count(member: OpenShard, rows: int) -> int:
 
 
 def merge_files(shards: Shards, files: Sequence[StateFile], old: Sequence[StateFile] = ()) -> _Merged:
-    """Files with each state of `files` that is not `old`, and the number of these states for each action."""
+    """Files with each state of `files` that is not `old`, and the counts of `DiskOperations.merge`."""
     results = shards.run(list(_merge_tasks(shards, files, old)))
     return tuple(file for made, _ in results for file in made), reduce(
         add_counts, (counts for _, counts in results), ()

@@ -33,7 +33,7 @@ class Estimator:
         self._shards, self._began = shards, began
         self._counted, _ = self.status()
         self._before = first.totals.expanded + first.level.totals.expanded
-        self._inherited = total_rows(first.files) if resumed else 0
+        self._inherited = first.states if resumed else 0
 
     def status(self) -> tuple[int, int]:
         """The sums of `Shard.status`."""
@@ -42,10 +42,13 @@ class Estimator:
 
     def progress(self, state: Manifest, seconds: float) -> Progress:
         counted, stored = self.status()
-        states, expanded = total_rows(state.files), counted - self._counted
-        waiting = max(0, states - self._before - expanded)
+        expanded = counted - self._counted
+        waiting = max(0, total_rows(state.files) - self._before - expanded)
         sizes = [total_rows(state.files_at(state.depth - back)) for back in (2, 1, 0)]
         to_come = estimate_future_states(sizes)
         left = (waiting + (to_come or 0)) * (seconds - self._began) / expanded if expanded else None
-        disk = DiskProgress(stored, self._inherited, None if to_come is None else states + to_come, left)
-        return Progress(states, sum(state.totals.taken), max(0, state.depth), waiting, seconds, disk)
+        orbit = 1 + state.frontier_twins / max(1, sizes[-1])  # the states for each row of the frontier
+        total = None if to_come is None else state.states + round(orbit * to_come)
+        disk = DiskProgress(stored, self._inherited, total, left)
+        steps = sum(state.totals.taken)
+        return Progress(state.states, steps, max(0, state.depth), round(orbit * waiting), seconds, disk)

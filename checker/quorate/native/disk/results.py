@@ -5,7 +5,7 @@ from __future__ import annotations
 import struct
 from functools import partial
 
-from quorate.native.disk.checkpoint import FindingRecord, Manifest, StateFile, add_counts, total_rows
+from quorate.native.disk.checkpoint import FindingRecord, Manifest, StateFile, add_counts
 from quorate.native.disk.local.operations import StoredState, pack_words
 from quorate.native.disk.shards import OpenShard, Shards
 from quorate.native.library import SAMPLES, Counts, LevelSample, Library
@@ -22,9 +22,8 @@ class DiskResults:
     def counts(self) -> Counts:
         depth = max((file.depths[-1] for file in self._state.files), default=0)
         # A level counts as the frontier until the next one is complete.
-        return Counts(
-            total_rows(self._state.files), sum(self._totals.taken), self._state.totals.expanded, depth, 0.0, 0
-        )
+        expanded = self._state.totals.expanded + self._state.twins - self._state.frontier_twins
+        return Counts(self._state.states, sum(self._totals.taken), expanded, depth, 0.0, 0)
 
     def action_counts(self) -> tuple[list[int], list[int], list[int]]:
         actions, bounds = [0] * self._shape.actions, [0] * self._shape.bounds

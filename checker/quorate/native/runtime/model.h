@@ -150,6 +150,12 @@ static inline void fair(Worker *w, uint32_t action, uint64_t group);
 #ifndef WALKS
 static inline bool wants_fairness(const Worker *w); /* false while the kernel ignores `fair` */
 #endif
+#ifdef TWINS
+/* The higher bits of a group, also of 0, have the number of the permutation that has made the next state canonical. */
+#define RENAMING_SHIFT 32
+/* Of the model: the sorted numbers of all permutations that make a state canonical, or NULL if that has failed. */
+static const uint32_t *canonical_renamings(Worker *w, const State *s, uint32_t *count);
+#endif
 #endif
 
 #ifdef WALKS

@@ -79,7 +79,8 @@ struct Kernel {
     uint64_t (*hash_entry)(const Search *search, const char *entry);
     uint64_t (*hash_state)(const uint64_t *state);
     void (*load_entry)(const Search *search, const char *entry, uint64_t *state); /* not with HASH_COMPACT */
-    uint64_t (*parent_bits)(uint64_t hash); /* the bits of a hash that links contain */
+    uint64_t (*parent_bits)(uint64_t hash);         /* the bits of a hash that links contain */
+    uint32_t (*count_twins)(const uint64_t *state); /* NULL, unless the words of a state have that number */
 };
 
 struct Worker {

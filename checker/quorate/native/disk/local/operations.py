@@ -142,8 +142,8 @@ class DiskOperations:
         self, files: Sequence[StateFile], old: Sequence[StateFile], low: str, high: str | None
     ) -> tuple[tuple[StateFile, ...], tuple[int, ...]]:
         """A file with the states from `low` to before `high` that are not `old`, if there are any, and their number for
-        each action."""
-        made, discovered = _new_files(1), (ctypes.c_uint64 * self.library.shape.actions)()
+        each action. The last number is that of all their twins."""
+        made, discovered = _new_files(1), (ctypes.c_uint64 * (self.library.shape.actions + 1))()
         depths = (min(file.depths[0] for file in files), max(file.depths[-1] for file in files))
         new, seen = ([f for f in some if f.last >= low and (high is None or f.first < high)] for some in (files, old))
         ends = (None if end is None else self._state_buffer(bytes.fromhex(end)) for end in (low, high))

@@ -134,7 +134,7 @@ uint64_t disk_lacks_parent(Job *job, uint64_t link)
 /* --- files -------------------------------------------------------------------------------------------------------- */
 
 /* Write the states in [low, high) that are in some of the `files`, but in none of the `old` ones. Count them for the
- * actions of their links. `high` may be NULL. */
+ * actions of their links, with their twins, and after these counts all twins. `high` may be NULL. */
 void disk_merge(Job *job, const File *files, uint64_t count, const File *old, uint64_t old_count, const uint64_t *low,
                 const uint64_t *high, File *out, uint64_t *discovered)
 {

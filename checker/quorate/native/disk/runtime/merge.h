@@ -139,11 +139,15 @@ static int parent_width(const Job *job) { return __builtin_popcountll(job->kerne
 
 static void write_window(Window *window, Writer *writer, uint64_t *discovered)
 {
+    const Kernel *code = writer->job->kernel;
     int width = parent_width(writer->job);
     for (size_t i = 0; i < window->count; i++) {
         uint32_t link = (uint32_t)row_at(window, i)[window->key.end], action = (link >> width) - 1;
-        if (link) write_row(writer, row_at(window, i));
-        if (action < writer->job->kernel->shape.actions) discovered[action]++;
+        if (!link) continue;
+        write_row(writer, row_at(window, i));
+        uint32_t twins = code->count_twins ? code->count_twins(row_at(window, i)) : 0;
+        if (action < code->shape.actions) discovered[action] += 1 + twins;
+        discovered[code->shape.actions] += twins;
     }
 }
 

@@ -35,6 +35,11 @@ typedef struct {
 #endif
 } Edge;
 
+/* A stored state, and the number of a permutation of it; see unfolding.h. */
+typedef struct {
+    uint32_t stored, permutation;
+} Image;
+
 /* The groups that are enabled in a list of states: in how many places, and whether a step takes them. */
 typedef struct {
     uint32_t *number, *last, *groups;
@@ -59,6 +64,7 @@ typedef struct {
     uint32_t path_length, path_capacity, loop_from;
     void *arrays[24]; /* see `new_array` */
     uint32_t array_count;
+    Image *images; /* NULL, unless the graph is unfolded */
 #ifdef SORTS
     Names *names, *path_names; /* for each state and each place of the path: the names of its elements in a run */
 #endif

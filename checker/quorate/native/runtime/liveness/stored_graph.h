@@ -57,17 +57,21 @@ static bool going(FairGraph *g)
 
 static void abandon(FairGraph *g) { halt(g->search, STOPPED_CAPACITY); }
 
+static inline Image image_at(const FairGraph *g, uint32_t s) { return g->images ? g->images[s] : (Image){s, 0}; }
+
 static int compare_contents(const FairGraph *g, uint32_t s, uint32_t t)
 {
+    Image a = image_at(g, s), b = image_at(g, t);
+    if (a.stored == b.stored) return (a.permutation > b.permutation) - (a.permutation < b.permutation);
     State x, y;
-    load_state(g->search, entry_at(g->search, s), &x);
-    load_state(g->search, entry_at(g->search, t), &y);
+    load_state(g->search, entry_at(g->search, a.stored), &x);
+    load_state(g->search, entry_at(g->search, b.stored), &y);
     return compare_states(&x, &y);
 }
 
 static void state_on_path(const FairGraph *g, uint32_t place, State *state)
 {
-    load_state(g->search, entry_at(g->search, g->path[place]), state);
+    load_state(g->search, entry_at(g->search, image_at(g, g->path[place]).stored), state);
 #ifdef SORTS
     Renaming to;
     State stored = *state;
@@ -133,6 +137,9 @@ static void add_step(Worker *w, uint32_t action, const State *next)
     Candidate *c = &part->batch[w->pending];
     Step *step = &part->steps[w->pending];
     bool changed = !next;
+#ifdef TWINS
+    changed |= part->group >> RENAMING_SHIFT != 0; /* it may lead to a twin of this state */
+#endif
     if (next) {
         FOR_EACH_WORD(i, changed |= ((s->w[i] ^ next->w[i]) & observed[i]) != 0);
 #ifdef SORTS

@@ -1,6 +1,7 @@
 """Checkpoints of a search in memory. They are those of a search on disk, so that this can continue it.
 
 Only complete levels are copied, and each only once. A copy does not know its parent, whose hash is another one on disk.
+If the search merges orbits, each copy is canonical, also in the levels before it began to do so.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from functools import partial
 from random import Random
 from typing import NamedTuple
 
-from quorate.native.disk.checkpoint import FindingRecord, Manifest, OpenLevel, StateFile, StepTotals
+from quorate.native.disk.checkpoint import FindingRecord, Manifest, OpenLevel, StateFile, StepTotals, total_rows
 from quorate.native.disk.errors import ListsTooShort, SearchSuspended
 from quorate.native.disk.merging import compact_runs, compact_spills, merge_files
 from quorate.native.disk.shards import OpenShard, Shards
@@ -39,18 +40,20 @@ class CheckpointFiles(NamedTuple):
     """The place for checkpoints.
 
     `begin` replaces the stored search by an empty one with so many bytes for a state. `remarks` returns the flags of
-    nodes for `StepTotals`.
+    nodes for `StepTotals`, and `group` the symmetry that the search has now.
     """
 
     shards: Shards
     begin: Callable[[int], Manifest]
     remarks: Callable[[], tuple[int, ...]]
+    group: Callable[[], tuple[tuple[int, ...], ...]]
 
 
 class _LevelSnapshot(NamedTuple):
     """The counts of a search before it expands the level at `depth`, and its findings so far."""
 
     depth: int
+    states: int
     totals: StepTotals
     discovered: tuple[int, ...]
     found: tuple[int, ...]
@@ -97,6 +100,8 @@ class Checkpoints:
 
         Raises DiskError, ShardLost and SearchSuspended.
         """
+        if self.saved and self.saved.identity.group != self._files.group():
+            self.saved = None  # it has whole orbits
         levels, state = self._snapshot, self.saved
         if levels is None or (state is not None and state.depth == levels.depth):
             return
@@ -117,14 +122,14 @@ class Checkpoints:
         levels_left = MAX_LEVELS - counts.depth + (self.saved.depth if self.saved else 0)
         is_due = now - self._commit_time >= self._interval
         if levels_left >= 0:
-            self._level_starts.append(counts.states)
+            self._level_starts.append(self._runtime.evaluator.count_stored(self._search))
         if levels_left == 0 or (levels_left > 0 and (is_due or now - self._snapshot_time >= _SHORT_LEVELS)):
             taken, discovered, bounds = map(tuple, self._search.action_counts())
             findings = tuple(
                 finding for finding in self._search.found_numbers() if self._stops[finding] is not Stop.IGNORED
             )
             self._snapshot = _LevelSnapshot(
-                counts.depth, StepTotals(counts.expanded, taken, bounds), discovered, findings
+                counts.depth, counts.states, StepTotals(counts.expanded, taken, bounds), discovered, findings
             )
             self._snapshot_time = now
         if is_due:
@@ -146,8 +151,11 @@ class Checkpoints:
             files = compact_runs(shards, files + self._write_level(depth, state.room))
             shards.delete_unneeded(files)
         sightings = tuple(self._finding_record(each, state.room) for each in levels.found)
-        totals = replace(levels.totals, sightings=sightings, remarks=self._files.remarks())
-        return replace(state, depth=levels.depth, files=files, discovered=levels.discovered, totals=totals)
+        state = replace(state, depth=levels.depth, files=files, discovered=levels.discovered)
+        rows, frontier = total_rows(files), total_rows(state.files_at(levels.depth))
+        totals = replace(levels.totals, expanded=rows - frontier, sightings=sightings, remarks=self._files.remarks())
+        frontier_twins = levels.states - levels.totals.expanded - frontier
+        return replace(state, totals=totals, twins=levels.states - rows, frontier_twins=frontier_twins)
 
     def _write_level(self, depth: int, capacity: int) -> tuple[StateFile, ...]:
         shards, numbers = self._files.shards, range(self._level_starts[depth], self._level_starts[depth + 1])
@@ -163,7 +171,7 @@ class Checkpoints:
         return spills if len(numbers) <= size else merge_files(shards, spills)[0]
 
     def _write_batch(self, numbers: range, depth: int, capacity: int, member: OpenShard) -> OpenLevel:
-        flat = self._flatten_states(self._search.states(numbers), len(numbers), capacity, with_views=True)
+        flat = self._flatten_states(self._search.states(numbers), len(numbers), capacity)
         return self._files.shards.deliver_spills(member, member.shard.adopt(flat, depth))
 
     def _finding_record(self, finding: int, capacity: int) -> FindingRecord:
@@ -172,20 +180,18 @@ class Checkpoints:
         A state that a constraint cuts has no view. That can be an initial one, or the one after a step.
         """
 
-        def words(packed: bytes, *, with_views: bool) -> tuple[int, ...]:
-            return tuple(memoryview(self._flatten_states(packed, 1, capacity, with_views=with_views)).cast("Q"))
+        def words(packed: bytes, leader: bytes | None) -> tuple[int, ...]:
+            return tuple(memoryview(self._flatten_states(packed, 1, capacity, leader)).cast("Q"))
 
         position, (action, state, after) = self._search.finding(finding), self._search.witness(finding)
         assert position is not None
         depth, is_step = position
-        last = words(after, with_views=False) if is_step else ()
-        return FindingRecord(finding, depth, is_step, words(state, with_views=depth > 0), action, last)
+        last = words(after, state) if is_step else ()
+        return FindingRecord(finding, depth, is_step, words(state, None if depth else state), action, last)
 
-    def _flatten_states(self, states: bytes, count: int, capacity: int, *, with_views: bool) -> bytes:
+    def _flatten_states(self, states: bytes, count: int, capacity: int, leader: bytes | None = None) -> bytes:
         flat = ctypes.create_string_buffer(count * capacity * (1 + self._runtime.has_view))
-        if failure := self._runtime.c_library.module_flatten_states(
-            states, count, flat, capacity, ctypes.c_bool(with_views)
-        ):
+        if failure := self._runtime.c_library.module_flatten_states(states, count, flat, capacity, leader):
             raise ListsTooShort if failure == _NO_ROOM else SearchSuspended(End.MEMORY)
         return flat.raw
 

@@ -22,7 +22,18 @@ from quorate.support.frozen import frozen
 from quorate.tla.direct.encoding.image import SOURCE, Atoms, Evaluator, Image, KnownOrder
 from quorate.tla.direct.evaluator.acceleration import Accelerator
 
+ASYMMETRY_KEY = 0
+"""The key of the remark that has the bits of `Asymmetry`."""
+
 _T = TypeVar("_T")
+
+
+def list_remarks(evaluator: Evaluator, node_keys: Sequence[int]) -> tuple[int, ...]:
+    """Return all that an evaluator has noticed, for `StepTotals`."""
+    remarks = {node_keys[number] + flags for number, flags in evaluator.node_flags()}
+    if asymmetries := evaluator.asymmetries:
+        remarks.add(ASYMMETRY_KEY + asymmetries)
+    return tuple(sorted(remarks))
 
 
 @frozen
@@ -30,7 +41,8 @@ class FlatModel:
     """An `EvaluatedModel` that a shard can load.
 
     `capacity` has the bytes for a state, and as many for a view. `source` includes the evaluator. `node_keys` has a
-    number for each node, to which the bits of its flags are added.
+    number for each node, to which the bits of its flags are added. If orbits are merged, `is_moved` has an entry for
+    each word of a row of `permutations`.
     """
 
     source: str
@@ -42,6 +54,7 @@ class FlatModel:
     node_keys: Sequence[int]
     has_view: bool
     capacity: int
+    is_moved: bytes = b""
 
     @contextmanager
     def open_evaluator(self, memory: int) -> Iterator[FlatEvaluator]:
@@ -74,7 +87,7 @@ class FlatEvaluator:
             return thread.submit(task).result()
 
     def remarks(self) -> tuple[int, ...]:
-        return tuple(self._model.node_keys[number] + flags for number, flags in self._evaluator.node_flags())
+        return list_remarks(self._evaluator, self._model.node_keys)
 
     def set_stopped(self, is_stopped: bool) -> None:
         with self._changed:
@@ -108,7 +121,9 @@ class FlatEvaluator:
             evaluator.load(model.image)
             evaluator.c.module_set_roots(model.findings)
             if model.permutations:
-                evaluator.set_permutations(model.permutations)
+                evaluator.set_permutations(model.permutations, len(model.is_moved))
+            if model.is_moved:
+                evaluator.c.module_merge_orbits(model.is_moved)
         except Stopped:
             raise SearchSuspended(End.MEMORY) from None
         evaluator.set_stopped(self._is_stopped)

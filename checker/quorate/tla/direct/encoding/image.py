@@ -7,9 +7,11 @@ import threading
 from array import array
 from collections.abc import Iterator, Mapping, Sequence
 from ctypes import c_bool, c_size_t, c_uint32, c_uint64, c_void_p
+from enum import IntFlag
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.native.library import Search
 from quorate.support.budget import Stopped
 from quorate.tla.direct.model.graph import Code
 
@@ -31,6 +33,13 @@ class KnownOrder(NamedTuple):
     ranks: bytes | None
     has_lazy_unions: bool
     has_k_subsets: bool
+
+
+class Asymmetry(IntFlag):
+    """The ways in which a program may have told values apart, without a flag at a node."""
+
+    BY_ORDER = 1
+    BY_TEXT = 2
 
 
 class Sizes(NamedTuple):
@@ -126,6 +135,19 @@ class Evaluator:
         count = self.image.sizes.nodes if self.image else 0
         while number + 1 < count and (number := self.c.module_next_remark(number + 1)) < count:
             yield number, self.c.module_remarks(number)
+
+    def clear_flags(self) -> None:
+        assert self.image is not None
+        self.load(self.image)
+
+    def count_stored(self, search: Search) -> int:
+        """Return the number of the states of a search, without their twins."""
+        self.c.module_stored_states.restype = c_uint64
+        return int(self.c.module_stored_states(search.handle))
+
+    @property
+    def asymmetries(self) -> Asymmetry:
+        return Asymmetry(self.c.module_asymmetries())
 
     def _store(self, form: int, items: Sequence[int]) -> int:
         if not (word := self.c.module_store(form, array("I", items).tobytes(), len(items))):

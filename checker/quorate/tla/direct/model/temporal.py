@@ -53,7 +53,7 @@ class Fairness:
 
 Formula: TypeAlias = Atom | AllOf | AnyOf | Always | Eventually | Fairness
 _TRUE, _FALSE = AllOf(()), AnyOf(())
-_Bindings: TypeAlias = tuple[tuple[Node, Node], ...]
+_Bindings: TypeAlias = tuple[tuple[Node, Value], ...]
 
 
 def stuttering_value(n: Node) -> bool | None:
@@ -80,10 +80,14 @@ def constant_set(quantifier: Node) -> Node:
 
 
 class NormalForm:
-    """Converts nodes to formulas in negation normal form. `value_of` evaluates a constant."""
+    """Converts nodes to formulas in negation normal form. `value_of` evaluates a constant.
+
+    `bindings` has each `LET` that it has made for an element of a quantifier, with that element.
+    """
 
     def __init__(self, graph: Graph, order: Order, value_of: Callable[[Node], Value]) -> None:
         self._graph, self._order, self._value_of = graph, order, value_of
+        self.bindings: dict[Node, Value] = {}
 
     def convert(self, n: Node, *, is_positive: bool) -> Formula:
         return self._convert(n, is_positive, ())
@@ -113,7 +117,7 @@ class NormalForm:
             case Code.FORALL | Code.EXISTS:
                 if not isinstance(values := self._value_of(self._apply_bindings(constant_set(n), bindings)), frozenset):
                     raise BadModule("this is not a set", parts[1].span, "quantify over a constant set")
-                choices = ((*bindings, (parts[0], g.literal(each))) for each in self._order.sorted(values))
+                choices = ((*bindings, (parts[0], each)) for each in self._order.sorted(values))
                 bodies = (self._convert(parts[2], is_positive, each) for each in choices)
                 return _junction(bodies, (n.code is Code.FORALL) == is_positive)
             case Code.ALWAYS | Code.EVENTUALLY:
@@ -136,7 +140,9 @@ class NormalForm:
 
     def _apply_bindings(self, n: Node, bindings: _Bindings) -> Node:
         for name, value in reversed(bindings):
-            n = self._graph.node(Code.LET, name, value, n) if n.reads & name.reads else n
+            if n.reads & name.reads:
+                n = self._graph.node(Code.LET, name, self._graph.literal(value), n)
+                self.bindings[n] = value
         return n
 
 

@@ -7,7 +7,6 @@ from contextlib import AbstractContextManager
 from dataclasses import replace
 from typing import NamedTuple
 
-from quorate.native.library import Search
 from quorate.search.problem import Options
 from quorate.search.progress import OnProgress, stage_progress
 from quorate.support.budget import STOPS, cause_of
@@ -17,7 +16,7 @@ from quorate.tla.direct.model.system import Claim, System
 from quorate.tla.direct.results.replay import Replay, undecided_result
 from quorate.tla.direct.results.sampling import Sampler
 from quorate.tla.direct.results.verdicts import with_results
-from quorate.tla.direct.search.liveness import FairRunSearch
+from quorate.tla.direct.search.liveness import AllStates, FairRunSearch
 from quorate.tla.direct.search.safety import FIRST_GOAL
 from quorate.tla.doubts import NO_BEHAVIOUR
 from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict, cut_text
@@ -26,7 +25,7 @@ from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict, 
 class LivenessCheck(NamedTuple):
     """Decides the liveness properties of a module.
 
-    It uses no view and no symmetry, which can hide fair runs. `replay` and `sampler` make those of a runtime.
+    It uses no view and no declared symmetry, which can hide fair runs. `replay` and `sampler` make those of a runtime.
     """
 
     system: System
@@ -39,7 +38,7 @@ class LivenessCheck(NamedTuple):
         return [each for each in self.system.liveness_claims if undecided_result(each) in verdict.properties]
 
     def decide(
-        self, verdict: Verdict, opened: AbstractContextManager[Runtime], stored: Search | None = None
+        self, verdict: Verdict, opened: AbstractContextManager[Runtime], stored: AllStates | None = None
     ) -> Verdict:
         """Adds the results for the open claims to those for safety. Raises UndefinedInGraph.
 
@@ -61,6 +60,9 @@ class LivenessCheck(NamedTuple):
                     verdict = replace(
                         verdict, notes=(*verdict.notes, self._reductions_note(verdict, ignored, runs.extra_states))
                     )
+                elif stored and stored.orbits and runs.extra_states:
+                    note = f"the search for fair runs took {count(runs.extra_states, 'state')} of its own"
+                    verdict = replace(verdict, notes=(*verdict.notes, note))
                 runtime.load_model(system.root_node(system.roots()), system.variables, FIRST_GOAL)
                 replay = self.replay(runtime)
                 results |= {

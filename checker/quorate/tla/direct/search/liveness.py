@@ -8,7 +8,7 @@ state with P, avoids Q, and serves a weak group. Any other case gets an `Automat
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext
+from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
@@ -21,6 +21,7 @@ from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Stopwatch, stop_for
 from quorate.support.frozen import frozen
 from quorate.tla.direct.evaluator.interface import Runtime
+from quorate.tla.direct.evaluator.permutations import permute_value
 from quorate.tla.direct.model.automaton import Automaton
 from quorate.tla.direct.model.graph import Code, Graph, Node
 from quorate.tla.direct.model.system import Claim, ClaimLevel, Roots, System
@@ -35,11 +36,14 @@ from quorate.tla.direct.model.temporal import (
     conjuncts,
     dnf_cases,
 )
+from quorate.tla.direct.search.orbits import Orbits, SymmetryBroken
 from quorate.tla.direct.search.safety import ERROR, FIRST_GOAL, Goal, compare_generated_code, run_search, with_goals
+from quorate.tla.direct.search.unfolding import Unfolding, unbound_terms
 from quorate.tla.values import Value, is_same
 
 _MAX_STEP_TESTS = 11
 _ACTIONS = 4095  # as in model.h. The graph has the class of a step as its action: a bit for each test that it fails
+_TESTS = "step_class", "state_goals", "fairness"  # the members of `Roots` that have the tests of a batch
 
 
 @frozen
@@ -102,6 +106,17 @@ class Lasso(NamedTuple):
     loop_from: int
 
 
+class AllStates(NamedTuple):
+    """A complete search in memory. With `orbits`, it has stored one state of each."""
+
+    search: Search
+    orbits: Orbits | None = None
+
+    @staticmethod
+    def of_search(search: Search, orbits: Orbits | None) -> AllStates:
+        return AllStates(search, orbits if orbits and orbits.are_merged else None)
+
+
 class UndefinedInGraph(Exception):
     """A part of a temporal formula has no value in some state or step. A search with these `goals` finds it."""
 
@@ -118,7 +133,7 @@ class FairRunSearch:
     `stored` if the search for safety has them. `extra_states` is the largest count of another search.
     """
 
-    def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim], stored: Search | None) -> None:
+    def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim], stored: AllStates | None) -> None:
         self._system = system
         self._runtime = runtime
         self._graph = system.graph
@@ -128,6 +143,7 @@ class FairRunSearch:
         self.behaviour: Lasso | None = None
         self.vacuous = {*claims}
         forms = NormalForm(system.graph, system.model.order, runtime.evaluate_constant)
+        self._bindings = forms.bindings
         assumed = [forms.convert(each, is_positive=True) for each in system.assumed]
         self._batches: list[_Batch] = []
         for claim in (None, *claims):
@@ -151,63 +167,105 @@ class FairRunSearch:
             while self._batches:
                 batch = self._batches[0]
                 if not all(self.is_decided(claim) for claim, _ in batch.cases):
-                    with self._load_batch(batch, shared, options, progress) as search:
-                        self._search_batch(batch, search, progress)
+                    self._decide_batch(batch, shared, options, progress)
                 del self._batches[0]
 
-    def _search_batch(self, batch: _Batch, search: Search, progress: OnProgress) -> None:
-        """Build the graph of a batch, and look in it for a run of each case."""
+    def _decide_batch(self, batch: _Batch, shared: ExitStack, options: Options, progress: OnProgress) -> None:
+        """Search a batch, and again without symmetry if it has none. `shared` closes the `stored` search."""
+        with suppress(SymmetryBroken):
+            return self._search_batch(batch, shared, options, progress)
+        self._runtime.evaluator.clear_flags()  # loops have gone on where a plain search ends them
+        if not batch.others:
+            shared.close()
+            self._stored = None
+        return self._search_batch(batch, shared, replace(options, symmetry=False), progress)
+
+    def _search_batch(self, batch: _Batch, shared: ExitStack, options: Options, progress: OnProgress) -> None:
+        """Build the graph of a batch, and look in it for a run of each case. Raises SymmetryBroken."""
+        roots, variables, fairness = self._batch_model(batch)
+        self._runtime.load_model(self._system.root_node(roots), variables, FIRST_GOAL + len(batch.goals))
+        with ExitStack() as own:
+            if batch.others:
+                states = own.enter_context(self._explore_states(batch, options, progress))
+            else:
+                states = self._stored or shared.enter_context(self._explore_states(batch, options, progress))
+                self._stored = states
+            graph = own.enter_context(self._build_graph(batch, fairness, states, progress))
+            for claim, case in batch.cases:
+                self._search_case(claim, batch.query_for(case), states, graph)
+
+    @contextmanager
+    def _build_graph(
+        self, batch: _Batch, fairness: Sequence[Fairness], states: AllStates, progress: OnProgress
+    ) -> Iterator[NativeFairGraph]:
+        """Yield the graph of all states for the loaded batch. Raises SymmetryBroken."""
+        runtime, (search, orbits) = self._runtime, states
+        tests = [*batch.goals], [*batch.allowed], fairness
+        unfolding = orbits and Unfolding(self._graph, self._bindings, orbits.images, *tests)
 
         def report() -> None:
+            if orbits:
+                orbits.stop_if_useless()
             if progress is not None:
                 progress(Progress(counts.states, counts.transitions, counts.depth, 0, self._clock.seconds))
 
-        counts, observed = search.counts(), b"\xff" * self._runtime.library.shape.state_bytes
-        with self._runtime.attached_to(search):
-            graph = search.fair_graph(observed, (False, True), report)
-        with closing(graph):
+        counts, observed = search.counts(), b"\xff" * runtime.library.shape.state_bytes
+        with ExitStack() as stack:
+            with runtime.attached_to(search):
+                if orbits:
+                    orbits.merge_in_graph()
+                graph = stack.enter_context(closing(search.fair_graph(observed, (False, True), report)))
+                if unfolding and graph.status is FairStatus.NONE:
+                    unfolding.unfold(graph)
             if graph.status is FairStatus.UNSUPPORTED and not search.stopped:
-                raise UndefinedInGraph([*self._definedness_goals(batch)])
+                raise SymmetryBroken if orbits else UndefinedInGraph([*self._definedness_goals(batch)])
+            if orbits:
+                orbits.require_symmetric_terms(self._terms_of_tests())
             check_graph(search, graph)
-            compare_generated_code(self._runtime, search)
-            for claim, case in batch.cases:
-                self._search_case(claim, batch.query_for(case), search, graph)
+            compare_generated_code(runtime, search)
+            yield graph
 
-    def _search_case(self, claim: Claim | None, query: NativeQuery, search: Search, graph: NativeFairGraph) -> None:
+    def _loaded_lists(self) -> dict[str, Node]:
+        """Return the parts of the loaded model, by their names in `Roots`."""
+        return dict(zip(Roots._fields, self._runtime.parts_of(self._runtime.nodes[0]), strict=True))
+
+    def _terms_of_tests(self) -> list[Node]:
+        parts = self._loaded_lists()
+        return [*unbound_terms(self._runtime, self._bindings, [parts[name] for name in _TESTS])]
+
+    def _search_case(self, claim: Claim | None, query: NativeQuery, stored: AllStates, graph: NativeFairGraph) -> None:
         """Look for the run of one case, and record it as a behaviour and as a violation of its claim."""
         if claim and graph.goals_occur(query.begin):
             self.vacuous.discard(claim)
         run = None if self.is_decided(claim) else graph.find_run(query)
-        check_graph(search, graph)
+        check_graph(stored.search, graph)
         if run is not None:
             states = [self._runtime.unpack(packed)[: len(self._system.variables)] for packed in run[0]]
+            if stored.orbits:
+                images = stored.orbits.images
+                permutations = (images[graph.permutation_at(place)] for place in range(len(states)))
+                states = [
+                    tuple(permute_value(x, to) for x in row) for row, to in zip(states, permutations, strict=True)
+                ]
             self.behaviour = self.behaviour or _remove_stuttering(states, run[1])
             self.violations |= {claim: _remove_stuttering(states, run[1])} if claim else {}
 
-    def _load_batch(
-        self, batch: _Batch, shared: ExitStack, options: Options, progress: OnProgress
-    ) -> AbstractContextManager[Search]:
-        """Loads the model of a batch, and returns a search with all its states. `shared` closes the `stored` one."""
-        roots, variables = self._batch_model(batch)
-        self._runtime.load_model(self._system.root_node(roots), variables, FIRST_GOAL + len(batch.goals))
-        if batch.others:
-            return self._explore_states(batch, options, progress)
-        self._stored = self._stored or shared.enter_context(self._explore_states(batch, options, progress))
-        return nullcontext(self._stored)
-
     @contextmanager
-    def _explore_states(self, batch: _Batch, options: Options, progress: OnProgress) -> Iterator[Search]:
+    def _explore_states(self, batch: _Batch, options: Options, progress: OnProgress) -> Iterator[AllStates]:
+        """Search all states of the loaded batch. Raises SymmetryBroken."""
         stops = [Stop.ALONE if each == ERROR else Stop.IGNORED for each in range(FIRST_GOAL + len(batch.goals))]
-        with run_search(self._runtime, stops, replace(options, depth=None), progress) as (search, end):
+        steps = [part for name, part in self._loaded_lists().items() if name not in _TESTS]
+        orbits = None if options.symmetry is False else Orbits(self._runtime, terms=[*steps, *self._terms_of_tests()])
+        with run_search(self._runtime, stops, replace(options, depth=None), progress, orbits=orbits) as (search, end):
             self.extra_states = max(self.extra_states, search.counts().states)
             if search.finding(ERROR):
                 raise UndefinedInGraph([*self._definedness_goals(batch)])
             if end is not End.COMPLETE:
                 raise stop_for("interrupted" if end is End.INTERRUPTED else "time" if end is End.TIME else "memory")
-            yield search
+            yield AllStates.of_search(search, orbits)
 
-    def _batch_model(self, batch: _Batch) -> tuple[Roots, list[Node]]:
-        """Return the roots and the variables for a batch, with an automaton if it needs one."""
+    def _batch_model(self, batch: _Batch) -> tuple[Roots, list[Node], list[Fairness]]:
+        """Return the roots, the variables and the fairness for a batch, with an automaton if it needs one."""
         g, system, fairness = self._graph, self._system, [*batch.fairness]
         roots = with_goals(system, system.roots(), [Goal(ClaimLevel.IN_STATES, each) for each in batch.goals])
         variables = [*system.variables]
@@ -228,7 +286,7 @@ class FairRunSearch:
         conditions = [
             g.node(Code.LIST, each.is_enabled, each.is_taken, detail=int(each.is_strong)) for each in fairness
         ]
-        return roots._replace(fairness=conditions), variables
+        return roots._replace(fairness=conditions), variables, fairness
 
     def _definedness_goals(self, batch: _Batch) -> Iterator[Goal]:
         """Yield goals that are never found, but evaluate each part of the formulas."""

@@ -16,15 +16,16 @@ An operation can tell values apart in these ways, and a search that meets one of
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from itertools import combinations
 
 from quorate.native.library import Search
 from quorate.search.answer import End
 from quorate.support.budget import Stopped, stop_for
+from quorate.tla.direct.encoding.image import Asymmetry
 from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Row, Runtime
 from quorate.tla.direct.evaluator.permutations import Permutation, extend_group, permute_value
-from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node
+from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, walk_nodes
 from quorate.tla.direct.search.safety import ERROR
 from quorate.tla.direct.search.symmetry import is_commutative
 from quorate.tla.errors import Difference
@@ -56,6 +57,8 @@ _BLIND_TO_NAMES = frozenset({
 `PRINT` would show only one state of each orbit."""
 _SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION})
 """A fold of Booleans or intersections can pass over an undefined element, and a product can overflow before a zero."""
+_MAY_TIE = frozenset({Code.CHOOSE, Code.CHOOSE_SUBSET, Code.FOLD})
+_NO_ASYMMETRY = Asymmetry(0)
 
 
 class SymmetryBroken(Exception):
@@ -63,34 +66,76 @@ class SymmetryBroken(Exception):
 
 
 class Orbits:
-    """The symmetry of the next search of the loaded model. Keep this object until the search has ended."""
+    """The symmetry of the next search of the loaded model. Keep this object until the search has ended.
 
-    def __init__(self, runtime: Runtime) -> None:
-        self._runtime = runtime
+    No permutation moves the `fixed` atoms. Only the `terms` of the program must be symmetric, if there are any.
+    A search that `may_resume` gets only a symmetry that `restore` can watch.
+    """
+
+    def __init__(
+        self, runtime: Runtime, fixed: Collection[Atom] = (), terms: Sequence[Node] = (), *, may_resume: bool = False
+    ) -> None:
+        self._runtime, self._fixed, self._may_resume = runtime, fixed, may_resume
+        self._terms = terms or runtime.nodes[:1]
         self._operations: set[Node] = set()  # the nodes that are not within constants
         self._moved_atoms: list[Atom] = []
         self._group: list[Permutation] = []
-        self._is_moved = b""  # the search reads it
+        self.is_moved = b""  # for each word of a row of `Runtime.permutations`. The search reads it
         self._has_stopped = False
         self._failures: list[BaseException] = []
         self._callback = ctypes.CFUNCTYPE(None)(self._begin_merging)
         self._c, self._work_per_state = runtime.c_library, 0
-        self._c.module_stored_states.restype = self._c.module_work.restype = ctypes.c_uint64
-        self._c.module_call_after_states(ctypes.c_uint64(MIN_STATES), self._callback)
+        self._c.module_work.restype = ctypes.c_uint64
 
     @property
     def are_merged(self) -> bool:
         return bool(self._group)
 
+    @property
+    def images(self) -> list[dict[Atom, Atom]]:
+        """The image of each moved atom under each permutation. The identity is first."""
+        return [dict(zip(self._moved_atoms, each, strict=True)) for each in self._group]
+
+    @property
+    def numbered_group(self) -> tuple[tuple[int, ...], ...]:
+        """The same images, as numbers of atoms."""
+        numbers = {atom: self._runtime.atoms.index(atom) for atom in self._moved_atoms}
+        return tuple(tuple(numbers[atom] for atom in each) for each in self._group)
+
     def attach(self, search: Search) -> None:
         """Attach to the search, before it starts."""
         self._search = search
+        self._c.module_call_after_states(ctypes.c_uint64(MIN_STATES), self._callback)
+
+    def restore(self, numbered_group: Sequence[Sequence[int]]) -> None:
+        """Take the group that an earlier search of this model has found, if any, and merge its orbits."""
+        self._group = [tuple(self._runtime.atoms[number] for number in each) for each in numbered_group]
+        if self._group:
+            self._moved_atoms = [*self._group[0]]
+            self._operations = self._operations_outside_constants()
+            self._merge()
+
+    def merge_in_graph(self) -> None:
+        """Merge orbits in the model that was loaded after the search. Call `require_symmetric_terms` afterwards."""
+        self._operations = set()
+        self._merge()
+
+    def require_symmetric_terms(self, terms: Sequence[Node]) -> None:
+        """Raise SymmetryBroken unless some terms of the loaded model have been symmetric in each evaluation so far."""
+        constants = [*self._find_constants(terms).values()]
+        self.require_symmetry(End.COMPLETE, 0)
+        if len(self._runtime.select_symmetries(self._moved_atoms, self._group, constants)) < len(self._group):
+            raise SymmetryBroken
+
+    def is_broken(self, elsewhere: Asymmetry = _NO_ASYMMETRY) -> bool:
+        """Whether an operation may have told merged values apart, in this evaluator or `elsewhere`."""
+        return self.are_merged and self._may_distinguish(self._moved_atoms, elsewhere)
 
     def stop_if_useless(self) -> None:
         """Stop a running search that must be repeated, or that does far more work than a plain one would."""
         if self.are_merged:
             allowed = _SPARE_WORK + _SLOWDOWN * self._work_per_state * self._search.counts().states
-            if self._c.module_work() > allowed or self._may_distinguish(self._moved_atoms):
+            if self._c.module_work() > allowed or self.is_broken():
                 self._has_stopped = True
                 self._search.stop()
 
@@ -102,14 +147,14 @@ class Orbits:
         if self._failures:
             raise self._failures[0]
         search = self._search
-        is_starved = end is End.MEMORY and self._c.module_stored_states(search.handle) * _MAX_BYTES_PER_STATE < memory
+        is_starved = end is End.MEMORY and self._count_stored() * _MAX_BYTES_PER_STATE < memory
         has_failed = self._has_stopped or is_starved or search.finding(ERROR)
-        if self.are_merged and (has_failed or self._may_distinguish(self._moved_atoms)):
+        if (self.are_merged and has_failed) or self.is_broken():
             raise stop_for(search.stopped) if search.stopped else SymmetryBroken
 
-    def describe(self) -> str:
-        """Return the note for a search that has merged orbits."""
-        stored = self._c.module_stored_states(self._search.handle)
+    def describe(self, stored: int | None = None) -> str:
+        """Return the note for a search that has merged orbits. One on disk gives the number of its `stored` states."""
+        stored = self._count_stored() if stored is None else stored
         images = ({each[number] for each in self._group} for number in range(len(self._moved_atoms)))
         sets = dict.fromkeys(", ".join(_format_atom(x) for x in self._moved_atoms if x in each) for each in images)
         names = " and ".join(f"{{{each}}}" for each in sets)
@@ -128,12 +173,15 @@ class Orbits:
             run[number] = self._image_leading_to(run[number], run[number + 1], is_allowed)
         return run
 
+    def _count_stored(self) -> int:
+        return self._runtime.evaluator.count_stored(self._search)
+
     def _image_leading_to(self, state: Row, target: Row, is_allowed: Callable[[Row, Row], bool]) -> Row:
         """Return an image of a state that has a step to the target."""
         runtime, orbit = self._runtime, self._runtime.pack(target)
         for successor in (each.values for each in runtime.successors(state)):
             if runtime.pack(successor) == orbit and is_allowed(successor, state):
-                for images in (dict(zip(self._moved_atoms, each, strict=True)) for each in self._group):
+                for images in self.images:
                     if all(is_same(permute_value(x, images), y) for x, y in zip(successor, target, strict=True)):
                         return tuple(permute_value(each, images) for each in state)
         raise Difference("a run of the search with symmetry has no image in the module")
@@ -145,18 +193,23 @@ class Orbits:
         try:
             atoms, group = self._find_group()
             if len(group) > 1:
-                self._runtime.set_permutations(atoms, group)
                 moved = [number for number, atom in enumerate(atoms) if any(x[number] != atom for x in group)]
                 self._moved_atoms = [atoms[number] for number in moved]
-                self._is_moved = bytes([False, *(each in self._moved_atoms for each in self._runtime.atoms)])
-                done = self._c.module_work() // self._c.module_stored_states(self._search.handle)
+                done = self._c.module_work() // self._count_stored()
                 self._work_per_state = max(done, _MIN_WORK_PER_STATE)
-                self._c.module_merge_orbits(self._is_moved)
                 self._group = [tuple(each[number] for number in moved) for each in group]
+                self._merge()
         except (NoValue, Stopped):
-            pass
+            self._group = []
         except BaseException as failure:
             self._failures.append(failure)
+
+    def _merge(self) -> None:
+        runtime = self._runtime
+        runtime.set_permutations(self._moved_atoms, self._group)
+        width = len(runtime.permutations) // len(self._group)
+        self.is_moved = bytes([False, *(each in self._moved_atoms for each in runtime.atoms)])[:width]
+        self._c.module_merge_orbits(self.is_moved)
 
     def _find_group(self) -> tuple[list[Atom], list[Permutation]]:
         """Return some atoms, and a group of their permutations that keep all constants. It begins with the identity."""
@@ -164,8 +217,12 @@ class Orbits:
             self._runtime.evaluator.atoms.types
         ):  # whether two typed model values are comparable depends on those between
             return [], [()]
-        constants = self._find_constants()
-        named = {each.detail for each in constants if each.code is Code.LITERAL}
+        constants = self._find_constants(self._terms)
+        if self._may_resume and any(
+            n.code in _MAY_TIE for n in self._operations - self._operations_outside_constants()
+        ):
+            return [], [()]
+        named = {*self._fixed, *(each.detail for each in constants if each.code is Code.LITERAL)}
         atoms = [each for each in self._atoms_in_states() if each not in named]
         atoms = [each for each in atoms if isinstance(each, ModelValue)] if self._may_distinguish(atoms) else atoms
         atoms = atoms[:_MAX_ATOMS]
@@ -182,16 +239,15 @@ class Orbits:
                 group = larger
         return atoms, group
 
-    def _find_constants(self) -> dict[Node, int]:
+    def _find_constants(self, terms: Iterable[Node]) -> dict[Node, int]:
         """Return the words of the largest constants. One that the search has not needed yet counts by its parts."""
         runtime = self._runtime
         words = dict[Node, int]()
-        todo = [self._runtime.nodes[0]]
+        todo = [*terms]
         while todo:
             if (n := todo.pop()) in words or n in self._operations:
                 continue
-            is_constant = not n.reads and n.code not in STATEMENTS and n.code is not Code.LIST
-            if is_constant and (
+            if _is_constant(n) and (
                 constant_word := runtime.word_of_constant(n, evaluates=_uniform_set_shape(n) is not None)
             ):
                 words[n] = constant_word
@@ -202,6 +258,15 @@ class Orbits:
                 todo += n.parts[0].parts
         return words
 
+    def _operations_outside_constants(self) -> set[Node]:
+        operations = set[Node]()
+        todo = [*self._terms]
+        while todo:
+            if (n := todo.pop()) not in operations and not _is_constant(n):
+                operations.add(n)
+                todo += self._runtime.parts_of(n)
+        return operations
+
     def _atoms_in_states(self) -> list[Atom]:
         """Return the model values and strings that can get into a state, the model values first."""
         seen = dict.fromkeys(todo := [*self._runtime.parts_of(self._runtime.nodes[0])[:2]])
@@ -211,15 +276,26 @@ class Orbits:
         literals = {n.detail for n in seen if n.code is Code.LITERAL and isinstance(n.detail, ModelValue | str)}
         return [each for each in self._runtime.atoms if each in literals]
 
-    def _may_distinguish(self, atoms: Iterable[Atom]) -> bool:
+    def _may_distinguish(self, atoms: Iterable[Atom], elsewhere: Asymmetry = _NO_ASYMMETRY) -> bool:
         """Whether an operation of the search so far may have depended on the order or the names of these values."""
         has_strings = any(isinstance(atom, str) for atom in atoms)
-        if self._c.module_depends_on_order() or (has_strings and self._c.module_has_read_text()):
+        asymmetries = self._runtime.evaluator.asymmetries | elsewhere
+        if Asymmetry.BY_ORDER in asymmetries or (has_strings and Asymmetry.BY_TEXT in asymmetries):
             return True
         return any(n.code not in _BLIND_TO_NAMES for n in self._operations) or any(
             NodeFlag.INCOMPARABLE in flags or (n in self._operations and _depends_on_order(n, flags))
             for n, flags in self._runtime.node_flags()
         )
+
+
+def named_atoms(formulas: Iterable[Node]) -> set[Atom]:
+    """Return the atoms that some formulas have outside of larger constants. No symmetry of the formulas moves one."""
+    parts = (part for n in walk_nodes(formulas) if not _is_constant(n) for part in n.parts)
+    return {n.detail for n in parts if n.code is Code.LITERAL and isinstance(n.detail, ModelValue | str)}
+
+
+def _is_constant(n: Node) -> bool:
+    return not n.reads and n.code not in STATEMENTS and n.code is not Code.LIST
 
 
 def _depends_on_order(n: Node, flags: NodeFlag) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from quorate.native.build import Optimiser
 from quorate.native.engine import SearchMonitor, SearchResults, settings_from_options
@@ -19,6 +19,9 @@ from quorate.support.frozen import frozen
 from quorate.tla.direct.evaluator.interface import Row, Runtime
 from quorate.tla.direct.model.graph import Code, Node
 from quorate.tla.direct.model.system import ClaimLevel, Roots, System
+
+if TYPE_CHECKING:
+    from quorate.tla.direct.search.orbits import Orbits
 
 DEADLOCK, ERROR, FIRST_GOAL = range(3)  # as in model.h
 
@@ -50,31 +53,41 @@ def run_search(
     progress: OnProgress,
     starts: Sequence[bytes] = (),
     on_start: Callable[[Search], None] = lambda _: None,
+    orbits: Orbits | None = None,
 ) -> Iterator[tuple[Search, End]]:
     """Search the loaded model, and yield the finished search with its end.
 
-    `stops` has an entry for each finding. Raises Stopped.
+    `stops` has an entry for each finding. With `orbits`, it uses a symmetry that it finds. Raises Stopped and
+    SymmetryBroken.
     """
 
     def report(now: Progress) -> None:
+        if orbits:
+            orbits.stop_if_useless()
         if progress is not None:
             progress(
                 replace(now, growth=now.growth and replace(now.growth, bytes=now.growth.bytes + runtime.bytes_used))
             )
 
+    memory = options.budget.memory_left
     try:
         search = runtime.library.search(replace(settings_from_options(options, stops), starts=starts))
     except OutOfMemory:
         raise Stopped("memory") from None
     with closing(search):
         on_start(search)
+        if orbits:
+            orbits.attach(search)
         monitor = SearchMonitor(report, Stopwatch(), Optimiser(None))
         with runtime.attached_to(search):
             ending = monitor.run(search)
         monitor.report_limit(search, ending)
         if ending.end is End.COMPLETE and not search.stopped:
             compare_generated_code(runtime, search)
-        yield search, End(search.stopped) if search.stopped else ending.end
+        end = End(search.stopped) if search.stopped else ending.end
+        if orbits:
+            orbits.require_symmetry(end, memory)
+        yield search, end
 
 
 def compare_generated_code(runtime: Runtime, search: Search) -> None:
@@ -88,7 +101,7 @@ class FinishedSearch:
     """A search that has ended, in memory or on disk, with the conversions of its states.
 
     `connect` makes a run of stored states, which a symmetry may have renamed. Its flag is for a finding in a step.
-    `trace` replaces that of `results`.
+    `trace` replaces that of `results`. On disk, `rows` is the number of the stored states.
     """
 
     results: SearchResults
@@ -98,6 +111,7 @@ class FinishedSearch:
     seconds: float
     connect: Callable[[list[Row], bool], list[Row]] = lambda rows, _: rows
     trace: Callable[[int, int], list[bytes]] | None = None
+    rows: int | None = None
 
     @staticmethod
     def from_memory(runtime: Runtime, search: Search, end: End) -> FinishedSearch:
