@@ -419,6 +419,7 @@ class _CQuery(ctypes.Structure):
         ("within", ctypes.c_uint32),
         ("excluded", ctypes.c_char_p),
         ("missed", ctypes.c_uint64),
+        ("hidden", ctypes.c_uint32),
     )
 
 
@@ -433,11 +434,12 @@ class NativeQuery:
     within: bool
     excluded: Sequence[bool]
     missed: int = 0
+    hidden: bool = False
 
 
 def _to_c_query(wanted: NativeQuery) -> _CQuery:
-    excluded = bytes(wanted.excluded)
-    return _CQuery(wanted.begin, wanted.avoid, wanted.lasting, wanted.initial, wanted.within, excluded, wanted.missed)
+    goals = wanted.begin, wanted.avoid, wanted.lasting
+    return _CQuery(*goals, wanted.initial, wanted.within, bytes(wanted.excluded), wanted.missed, wanted.hidden)
 
 
 MAX_TRUNCATED_RUNS = 64  # as in leads.h

@@ -79,6 +79,7 @@ typedef struct {
     uint32_t within;         /* 1: steps that a bound disables do not count as enabled */
     const uint8_t *excluded; /* for each action, whether it is not taken from some point on */
     uint64_t missed;         /* this goal is false again and again; 0: none */
+    uint32_t hidden;         /* 1: nobody sees the run, so its stem may depend on the order of the stored states */
 } FairQuestion;
 
 static inline uint32_t group_of(Edge edge) { return edge.label & (GROUPS - 1); }

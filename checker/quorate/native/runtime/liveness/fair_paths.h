@@ -96,7 +96,7 @@ static void put_stem(FairGraph *g, const FairQuestion *q, uint32_t *before, uint
     uint32_t size = queue_initial(g, q, before, queue), from = 0;
     while (from < size) {
         uint32_t end = size;
-        sort_level(g, queue + from, end - from);
+        if (!q->hidden) sort_level(g, queue + from, end - from);
         for (uint32_t i = from; i < end; i++)
             if (queue[i] & 1 && g->mark[queue[i] / 2] & FAIR) {
                 put_path(g, before, queue[i], false);

@@ -7,7 +7,7 @@ state with P, avoids Q, and serves a weak group. Any other case gets an `Automat
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
@@ -66,6 +66,11 @@ class _Case:
     def goals(self) -> list[Node]:
         """The state predicates that the search must evaluate for this case."""
         return [*self.begin, *self.lasting, *filter(None, (self.avoid, self.missed))]
+
+    def tests(self, rename: Callable[[Node], Node] = lambda n: n) -> tuple[object, ...]:
+        """Return all that distinguishes the cases of a batch, with the images of the tests."""
+        fields = self.begin, [self.avoid], self.lasting, self.allowed, [self.missed]
+        return self.is_initial, *(tuple(n and rename(n) for n in nodes) for nodes in fields)
 
 
 @dataclass
@@ -190,18 +195,28 @@ class FairRunSearch:
             else:
                 states = self._stored or shared.enter_context(self._explore_states(batch, options, progress))
                 self._stored = states
-            graph = own.enter_context(self._build_graph(batch, fairness, states, progress))
+            tests = [*batch.goals], [*batch.allowed], fairness
+            unfolding = states.orbits and Unfolding(self._graph, self._bindings, states.orbits.images, *tests)
+            graph = own.enter_context(self._build_graph(batch, states, unfolding, progress))
+            without_run = set[tuple[object, ...]]()
             for claim, case in batch.cases:
-                self._search_case(claim, batch.query_for(case), states, graph)
+                query = replace(batch.query_for(case), hidden=claim is None)
+                if claim and graph.goals_occur(query.begin):
+                    self.vacuous.discard(claim)
+                if self.is_decided(claim) or case.tests() in without_run:
+                    continue
+                if (lasso := self._find_lasso(query, states, graph)) is not None:
+                    self.behaviour = self.behaviour or lasso
+                    self.violations |= {claim: lasso} if claim else {}
+                elif unfolding:
+                    without_run.update(map(case.tests, unfolding.renamers))
 
     @contextmanager
     def _build_graph(
-        self, batch: _Batch, fairness: Sequence[Fairness], states: AllStates, progress: OnProgress
+        self, batch: _Batch, states: AllStates, unfolding: Unfolding | None, progress: OnProgress
     ) -> Iterator[NativeFairGraph]:
         """Yield the graph of all states for the loaded batch. Raises SymmetryBroken."""
         runtime, (search, orbits) = self._runtime, states
-        tests = [*batch.goals], [*batch.allowed], fairness
-        unfolding = orbits and Unfolding(self._graph, self._bindings, orbits.images, *tests)
 
         def report() -> None:
             if orbits:
@@ -233,22 +248,17 @@ class FairRunSearch:
         parts = self._loaded_lists()
         return [*unbound_terms(self._runtime, self._bindings, [parts[name] for name in _TESTS])]
 
-    def _search_case(self, claim: Claim | None, query: NativeQuery, stored: AllStates, graph: NativeFairGraph) -> None:
-        """Look for the run of one case, and record it as a behaviour and as a violation of its claim."""
-        if claim and graph.goals_occur(query.begin):
-            self.vacuous.discard(claim)
-        run = None if self.is_decided(claim) else graph.find_run(query)
+    def _find_lasso(self, query: NativeQuery, stored: AllStates, graph: NativeFairGraph) -> Lasso | None:
+        run = graph.find_run(query)
         check_graph(stored.search, graph)
-        if run is not None:
-            states = [self._runtime.unpack(packed)[: len(self._system.variables)] for packed in run[0]]
-            if stored.orbits:
-                images = stored.orbits.images
-                permutations = (images[graph.permutation_at(place)] for place in range(len(states)))
-                states = [
-                    tuple(permute_value(x, to) for x in row) for row, to in zip(states, permutations, strict=True)
-                ]
-            self.behaviour = self.behaviour or _remove_stuttering(states, run[1])
-            self.violations |= {claim: _remove_stuttering(states, run[1])} if claim else {}
+        if run is None:
+            return None
+        states = [self._runtime.unpack(packed)[: len(self._system.variables)] for packed in run[0]]
+        if stored.orbits:
+            images = stored.orbits.images
+            for place, row in enumerate(states):
+                states[place] = tuple(permute_value(each, images[graph.permutation_at(place)]) for each in row)
+        return _remove_stuttering(states, run[1])
 
     @contextmanager
     def _explore_states(self, batch: _Batch, options: Options, progress: OnProgress) -> Iterator[AllStates]:

@@ -58,6 +58,7 @@ _BLIND_TO_NAMES = frozenset({
 _SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION})
 """A fold of Booleans or intersections can pass over an undefined element, and a product can overflow before a zero."""
 _MAY_TIE = frozenset({Code.CHOOSE, Code.CHOOSE_SUBSET, Code.FOLD})
+"""A resumed search does not know which constants had a value. So it cannot watch these operations within one."""
 _NO_ASYMMETRY = Asymmetry(0)
 
 
@@ -218,9 +219,8 @@ class Orbits:
         ):  # whether two typed model values are comparable depends on those between
             return [], [()]
         constants = self._find_constants(self._terms)
-        if self._may_resume and any(
-            n.code in _MAY_TIE for n in self._operations - self._operations_outside_constants()
-        ):
+        unwatched = self._operations - self._operations_outside_constants() if self._may_resume else set()
+        if any(n.code in _MAY_TIE for n in unwatched):
             return [], [()]
         named = {*self._fixed, *(each.detail for each in constants if each.code is Code.LITERAL)}
         atoms = [each for each in self._atoms_in_states() if each not in named]
@@ -243,6 +243,7 @@ class Orbits:
         """Return the words of the largest constants. One that the search has not needed yet counts by its parts."""
         runtime = self._runtime
         words = dict[Node, int]()
+        self._operations = set()
         todo = [*terms]
         while todo:
             if (n := todo.pop()) in words or n in self._operations:

@@ -16,7 +16,8 @@ the same value in a state s as `T(g(v))` has in g(s). So only this is allowed, a
 * A binding is only within other bindings and `_CONNECTIVES`.
 * The image of each test is a test of the same graph, with its parts in the same order. So it has no error either.
 
-The properties need not be symmetric, because the queries see all states.
+The properties need not be symmetric, because the queries see all states. Each permutation maps the graph and
+its fairness onto themselves. So if a case has no run, then none of its images has one.
 """
 
 from __future__ import annotations
@@ -60,7 +61,8 @@ def unbound_terms(runtime: Runtime, bindings: Mapping[Node, Value], tests: Seque
 class Unfolding:
     """The images of the tests of a graph under a `group`, which begins with the identity. Raises SymmetryBroken.
 
-    `bindings` has the value of each `LET` that stands for an element of a quantifier.
+    `bindings` has the value of each `LET` that stands for an element of a quantifier. `renamers` has a function for
+    each permutation, which returns the image of a test.
     """
 
     def __init__(
@@ -73,8 +75,9 @@ class Unfolding:
         fairness: Sequence[Fairness],
     ) -> None:
         self._graph, self._bindings, self._group = graph, bindings, group
+        self.renamers = [*map(self._make_renamer, group)]
         self._images = array("I")
-        for rename in map(self._make_renamer, group):
+        for rename in self.renamers:
             conditions = [replace(x, is_enabled=rename(x.is_enabled), is_taken=rename(x.is_taken)) for x in fairness]
             findings = [*range(FIRST_GOAL), *_numbers_of([*map(rename, goals)], goals, FIRST_GOAL)]
             self._images.extend([*findings, *range(len(findings), _FINDINGS)])
