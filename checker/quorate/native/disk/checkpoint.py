@@ -21,7 +21,8 @@ from quorate.support.frozen import frozen
 
 FORMAT = 1
 """The version of the checkpoint and of the files of states. It covers the rows, their hashes and links, the codes of
-values, and canonical forms. Other changes of the compiler or the runtime need no new number."""
+values, canonical forms, and the numbers of twins.
+Other changes of the compiler or the runtime need no new number."""
 
 MEANING = 5
 """The version of what counts as a finding. Version 1 had no deadlock where a fault was enabled, did not check what a

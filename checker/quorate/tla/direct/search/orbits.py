@@ -26,7 +26,6 @@ from quorate.tla.direct.encoding.image import Asymmetry
 from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Row, Runtime
 from quorate.tla.direct.evaluator.permutations import Permutation, extend_group, permute_value
 from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, walk_nodes
-from quorate.tla.direct.search.safety import ERROR
 from quorate.tla.direct.search.symmetry import is_commutative
 from quorate.tla.errors import Difference
 from quorate.tla.values import Atom, ModelValue, atom_text, is_same
@@ -140,7 +139,7 @@ class Orbits:
                 self._has_stopped = True
                 self._search.stop()
 
-    def require_symmetry(self, end: End, memory: int) -> None:
+    def require_symmetry(self, end: End, memory: int, *, has_error: bool = False) -> None:
         """Raise SymmetryBroken if the finished search must be repeated, or instead the stop that it got from outside.
 
         It has had so many bytes of `memory`.
@@ -149,7 +148,7 @@ class Orbits:
             raise self._failures[0]
         search = self._search
         is_starved = end is End.MEMORY and self._count_stored() * _MAX_BYTES_PER_STATE < memory
-        has_failed = self._has_stopped or is_starved or search.finding(ERROR)
+        has_failed = self._has_stopped or is_starved or has_error
         if (self.are_merged and has_failed) or self.is_broken():
             raise stop_for(search.stopped) if search.stopped else SymmetryBroken
 

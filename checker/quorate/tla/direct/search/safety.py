@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from quorate.native.build import Optimiser
 from quorate.native.engine import SearchMonitor, SearchResults, settings_from_options
@@ -19,9 +19,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.direct.evaluator.interface import Row, Runtime
 from quorate.tla.direct.model.graph import Code, Node
 from quorate.tla.direct.model.system import ClaimLevel, Roots, System
-
-if TYPE_CHECKING:
-    from quorate.tla.direct.search.orbits import Orbits
+from quorate.tla.direct.search.orbits import Orbits
 
 DEADLOCK, ERROR, FIRST_GOAL = range(3)  # as in model.h
 
@@ -86,7 +84,7 @@ def run_search(
             compare_generated_code(runtime, search)
         end = End(search.stopped) if search.stopped else ending.end
         if orbits:
-            orbits.require_symmetry(end, memory)
+            orbits.require_symmetry(end, memory, has_error=search.finding(ERROR) is not None)
         yield search, end
 
 
