@@ -234,7 +234,7 @@ class FairRunSearch:
                     unfolding.unfold(graph)
             if graph.status is FairStatus.UNSUPPORTED and not search.stopped:
                 raise SymmetryBroken if orbits else UndefinedInGraph([*self._definedness_goals(batch)])
-            if orbits:
+            if orbits and not search.stopped:
                 orbits.require_symmetric_terms(self._terms_of_tests())
             check_graph(search, graph)
             compare_generated_code(runtime, search)
