@@ -35,7 +35,7 @@ _HUGE = r"(0..2050) \X (0..2050) \X (0..2050)"
 def own_searches(monkeypatch):
     """Has an entry for each search of the states that liveness has made for itself."""
     made, searched = [], liveness.run_search
-    monkeypatch.setattr(liveness, "run_search", lambda *given: made.append(given) or searched(*given))
+    monkeypatch.setattr(liveness, "run_search", lambda *given, **named: made.append(given) or searched(*given, **named))
     return made
 
 
