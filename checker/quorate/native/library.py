@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ctypes
 import threading
+from array import array
 from collections.abc import Callable, Iterator, Sequence
 from enum import IntEnum
 from queue import SimpleQueue
@@ -418,6 +419,7 @@ class _CQuery(ctypes.Structure):
         ("within", ctypes.c_uint32),
         ("excluded", ctypes.c_char_p),
         ("missed", ctypes.c_uint64),
+        ("hidden", ctypes.c_uint32),
     )
 
 
@@ -432,11 +434,12 @@ class NativeQuery:
     within: bool
     excluded: Sequence[bool]
     missed: int = 0
+    hidden: bool = False
 
 
 def _to_c_query(wanted: NativeQuery) -> _CQuery:
-    excluded = bytes(wanted.excluded)
-    return _CQuery(wanted.begin, wanted.avoid, wanted.lasting, wanted.initial, wanted.within, excluded, wanted.missed)
+    goals = wanted.begin, wanted.avoid, wanted.lasting
+    return _CQuery(*goals, wanted.initial, wanted.within, bytes(wanted.excluded), wanted.missed, wanted.hidden)
 
 
 MAX_TRUNCATED_RUNS = 64  # as in leads.h
@@ -500,6 +503,17 @@ class NativeFairGraph:
     def outcome(self) -> SearchEnd:
         """What stopped the work, if the status is STOPPED."""
         return SearchEnd(self._c.fair_outcome(self._graph))
+
+    def unfold(self, quotients: array[int], images: array[int], permutations: int) -> None:
+        """Replace a graph of orbits by that of all states; see unfolding.h. Check `status` afterwards."""
+        self._c.fair_unfold.restype = ctypes.c_void_p
+        tables = quotients.tobytes(), images.tobytes(), permutations, len(images) // permutations
+        orbits, self._graph = self._graph, ctypes.c_void_p()
+        self._graph = ctypes.c_void_p(self._search.call(lambda: self._c.fair_unfold(orbits, *tables)))
+
+    def permutation_at(self, place: int) -> int:
+        """The number of the permutation that a state of the last run needs, if the graph is unfolded."""
+        return int(self._c.fair_permutation(self._graph, place))
 
     def find_run(self, wanted: NativeQuery) -> tuple[list[bytes], int] | None:
         """The packed states of a run, and where its loop begins. None if there is none, or the status has changed."""
