@@ -87,7 +87,7 @@ def test_the_scenarios_of_a_module_find_each_bug_of_a_cache(tmp_path):
     scenarios = instance["scenarios"]
     passing = [x for x in (None, *CACHE_BUGS) if all(Cache(s["constants"], x).passes(s["steps"]) for s in scenarios)]
     assert passing == [None]
-    assert instance["nodes"] == {"Key": [*"abcd"]} and len(scenarios) == 104
+    assert instance["nodes"] == {"Key": [*"abcd"]} and len(scenarios) == 103
 
 
 @pytest.mark.skipif(not shutil.which("node"), reason="needs Node.js")

@@ -15,7 +15,8 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter, keeps_connections
 from quorate.language import types as ty
-from quorate.scenarios.generation import CoverageGoal, PathLabels, Scenario, Scenarios, Suite
+from quorate.scenarios.generation import PathLabels, Scenario, Scenarios, Suite
+from quorate.scenarios.shortest_runs import CoverageGoal
 
 _Goals = Sequence[CoverageGoal]
 

@@ -10,6 +10,7 @@ import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
+from typing import TypeAlias
 
 from quorate.conform.stepping.action_bodies import statements
 from quorate.conform.stepping.single_step import BlockedStep, Driver, TakenStep
@@ -19,33 +20,15 @@ from quorate.interpret.interpreter import State
 from quorate.language import ir
 from quorate.language.control_paths import Branch, control_paths_of
 from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_traces
+from quorate.scenarios.shortest_runs import CoverageGoal, CoveringRun, ShortestRuns
 from quorate.scenarios.walks import Counting, random_runs
 from quorate.search.walks import MAX_STARTS, Walks
 from quorate.source import Span, SpecError
-from quorate.support.breadth_first import BreadthFirst
 from quorate.support.budget import STOPS, UNLIMITED, Budget, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Cut
 
-
-@frozen
-class CoverageGoal:
-    """A goal: its kind, and a name that is unique for this kind."""
-
-    kind: str
-    name: str
-
-    def __str__(self) -> str:
-        return f"{self.kind} {self.name}"
-
-
-@frozen
-class Scenario:
-    """A run, and the goals that it covers. `steps` has the step from each state to the next one."""
-
-    states: tuple[State, ...]
-    steps: tuple[TakenStep, ...]
-    covers: tuple[CoverageGoal, ...]
+Scenario: TypeAlias = CoveringRun[State, TakenStep]
 
 
 @frozen
@@ -91,15 +74,15 @@ def generate(
             search.dive(most_states // _DIVE_DIVISOR)
     except STOPS as stop:
         cut = cause_of(stop)
-    missed = tuple(goal for goal in search.wanted if goal not in search.found)
-    scenarios = tuple(search.scenarios())
+    missed = tuple(goal for goal in search.wanted if goal not in search.runs.reached)
+    scenarios = tuple(search.runs.covering_runs())
     return Suite(
         driver,
         search.labels,
         decl.name,
         scenarios,
         missed,
-        states=len(search.states),
+        states=len(search.runs.states),
         exhausted=exhausted,
         cut=cut,
     )
@@ -116,7 +99,7 @@ def _add_walks(suite: Suite, walks: Walks, budget: Budget, progress: Counting | 
     try:
         starts = [*islice(driver.initial(), MAX_STARTS)]
         for states, steps in random_runs(starts, len(driver.spec.actions), moves, walks, budget):
-            found.append(Scenario(states, steps, (walk_goal(len(found) + 1),)))
+            found.append(CoveringRun(states, steps, (walk_goal(len(found) + 1),)))
             if progress is not None:
                 progress(len(found), walks.number)
     except STOPS as stop:
@@ -147,31 +130,29 @@ class _CoverageSearch:
         self.driver, self.labels = driver, labels
         self.most, self.budget, self.progress = most, budget, progress
         self.covered = covered
-        self.states = BreadthFirst[State]()
-        self.first_steps: dict[State, TakenStep] = {}  # the step by which each state was found
-        self.found: dict[CoverageGoal, tuple[State, TakenStep | None]] = {}
+        self.runs = ShortestRuns[State, TakenStep]()
         self.frontier: list[State] = []  # the states that were found but not expanded
         self.wanted = [goal for goal in _goals(driver.spec, labels) if goal not in covered]
         self.reachables = {p.name: driver.predicate(p.clauses) for p in driver.spec.properties if p.kind == "reachable"}
 
     def run(self) -> bool:
         """Search until all goals are reached. Returns whether all states were visited."""
-        self.states = BreadthFirst(self.driver.initial())
-        for state in self.states.nodes:
+        self.runs = ShortestRuns(self.driver.initial())
+        for state in self.runs.states.nodes:
             self._check_reachables(state)
-        for state, depth in self.states:
+        for state, depth in self.runs.states:
             if self._is_over():
-                self.frontier = [*self.states.level(depth + 1), *self.states.level(depth)]
+                self.frontier = [*self.runs.states.level(depth + 1), *self.runs.states.level(depth)]
                 return False
             self._expand(state)
         return True
 
     def dive(self, states: int) -> None:
         """Take random steps from states of the frontier, always to a new state, until all goals are reached."""
-        chance, self.most = random.Random(0), len(self.states) + states
+        chance, self.most = random.Random(0), len(self.runs.states) + states
         stalled = 0
         while self.frontier and stalled < _MAX_DIVE_STEPS:
-            known, state = len(self.states), chance.choice(self.frontier)
+            known, state = len(self.runs.states), chance.choice(self.frontier)
             for _ in range(_MAX_DIVE_STEPS):
                 if self._is_over():
                     return
@@ -179,12 +160,13 @@ class _CoverageSearch:
                 if not following:
                     break
                 state = chance.choice(following)
-            stalled = 0 if len(self.states) > known else stalled + 1
+            stalled = 0 if len(self.runs.states) > known else stalled + 1
 
     def _is_over(self) -> bool:
-        if self.progress is not None and len(self.states) % 100 == 0:
-            self.progress(len(self.states), self.most)
-        return self.budget.is_late or len(self.states) >= self.most or all(goal in self.found for goal in self.wanted)
+        if self.progress is not None and len(self.runs.states) % 100 == 0:
+            self.progress(len(self.runs.states), self.most)
+        is_complete = all(goal in self.runs.reached for goal in self.wanted)
+        return self.budget.is_late or len(self.runs.states) >= self.most or is_complete
 
     def _expand(self, state: State) -> list[State]:
         """Record the goals of the steps from a state, and return its successors that are new."""
@@ -194,53 +176,27 @@ class _CoverageSearch:
             for result in self.driver.try_action(state, number, {}):
                 if isinstance(result, BlockedStep):
                     if isinstance(result.stop, CutOff):
-                        self._record_goal(CoverageGoal("border", str(result.stop.bound)), state, None)
+                        self._record_goal(CoverageGoal("border", str(result.stop.bound)), state)
                     continue
                 deadlock = False
-                self._record_goal(CoverageGoal("action", action.qualified), state, result)
-                self._record_goal(
-                    CoverageGoal("path", self.labels.path(action.qualified, result.branches)), state, result
-                )
+                path = self.labels.path(action.qualified, result.branches)
+                goals = CoverageGoal("action", action.qualified), CoverageGoal("path", path)
                 new = result.taken.state
-                if self.states.add(new, state):
-                    self.first_steps[new] = result
+                if self.runs.add_step(state, result, new, [goal for goal in goals if goal not in self.covered]):
                     self._check_reachables(new)
                     following.append(new)
         if deadlock:
-            self._record_goal(CoverageGoal("border", "no enabled step"), state, None)
+            self._record_goal(CoverageGoal("border", "no enabled step"), state)
         return following
 
     def _check_reachables(self, state: State) -> None:
         for name, holds in self.reachables.items():
-            if CoverageGoal("reachable", name) not in self.found and holds(state):
-                self._record_goal(CoverageGoal("reachable", name), state, None)
+            if CoverageGoal("reachable", name) not in self.runs.reached and holds(state):
+                self._record_goal(CoverageGoal("reachable", name), state)
 
-    def _record_goal(self, goal: CoverageGoal, state: State, done: TakenStep | None) -> None:
+    def _record_goal(self, goal: CoverageGoal, state: State) -> None:
         if goal not in self.covered:
-            self.found.setdefault(goal, (state, done))
-
-    # --- runs ---------------------------------------------------------------------------------------
-
-    def scenarios(self) -> Iterator[Scenario]:
-        """A run for each goal, without runs that are a prefix of another one."""
-        runs = [(*self._run_to(*end), goal) for goal, end in self.found.items()]
-        kept: list[tuple[tuple[State, ...], tuple[TakenStep, ...], list[CoverageGoal]]] = []
-        for states, steps, goal in sorted(runs, key=lambda run: -len(run[1])):
-            # Steps with different labels can lead to the same state, so the states alone do not identify a run.
-            longer = next(
-                (run for run in kept if run[1][: len(steps)] == steps and run[0][: len(states)] == states), None
-            )
-            if longer is not None:
-                longer[2].append(goal)
-            else:
-                kept.append((states, steps, [goal]))
-        for states, steps, goals in reversed(kept):
-            yield Scenario(states, steps, tuple(sorted(goals, key=str)))
-
-    def _run_to(self, state: State, done: TakenStep | None) -> tuple[tuple[State, ...], tuple[TakenStep, ...]]:
-        states = self.states.path_to(state)
-        steps = tuple(self.first_steps[each] for each in states[1:])
-        return (states, steps) if done is None else ((*states, done.taken.state), (*steps, done))
+            self.runs.add_goal(goal, state)
 
 
 class PathLabels:

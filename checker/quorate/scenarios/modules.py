@@ -1,27 +1,25 @@
-"""Scenarios of a module of TLA+: a shortest run for each action, and random walks."""
+"""Scenarios of a module of TLA+: shortest runs that cover the actions, and random walks."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from functools import lru_cache
 from itertools import islice
 
 from quorate.check.modules import ModuleInstance
 from quorate.conform.read.events import Json
-from quorate.scenarios.generation import CoverageGoal, walk_goal
+from quorate.scenarios.generation import walk_goal
+from quorate.scenarios.shortest_runs import CoverageGoal, CoveringRun, ShortestRuns
 from quorate.scenarios.walks import Counting, random_runs
 from quorate.search.problem import Options
 from quorate.search.walks import MAX_STARTS, Walks
 from quorate.source import Diagnostic, SpecError
-from quorate.support.breadth_first import BreadthFirst
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.tla.direct.evaluator.interface import Row, Successor
 from quorate.tla.loading import allow_deep_calls
 from quorate.tla.values import InexactNumber, ModelValue, Order, Value
 from quorate.verdict import Cut
-
-_Run = tuple[Row, Sequence[Successor]]
 
 
 class ModuleSuite:
@@ -36,7 +34,8 @@ class ModuleSuite:
         self._instance, self._model, self._budget = instance, instance.module.model, budget
         self.scenarios, self.states, self.steps, self.exhausted = list[Json](), 0, 0, False
         self.cut: Cut = ""
-        self._runs: dict[CoverageGoal, _Run] = {}
+        self._shortest = ShortestRuns[Row, Successor]()
+        self._walks = list[CoveringRun[Row, Successor]]()
         with instance.open_stepper("generate", Options()) as self._stepper, allow_deep_calls(instance.request.path):
             self._labels = [*self._stepper.system.actions.labels]
             self._goals = [CoverageGoal("action", name) for name, _, _ in self._labels]
@@ -47,7 +46,7 @@ class ModuleSuite:
             except STOPS as stop:
                 self.cut = cause_of(stop)
             self._build_scenarios()
-        self.missed = [goal for goal in dict.fromkeys(self._goals) if goal not in self._runs]
+        self.missed = [goal for goal in dict.fromkeys(self._goals) if goal not in self._shortest.reached]
 
     def _steps(self, row: Row) -> list[Successor]:
         steps, has_error = self._stepper.expand(row)
@@ -57,19 +56,15 @@ class ModuleSuite:
         return [each for each in steps if not self._stepper.cutting_constraint(row, each.values)]
 
     def _search(self, most: int, progress: Counting) -> None:
-        rows = BreadthFirst(islice(self._stepper.initial_states(), most))
-        first_steps: dict[Row, Successor] = {}  # the step by which each state was found
+        self._shortest = runs = ShortestRuns[Row, Successor](islice(self._stepper.initial_states(), most))
+        rows, wanted = runs.states, len({*self._goals})
         share = self._budget.first_fraction(0.75)
         for row, _ in rows:
             progress(len(rows), most)
             for step in self._steps(row):
-                if self._goals[step.label] not in self._runs:
-                    start, *later = rows.path_to(row)
-                    self._runs[self._goals[step.label]] = start, [*(first_steps[each] for each in later), step]
-                if rows.add(step.values, row):
-                    first_steps[step.values] = step
+                runs.add_step(row, step, step.values, [self._goals[step.label]])
             self.states = len(rows)
-            if len(rows) >= most or share.is_late or self._runs.keys() >= {*self._goals}:
+            if len(rows) >= most or share.is_late or len(runs.reached) == wanted:
                 return
         self.exhausted = True
 
@@ -81,16 +76,16 @@ class ModuleSuite:
 
         starts = [*islice(self._stepper.initial_states(), MAX_STARTS)]
         for number, (rows, taken) in enumerate(random_runs(starts, len(self._goals), moves, walks, self._budget), 1):
-            self._runs[walk_goal(number)] = rows[0], taken
+            self._walks.append(CoveringRun(rows, taken, (walk_goal(number),)))
             progress(number, walks.number)
 
     # --- JSON ---------------------------------------------------------------------------------------
 
     def _build_scenarios(self) -> None:
         constants = dict(self._constants())
-        for number, (goal, (start, steps)) in enumerate(self._runs.items(), 1):
-            head = {"name": f"scenario {number}", "covers": [str(goal)], "constants": constants}
-            self.scenarios.append({**head, "initial": self._state(start), "steps": [*map(self._step, steps)]})
+        for number, (rows, steps, goals) in enumerate([*self._shortest.covering_runs(), *self._walks], 1):
+            head = {"name": f"scenario {number}", "covers": [*map(str, goals)], "constants": constants}
+            self.scenarios.append({**head, "initial": self._state(rows[0]), "steps": [*map(self._step, steps)]})
             self.steps += len(steps)
 
     def document(self) -> Json:
