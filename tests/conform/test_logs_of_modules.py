@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.conform.modules.values import describes
+from quorate.tla.reference.named_steps import NamedSteps
 from quorate.tla.values import Function, ModelValue
 
 from tests.tla.evaluating import write_module
@@ -419,3 +420,59 @@ A, B = ModelValue("a"), ModelValue("b")
 )
 def test_json_describes_a_value(value, right, wrong):
     assert [each for each in (*right, *wrong) if describes(each, value)] == right
+
+
+PUT = "Put(k, v) == x' = <<k, v>>\n"
+WIDE = {
+    "call": r"Next == \E k \in {1, 2}, v \in 0..N : Put(k, v)",
+    "swapped": r"Next == \E v \in 0..N : \E k \in 0..N : Put(v, k)",
+    "wrapper": "Outer(a, b) == Put(b, a)\n" + r"Next == \E a, b \in 0..N : Outer(a, b)",
+    "local": r"Next == \E v \in 0..N : LET Go(k) == Put(k, v) IN Go(1) \/ Go(2)",
+    "guard": r"Next == \E v \in {n \in 0..N : n # 3} : v > 0 /\ Put(1, v)",
+    "pick": r"Next == \E k \in 0..N : \E v \in 0..N : x' = <<k, v>>",
+}
+
+
+@pytest.mark.parametrize("form", WIDE)
+def test_the_work_for_logged_arguments_does_not_depend_on_their_domain(of_x, monkeypatch, form):
+    walk, counts = NamedSteps._walk, []
+
+    def count(*arguments):
+        counts[-1] += 1
+        return walk(*arguments)
+
+    monkeypatch.setattr(NamedSteps, "_walk", count)
+    action = "Next" if form == "pick" else "Put"
+    for size in (10, 100):
+        counts.append(0)
+        body = f"N == {size}\n{PUT}{WIDE[form]}"
+        assert of_x(body, [step(action, {"x": [1, 7]}, k=1, v=7)])[0] == CONFORMS
+    assert counts[0] == counts[1]
+    for outside in (101, -1, True, "7"):
+        code, printed = of_x(body, [step(action, k=1, v=outside)])
+        assert code == DEVIATES and "the module has here only" in printed
+
+
+@pytest.mark.parametrize(
+    ("relation", "logged"),
+    [
+        (r"\E v \in 0..9 : Put(1, v + 1)", 10),
+        (r"\E v \in 0..9 : Put(1, v) \/ (v = 0 /\ Put(1, 20))", 20),
+        (r"\E a, b \in 0..9 : a = 1 /\ b = 5 /\ (Put(b, a) \/ Put(a, b))", 5),
+        (r"\E <<a, b>> \in {<<1, 5>>} : Put(a, b)", 5),
+        (r"\E v \in {2, 3} : (Put(v, v) \/ v = 3) /\ Put(1, 5)", 5),
+        (r"\E v \in [a : 1..80, b : BOOLEAN] : Put(1, v)", {"a": 70, "b": True}),
+        (r"\E v \in {<<4>>, <<5>>} : Put(1, v)", [{"key": 1, "value": 5}]),
+        (r"\E v \in SUBSET {1, 2} : Put(1, v)", [2, 1, 2]),
+    ],
+    ids=["computed", "fixed", "either", "pattern", "later", "record", "pairs", "set"],
+)
+def test_no_value_is_skipped_that_can_give_the_logged_argument(of_x, relation, logged):
+    assert of_x(f"{PUT}Next == {relation}", [step("Put", k=1, v=logged)])[0] == CONFORMS
+
+
+def test_an_error_in_a_guard_for_another_value_leaves_a_later_rejection_unknown(of_x):
+    body = "Set(v) == x' = v\nStop == FALSE /\\ x' = x\n" + r"Next == Stop \/ \E v \in 0..3 : 6 \div v > 0 /\ Set(v)"
+    assert of_x(body, [step("Set", v=2)])[0] == CONFORMS
+    code, printed = of_x(body, [step("Set", v=2), step("Stop")])
+    assert code == UNKNOWN and "divides by zero" in printed

@@ -74,11 +74,15 @@ def _conform(
     search = SearchSetup(steps, reference.variables, reference.initial_states, *hidden, options.most_states, budget)
     passes = list[Pass]()
     try:
-        total = 0 if options.follow else _count_events(events, budget)
-        for each in _widening_passes(search, follow=options.follow):
-            passes.append(each)
-            each.follow(events.read(), lambda done: progress(done, total))
-            if each.is_finished or not each.is_narrowed:
+        total = 0 if options.follow else events.count(budget)
+        for skips_guards in (False,) if options.follow else (True, False):
+            steps.skips_guards = skips_guards
+            for each in _widening_passes(search, follow=options.follow):
+                passes.append(each)
+                each.follow(events.read(), lambda done: progress(done, total))
+                if each.is_finished or not each.is_narrowed:
+                    break
+            if each.is_finished or not steps.has_skipped_guards:  # an error in a guard makes a rejection uncertain
                 break
         answer = _build_result(module, trace, passes, total)
     except STOPS as stop:
@@ -112,15 +116,6 @@ def _open_module_trace(files: Sequence[str], renaming: NameMap, options: Conform
         message = f"the trace belongs to the spec `{trace.header.spec}`, not to `{name}`"
         raise trace.header.where.error("Q1005", message, f"pass the file of `{trace.header.spec}`")
     return renaming.rename_trace(trace)
-
-
-def _count_events(events: ModuleEvents, budget: Budget) -> int:
-    """Count the events. So an invalid line is an error even after a rejected one."""
-    total = 0
-    for _ in events.read():
-        budget.check_time()
-        total += 1
-    return total
 
 
 def _widening_passes(search: SearchSetup, *, follow: bool) -> Iterator[Pass]:

@@ -3,24 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import fields
-from functools import partial
 from typing import NamedTuple
 
 from quorate.conform.modules.effects import Entries, LoggedEffects
 from quorate.conform.modules.map_entries import doubt_about_unlogged, require_translated
-from quorate.conform.modules.values import describes, find_non_tla_part
+from quorate.conform.modules.values import LoggedValue, SetIndexes, find_non_tla_part
 from quorate.conform.read.events import Event, Header, Json, TraceFiles, TraceLine
 from quorate.conform.read.text_logs import TextFormat
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.stepping.trace_values import InvalidValue, split_place
 from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.support.budget import Budget
 from quorate.tla.reference.named_steps import NamedSteps, WantedAction
 
 _MAX_LISTED = 12
+_MAX_HELD = 30_000  # events, which take about 2 KB each
 _VARIABLE_HINT = "log the variable that has the messages, in `set`"
 _ARGUMENT_HINT = 'name the process in `args`, as in `"args": {"self": "p1"}`'
 _EVENT_MEMBERS = "where", "action", "args", "set", "present", "seq", "code"
+_EMPTY_EVENT = Event(TraceLine("", 0, ""))
 _HEADER_MEMBERS = "where", "spec", "complete", "ordered"
 _MAP_MEMBERS = "actions", "fields", "values", "ignore", "unlogged", "hidden", "most_hidden", "text", "used"
 _HINTS = {
@@ -45,6 +46,8 @@ class ModuleEvents:
 
     def __init__(self, trace: TraceFiles, renaming: NameMap, steps: NamedSteps, variables: Collection[str]) -> None:
         self._trace, self._renaming, self._steps, self._variables = trace, renaming, steps, variables
+        self._indexes, self._actions = SetIndexes(), steps.actions
+        self._held: list[ModuleEvent | None] | None = None
         header = trace.header
         _refuse_other_members(header, Header(), _HEADER_MEMBERS, header.where)
         for name in sorted(header.complete):
@@ -56,6 +59,19 @@ class ModuleEvents:
 
     def read(self) -> Iterator[ModuleEvent | None]:
         """Yield the events from the first one. None means that a followed log has no new line yet."""
+        return self._read_file() if self._held is None else iter(self._held)
+
+    def count(self, budget: Budget) -> int:
+        """Count the events, so that an invalid line is an error even after a rejected one. A short log is kept."""
+        total, held = 0, list[ModuleEvent | None]()
+        for total, event in enumerate(self._read_file(), 1):
+            budget.check_time()
+            if total <= _MAX_HELD:
+                held.append(event)
+        self._held = held if total <= _MAX_HELD else None
+        return total
+
+    def _read_file(self) -> Iterator[ModuleEvent | None]:
         (file,), number = self._trace.files, 0
         for event in self._trace.stream(file, hold=not self._trace.follow):
             if event is None:
@@ -65,7 +81,7 @@ class ModuleEvents:
                 message = f"`seq` is {event.seq} and not {number}, but the log of a module cannot lose lines"
                 raise event.where.error("Q1033", message, "number the lines from 1, or remove `seq`")
             known = _EVENT_MEMBERS if self._renaming.text is None else (*_EVENT_MEMBERS, "node")  # the name of the file
-            _refuse_other_members(event, Event(event.where), known, event.where)
+            _refuse_other_members(event, _EMPTY_EVENT, known, event.where)
             if (renamed := self._renaming.rename_event(event)) is not None:
                 require_translated(event, self._renaming)
                 yield self._resolve(renamed)
@@ -75,12 +91,12 @@ class ModuleEvents:
     def _resolve(self, event: Event) -> ModuleEvent:
         where, action = event.where, event.action
         if action is not None:
-            _require_known_name(action, self._steps.actions, "the next-state relation has no action", where)
+            _require_known_name(action, self._actions, "the next-state relation has no action", where)
         elif event.args:
             raise where.error("Q1033", "for a module, `args` needs an `action`", "add the name of the action")
         for name in event.args:
             _require_known_name(
-                name, self._steps.actions[action or ""], f"`{action}` has no parameter or picked value", where
+                name, self._actions[action or ""], f"`{action}` has no parameter or picked value", where
             )
             if rivals := self._steps.rivals(action or "", name):
                 places = ", ".join(dict.fromkeys(each.span.place for each in rivals))
@@ -94,8 +110,8 @@ class ModuleEvents:
         effects = LoggedEffects(
             unchanged | self._group_by_variable(event.set, where), self._group_by_variable(event.present, where)
         )
-        tests = {name: partial(describes, logged) for name, logged in event.args.items()}
-        return ModuleEvent(event, WantedAction(action, tests), effects, doubt_about_unlogged(event, self._renaming))
+        arguments = {name: LoggedValue(logged, self._indexes) for name, logged in event.args.items()}
+        return ModuleEvent(event, WantedAction(action, arguments), effects, doubt_about_unlogged(event, self._renaming))
 
     def _group_by_variable(self, places: Mapping[str, Json], where: TraceLine) -> Entries:
         found = Entries()
@@ -133,8 +149,8 @@ def _key_for_nodes(text: TextFormat) -> str | None:
 def _refuse_other_members(
     given: Event | Header | NameMap, empty: object, known: Collection[str], where: TraceLine | None
 ) -> None:
-    for name in (each.name for each in fields(given)):
-        if name not in known and getattr(given, name) != getattr(empty, name):
+    for name, value in vars(empty).items():
+        if name not in known and getattr(given, name) != value:
             raise _meaningless_member_error(name, where)
 
 

@@ -64,7 +64,8 @@ class Rejection:
 
     def _attempts(self, run: Run) -> Iterator[_Attempt]:
         stops = list[DeadEnd]()
-        for way in islice(self._steps.find_steps(run.state, self._rejected.wanted, stops.append), _MAX_WAYS):
+        ways = self._steps.find_steps(run.state, self._rejected.wanted, stops.append, details=_MAX_WAYS)
+        for way in islice(ways, _MAX_WAYS):
             yield _Attempt(run, way, None, [*self._rejected.effects.differences(run.state, way.after)])
         yield from (_Attempt(run, each.way, each) for each in stops[:_MAX_WAYS])
 

@@ -76,11 +76,15 @@ class Pass:
                 self.rejected = event
                 return
             self.runs, self.accepted = runs, self.accepted + 1
-            self.actions.update(filter(None, [event.wanted.action]))
+            if event.wanted.action:
+                self.actions[event.wanted.action] += 1
         self.is_finished = True
 
     def runs_before_event(self) -> Iterator[Run]:
         """Yield the runs from which the next event can be a step. Those with fewer hidden steps come first."""
+        if self.runs and not self.search.hidden:
+            yield from self.runs
+            return
         search, known, level = self.search, self._new_state_set(), list[Run]()
         runs = self.runs or self._limit_runs(search.most_states, map(Run, search.initial_states()))
         for run in _runs_with_new_states(runs, known):
@@ -131,10 +135,20 @@ class _StateSet:
     """A set of states, which tells 1 from TRUE."""
 
     def __init__(self, variables: Sequence[str]) -> None:
-        self._variables, self._rows = variables, dict[tuple[Value, ...], list[tuple[Value, ...]]]()
+        self._variables = variables
+        self._first: State | None = None  # it is hashed only if there is a second one
+        self._rows: dict[tuple[Value, ...], list[tuple[Value, ...]]] = {}
 
     def add(self, state: State) -> bool:
         """Return whether it is new."""
+        if self._first is None:
+            self._first = state
+            return True
+        if not self._rows:
+            self._add_row(self._first)
+        return self._add_row(state)
+
+    def _add_row(self, state: State) -> bool:
         row = tuple(state[name] for name in self._variables)
         similar = self._rows.setdefault(row, [])
         if is_new := not any(is_equal(row, each) for each in similar):

@@ -7,10 +7,59 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from decimal import Decimal
 from functools import lru_cache
+from typing import NamedTuple, TypeAlias
 
 from quorate.conform.modules.keys import key_as_json
 from quorate.conform.read.events import Json
 from quorate.tla.values import Function, InexactNumber, ModelValue, Value, entries, is_same
+
+_Index: TypeAlias = dict[frozenset[object], list[Value]]
+_MAX_INDEXES = 64
+
+
+class LoggedValue(NamedTuple):
+    """The JSON of an argument, which `SetIndexes` find in sets."""
+
+    logged: Json
+    indexes: SetIndexes
+
+    def describes(self, value: Value) -> bool:
+        return describes(self.logged, value)
+
+    def find_in(self, items: frozenset[Value] | range) -> Sequence[Value]:
+        """Return the elements that it describes."""
+        logged = self.logged
+        if isinstance(items, range):
+            return [logged] if type(logged) is int and logged in items else []
+        index = None if _may_list_pairs(logged) else self.indexes.index_of(items)
+        similar = items if index is None else index.get(_atoms_of_json(logged), ())
+        return [each for each in similar if describes(logged, each)]
+
+
+class SetIndexes:
+    """The indexes of the last sets. Their key is the identity, because Python takes `{0, 1}` to be `BOOLEAN`."""
+
+    def __init__(self) -> None:
+        self._indexes: dict[int, tuple[object, _Index | None]] = {}
+
+    def index_of(self, items: frozenset[Value]) -> _Index | None:
+        """Return None for a set with an inexact number, whose atom differs from that of its JSON."""
+        if (entry := self._indexes.pop(id(items), None)) is None:
+            index = _index_by_atoms(items)
+            entry = items, None if any(type(atom) is InexactNumber for atoms in index for atom in atoms) else index
+            if len(self._indexes) >= _MAX_INDEXES:
+                del self._indexes[next(iter(self._indexes))]
+        self._indexes[id(items)] = entry
+        return entry[1]
+
+
+def _may_list_pairs(logged: Json) -> bool:
+    """Whether some JSON may have the entries of a function as objects. Its atoms then include the keys."""
+    if isinstance(logged, list):
+        return any(
+            (isinstance(each, dict) and len(each) == 2 and "key" in each) or _may_list_pairs(each) for each in logged
+        )
+    return isinstance(logged, dict) and any(map(_may_list_pairs, logged.values()))
 
 
 def describes(logged: Json, value: Value) -> bool:
@@ -66,7 +115,7 @@ def _describes_elements(logged: Sequence[Json], elements: Collection[Value]) -> 
     return all(any(describes(item, each) for item in logged) for each in missing)
 
 
-def _index_by_atoms(values: Iterable[Value]) -> dict[frozenset[object], list[Value]]:
+def _index_by_atoms(values: Iterable[Value]) -> _Index:
     """Return an index that finds the likely ones among many values for some JSON."""
     similar = defaultdict(list)
     for each in values:

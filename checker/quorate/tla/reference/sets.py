@@ -384,6 +384,7 @@ def _compile_interval(m: Machine, t: Term, loose: bool) -> Code:
             False,
             whole.__reversed__,
             (int,),
+            numbers=whole,
         )
 
     return _finish_set_code(m, t, loose, run)
