@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from dataclasses import replace
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import pairwise
 
 from tree_sitter import Node
@@ -49,6 +49,7 @@ class EmbeddedAlgorithm:
         self.header, self.markers = header, markers
         self._text, self._offset, self._comment, self._header_error = text, offset, comment, doubt
         self._code_lines = text.code.split("\n")
+        self._translate = cache(lambda options: translate(self._algorithm, options))
 
     @cached_property
     def _algorithm(self) -> Algorithm:
@@ -96,7 +97,7 @@ class EmbeddedAlgorithm:
 
     def translate(self) -> Block:
         """Return a new translation with the options of the file. Raises a Refusal."""
-        return translate(self._algorithm, read_options(self._text.source))
+        return self._translate(read_options(self._text.source))
 
     def replaced_rows(self) -> range:
         """Return the rows, from 0, that a new translation replaces. Raises BadAlgorithm if there is no place for it."""
@@ -202,7 +203,7 @@ class EmbeddedAlgorithm:
         )
 
     def _parse_translation(self, options: Options) -> tuple[Block, Node]:
-        block = translate(self._algorithm, options)
+        block = self._translate(options)
         self._check_nesting(block)
         return block, _parse_block(block, self.header)
 

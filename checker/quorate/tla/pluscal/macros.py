@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from quorate.source import Span, did_you_mean
@@ -19,6 +19,7 @@ MAX_TOKENS = 500_000
 def expand_macros(algorithm: s.Algorithm) -> s.Algorithm:
     """Replace each call of a macro by its body. Raises a Refusal."""
     expander = _Expander(algorithm)
+    expander.check_least_size(statement for routine in algorithm.routines for statement in s.walk(routine.body))
     return algorithm.with_bodies(lambda routine: expander.expand(routine.body, {}, (), 0))
 
 
@@ -33,6 +34,7 @@ class _Expander:
         self._procedures = {procedure.name.text for procedure in algorithm.procedures}
         self._macros: dict[str, s.Macro] = {}
         self._token_count = 0
+        self._least_sizes: dict[str, int] = {}
         for macro in algorithm.macros:
             if self._macros.setdefault(macro.name.text, macro) is not macro:
                 raise BadAlgorithm(f"there are two macros `{macro.name.text}`", macro.name.span, "rename one of them")
@@ -43,13 +45,36 @@ class _Expander:
                     )
                     raise BadAlgorithm(f"a macro cannot contain {what}", span, "use a procedure")
 
+    def check_least_size(self, statements: Iterable[s.Statement]) -> None:
+        """Raise TooLarge if the statements are too long even with short arguments. This expands no macro."""
+        total = 0
+        for statement in statements:
+            _check_limits(total := total + self._least_size(statement, 0), 0, statement.span)
+
+    def _least_size(self, statement: s.Statement, depth: int) -> int:
+        """Return the tokens that a statement has at least, with the macro that it calls, but without its bodies."""
+        size = 1
+
+        def count(expression: Expression) -> Expression:
+            nonlocal size
+            size += expression.size
+            return expression
+
+        s.map_expressions(statement, count)
+        if not isinstance(statement, s.MacroCall) or (name := statement.macro.text) not in self._macros:
+            return size
+        if name not in self._least_sizes and depth < MAX_DEPTH:
+            self._least_sizes[name] = 0  # the expansion refuses a macro that calls itself
+            self._least_sizes[name] = sum(self._least_size(each, depth + 1) for each in s.walk(self._macros[name].body))
+        return size + self._least_sizes.get(name, 0)
+
     def expand(
         self, body: s.Body, arguments: Mapping[str, Expression], calls: tuple[s.MacroCall, ...], depth: int
     ) -> s.Body:
         """Expand a body that is inside the `calls`, of which the last has these arguments."""
         statements = list[s.Statement]()
         for original in body:
-            self._check_limits(1, depth, original.span)
+            self._count_tokens(1, depth, original.span)
             statement = s.map_expressions(original, lambda expression: self._substitute(expression, arguments))
             match statement:
                 case s.MacroCall():
@@ -84,15 +109,19 @@ class _Expander:
             return Token(argument.only_token.text, name.span) if argument.only_token else Group(argument, name.span)
 
         result = expression.substitute(replace_parameter) if arguments else expression
-        self._check_limits(result.size, 0, expression.span)
+        self._count_tokens(result.size, 0, expression.span)
         return result
 
-    def _check_limits(self, tokens: int, depth: int, span: Span) -> None:
-        """Count these tokens. Raises TooLarge if the expansion is too long or too deep."""
+    def _count_tokens(self, tokens: int, depth: int, span: Span) -> None:
         self._token_count += tokens
-        if self._token_count > MAX_TOKENS or depth > MAX_DEPTH:
-            limit = f"{MAX_DEPTH} levels" if depth > MAX_DEPTH else f"{MAX_TOKENS:,} tokens"
-            raise TooLarge(f"with its macros expanded, the algorithm has more than {limit}", span, "use procedures")
+        _check_limits(self._token_count, depth, span)
+
+
+def _check_limits(tokens: int, depth: int, span: Span) -> None:
+    """Raise TooLarge if an expansion is too long or too deep."""
+    if tokens > MAX_TOKENS or depth > MAX_DEPTH:
+        limit = f"{MAX_DEPTH} levels" if depth > MAX_DEPTH else f"{MAX_TOKENS:,} tokens"
+        raise TooLarge(f"with its macros expanded, the algorithm has more than {limit}", span, "use procedures")
 
 
 def _retarget(assignment: s.Assignment, arguments: Mapping[str, Expression]) -> s.Assignment:

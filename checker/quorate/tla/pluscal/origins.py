@@ -44,9 +44,9 @@ class Origins:
     def locate(self, span: Span) -> MappedSpan:
         """Return the place in the file that is shown for a place in the code."""
         start, end = (span.line, span.column), (span.end_line, span.end_column)
-        spans = self.spans[bisect_left(self.positions, start) : bisect_left(self.positions, end)]
-        if spans and len(spans) < len(self.spans):
-            first, last = spans[0], spans[-1]
+        within = range(bisect_left(self.positions, start), bisect_left(self.positions, end))
+        if 0 < len(within) < len(self.spans):
+            first, last = self.spans[within[0]], self.spans[within[-1]]
             shown = first.to(last) if (last.line, last.column) >= (first.line, first.column) else first
         elif span.line in self.inserted or span.end_line in self.inserted:
             shown = self.header
