@@ -473,7 +473,7 @@ def test_comments_and_strings_stay_text(quorate):
         ("Init ==", "All == TRUE /\\ TRUE /\\ TRUE\nInit == All!2 /\\", ["Q1103", "Lock.tla:11"]),
         ("Init ==", "All == LET z == 1 IN z = 1 \\/ TRUE\nInit == All!1 /\\", ["Q1103", "Lock.tla:11"]),
         ("Most > 0", "Most > 2", ["Q1105", "Lock.tla:6"]),
-        ("< Most", "< " + "1 + " * 600 + "1", ["Q1106", "Lock.tla:14", "500"]),
+        ("< Most", "< " + "1 + " * 10_100 + "1", ["Q1106", "Lock.tla:14", "10,000"]),
         ("Init ==", "Loop == Loop\nInit == Loop /\\", ["Q110"]),
     ],
 )

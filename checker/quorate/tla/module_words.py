@@ -9,7 +9,7 @@ from tree_sitter import Node
 
 from quorate.support.frozen import frozen
 from quorate.tla.lexical import BACKSLASH_OPERATORS, STRING
-from quorate.tla.modules import Module, text_of
+from quorate.tla.modules import Module, may_have_instance, text_of
 
 _OTHER_TOKENS = (
     STRING,
@@ -22,6 +22,8 @@ _OTHER_TOKENS = (
 )
 """The tokens that contain letters or digits but are not words, or that decide where a word begins."""
 
+_COLON = re.compile(":(?!>)")
+"""A unit without it has no `{e : x \\in S}`."""
 _TOKEN = re.compile("|".join([*_OTHER_TOKENS, r"([WS]F_|\w+)"]), re.ASCII)
 
 
@@ -46,7 +48,7 @@ def read_words(module: Module) -> ModuleWords:
     strings: dict[str, bool] = {}
     for node in _string_nodes(module.node):
         for quoted in re.findall(STRING, text_of(node)):
-            strings.setdefault(quoted[1:-1], node.type == "string")
+            strings.setdefault(quoted[1:-1], not node.has_error)
     unordered = (text for text, is_ordered in strings.items() if not is_ordered)
     imports = _read_imports(module.node)
     return ModuleWords(imports.extends, imports.instances, (*tokens,), (*strings,), (*unordered,), imports.nested)
@@ -67,17 +69,22 @@ def _read_imports(module: Node) -> ModuleWords:
             extends += map(text_of, node.named_children)
         elif node.type == "instance":
             instances.append(text_of(node.named_children[0]))
-        todo += reversed(node.named_children)
+        if may_have_instance(node):
+            todo += reversed(node.named_children)
     return ModuleWords((*extends,), (*instances,), nested=(*nested,))
 
 
 def _string_nodes(module: Node) -> Iterator[Node]:
-    """Yield the strings in the order of SANY's semantic analysis. A unit with a syntax error is yielded whole."""
+    """Yield the strings in the order of SANY's semantic analysis.
+
+    A unit is yielded whole if it has a syntax error, or if that order is the one of its text.
+    """
     todo = module.named_children[::-1]
+    in_order = {unit for unit in todo if unit.type != "module" and not _COLON.search(re.sub(STRING, "", text_of(unit)))}
     while todo:
         node = todo.pop()
         parts = node.named_children
-        if node.type == "string" or (node.has_error and node.type != "module"):
+        if node in in_order or node.type == "string" or (node.has_error and node.type != "module"):
             yield node
         elif node.type == "set_map":  # the sets of `{e : x \in S}` come before `e`
             bounds = [part for part in parts if part.type == "quantifier_bound"]

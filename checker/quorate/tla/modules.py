@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -17,7 +18,8 @@ from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read_source, separate_comments
-from quorate.tla.nesting import MAX_TREE_DEPTH, check_nesting
+from quorate.tla.long_forms import continues_chain, distinct_parts
+from quorate.tla.nesting import MAX_CHAIN_LENGTH, MAX_TREE_DEPTH, check_nesting
 from quorate.tla.one_line import on_one_line
 from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.loading import read_module
@@ -95,8 +97,10 @@ class Module:
     def span(self, node: Node) -> Span:
         """Return the place of a node in the source, or in the algorithm if the node comes from PlusCal."""
         (line, column), (end_line, end_column) = node.start_point, node.end_point
-        lines = _encoded_lines(self.text.code)
-        column, end_column = len(lines[line][:column].decode()), len(lines[end_line][:end_column].decode())
+        if not self.text.code.isascii():
+            column, end_column = (
+                _characters_before(self.text.code, *point) for point in (node.start_point, node.end_point)
+            )
         source, first = self.text.source, 1 - self.added_lines
         start, end = (line + first, column + 1), (end_line + first, end_column + 1)
         if self.added_lines:
@@ -320,6 +324,10 @@ def _extended_names(module: Module) -> list[Node]:
     return [name for clause in _nodes_outside_proofs(module.node, "extends") for name in clause.named_children]
 
 
+def may_have_instance(node: Node) -> bool:
+    return b"INSTANCE" in (node.text or b"")
+
+
 def text_of(node: Node) -> str:
     return (node.text or b"").decode()
 
@@ -329,23 +337,37 @@ def _encoded_lines(code: str) -> list[bytes]:
     return code.encode().split(b"\n")
 
 
+def _characters_before(code: str, line: int, column: int) -> int:
+    """Return the characters in the first bytes of a line."""
+    return column - bisect_left(_continuation_bytes(_encoded_lines(code)[line]), column)
+
+
+@cache
+def _continuation_bytes(line: bytes) -> list[int]:
+    return [found.start() for found in re.finditer(rb"[\x80-\xbf]", line)]
+
+
 def _nodes_outside_proofs(node: Node, kind: str) -> Iterator[Node]:
     todo = [node]
     while todo:
         if (node := todo.pop()).type == kind:
             yield node
-        if node.type not in PROOF_NODE_TYPES and (kind == "instance" or node.type in ("source_file", "module")):
+        may_contain = node.type in ("source_file", "module") or (kind == "instance" and may_have_instance(node))
+        if may_contain and node.type not in PROOF_NODE_TYPES:
             todo += reversed(node.named_children)
 
 
 def _check_syntax_tree(file: Module) -> None:
     """Refuse a syntax error outside of proofs. The parser goes on after one, and can misread what follows."""
-    todo, errors = [(file.node, 0)], list[Node]()
+    todo, errors = [(file.node, 0, 0)], list[Node]()
     while todo:
-        node, depth = todo.pop()
+        node, depth, links = todo.pop()
         if depth > MAX_TREE_DEPTH:
             hint = "name a part of it with a definition"
             raise TooLarge(f"this expression is nested more than {MAX_TREE_DEPTH} levels deep", file.span(node), hint)
+        if links > MAX_CHAIN_LENGTH:
+            hint = "split it into several definitions"
+            raise TooLarge(f"this chain has more than {MAX_CHAIN_LENGTH:,} operators", file.span(node), hint)
         if node.is_error or node.is_missing:
             errors.append(node)
         if not errors and not node.has_error and (symbols := precedence_conflict(node)):
@@ -355,7 +377,8 @@ def _check_syntax_tree(file: Module) -> None:
             message = f"`{text_of(prefix)}` applies to more than the parentheses after it, which is not supported"
             raise Unsupported(message, file.span(prefix), "put its whole operand in parentheses, as in `~((a) = b)`")
         if node.type not in PROOF_NODE_TYPES:
-            todo += ((child, depth + 1) for child in reversed(node.children if node.has_error else node.named_children))
+            for child in reversed(node.children if node.has_error else distinct_parts(node)):
+                todo.append((child, depth, links + 1) if continues_chain(node, child) else (child, depth + 1, links))
     if errors or file.node.children[0].type != "module":
         first = next((error for error in errors if not any(c.has_error for c in error.children)), file.node)
         if first.is_missing:

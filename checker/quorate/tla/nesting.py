@@ -11,7 +11,9 @@ from quorate.tla.errors import TooLarge
 from quorate.tla.lexical import STRING, Places, Text
 
 MAX_TREE_DEPTH = 500
-"""The most levels of a syntax tree. Each operator of a chain, such as `a + b + c`, is a level, and a list is two."""
+"""The most levels of a syntax tree. A flat chain, such as `a + b + c`, is one level, and a list is two."""
+MAX_CHAIN_LENGTH = 10_000
+"""The most operators of flat chains around an expression. Each takes a few nested calls of Python."""
 _MAX_PROOF_DEPTH = 50
 
 _TOKENS = re.compile(

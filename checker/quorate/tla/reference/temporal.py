@@ -51,8 +51,10 @@ def is_temporal(m: Machine, t: Term, seen: set[Term]) -> bool:
 
 
 def _is_temporal_in(m: Machine, t: Term, frame: Frame) -> bool:
-    cells = argument_cells(m, t, frame, set())
-    return is_temporal(m, t, set()) or any(_is_temporal_in(m, each.term, each.frame) for each in cells)
+    if t not in m.temporal_terms:
+        m.temporal_terms[t] = is_temporal(m, t, set())
+    cells = argument_cells(m, t, frame, set()) if len(frame) > 1 else ()  # the frame of a module has no arguments
+    return m.temporal_terms[t] or any(_is_temporal_in(m, each.term, each.frame) for each in cells)
 
 
 def _bare_formula(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:

@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, TypeAlias
 
 from tree_sitter import Node
 
 from quorate.source import Span
 from quorate.tla.effects.operators import EFFECTS
+from quorate.tla.long_forms import ASSOCIATIVE, join_in_halves, links_of_long_chain
 from quorate.tla.modules import text_of
 from quorate.tla.reference.scopes import Constant, Definition, Instance, Scope, Slot, Variable, name_of
 from quorate.tla.values import ONLY_IN_LIBRARY
@@ -64,11 +66,18 @@ def read_term(node: Node, scope: Scope) -> Term:
             return resolve_name(_read_path(node, scope), node, scope)
         case "bound_infix_op" | "bound_prefix_op" | "bound_postfix_op":
             symbol = node.children_by_field_name("symbol")[0]
+            if (
+                (name := name_of(symbol)) in ASSOCIATIVE
+                and not scope.find(name)
+                and (links := links_of_long_chain(node))
+            ):
+                read = partial(read_term, scope=scope)
+                return join_in_halves(links, read, lambda link, parts: resolve_name([(name, parts)], link, scope))
             nodes.remove(symbol)
             parts = [read_term(each, scope) for each in nodes]
-            if symbol.type in ("times", "land", "lor") and nodes[0].type == kind and parts[0].kind == name_of(symbol):
+            if symbol.type in ("times", "land", "lor") and nodes[0].type == kind and parts[0].kind == name:
                 parts[:1] = parts[0].parts
-            return resolve_name([(name_of(symbol), parts)], node, scope)
+            return resolve_name([(name, parts)], node, scope)
         case "prev_func_val":
             return resolve_name([("@", ())], node, scope)
         case "conj_list" | "disj_list":

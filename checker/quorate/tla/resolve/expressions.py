@@ -164,6 +164,8 @@ _CHOICES = Op.OR, Op.EXISTS, Op.BOX
 _TESTS = Op.ASSERT, Op.NOT, Op.IFF, Op.EQUAL, Op.COMPARE, Op.IN, Op.SUBSET_EQ, Op.ENABLED
 """Even in an action, the operands of these are only values."""
 _NONE: frozenset[Any] = frozenset()
+_CONSTRUCTORS = Op.RECORD, Op.TUPLE, Op.SET, Op.SINGLETON, Op.MERGE
+_CONSTANT = Facts(), _NONE
 
 
 def _definition_facts(definition: Definition, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[Definition]]:
@@ -188,7 +190,10 @@ def _definition_facts(definition: Definition, path: tuple[Definition, ...]) -> t
 def _expression_facts(expr: Expr, path: tuple[Definition, ...]) -> tuple[Facts, frozenset[Definition]]:
     if expr.cached_facts:
         return expr.cached_facts, _NONE
-    parts = [_expression_facts(arg, path) for arg in expr.args]
+    parts = [_CONSTANT if arg.op is Op.LITERAL else _expression_facts(arg, path) for arg in expr.args]
+    if expr.op in _CONSTRUCTORS and all(part is _CONSTANT for part in parts):
+        expr.cached_facts = _CONSTANT[0]
+        return _CONSTANT
     if isinstance(expr.data, Definition):
         parts.append(_definition_facts(expr.data, path))
     level = _LEVELS.get(expr.op, Level.CONSTANT)

@@ -9,6 +9,7 @@ from typing import TypeAlias
 from tree_sitter import Node
 
 from quorate.tla.errors import BadModule
+from quorate.tla.long_forms import distinct_parts
 from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import child, children, name_of
@@ -88,6 +89,8 @@ def _declare_names(module: Module, names: Iterable[Node], visible: ChainMap[str,
 def _check_names(module: Module, node: Node, visible: ChainMap[str, str]) -> None:
     if node.type in PROOF_NODE_TYPES or node.type == "module" or not (parts := children(node)):
         return
+    if node.type in ("tuple_literal", "finite_set_literal"):
+        parts = distinct_parts(node)
     if node.type == "let_in":
         announced = set[str]()
         for part in parts[:-1]:

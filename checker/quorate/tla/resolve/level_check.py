@@ -13,6 +13,7 @@ from typing import NamedTuple, TypeAlias
 from tree_sitter import Node
 
 from quorate.source import Diagnostic, Severity
+from quorate.tla.long_forms import distinct_parts
 from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.expressions import Level
 from quorate.tla.resolve.scopes import child, children, name_of, symbol_name
@@ -216,6 +217,8 @@ class _ModuleCheck:
                 if name in visible:
                     return self._apply(visible[name], operands, visible)
                 return self._apply_built_in(name, operands, visible)
+            case "tuple_literal" | "finite_set_literal":
+                parts = distinct_parts(node)
             case "let_in":
                 inner = visible.new_child()
                 for unit in children(node, "definitions"):
@@ -230,7 +233,13 @@ class _ModuleCheck:
             case "unbounded_quantification" if child(node, "quantifier").type.startswith("temporal"):
                 self._infer_level(parts[-1], visible)
                 return _LevelBound(_TEMPORAL)
-            case kind if kind in ("except_update_record_field", "subexpression", "string", *PROOF_NODE_TYPES):
+            case kind if kind in (
+                "except_update_record_field",
+                "subexpression",
+                "string",
+                "nat_number",
+                *PROOF_NODE_TYPES,
+            ):
                 return _LevelBound()
         return self._apply_built_in(node.type, parts, visible)
 

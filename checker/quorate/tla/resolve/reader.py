@@ -21,6 +21,7 @@ from quorate.tla.errors import (
     UntranslatedEffect,
     UntranslatedLevel,
 )
+from quorate.tla.long_forms import ASSOCIATIVE, join_in_halves, links_of_long_chain
 from quorate.tla.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.missing_operators import omitted_operators
@@ -53,6 +54,7 @@ BUILT_IN: dict[str, tuple[Op, int, str | None]] = {
 _NEGATED = {"\\neq": "\\eq", "\\notin": "\\in"}
 _SETS = {"nat_number_set": "Nat", "int_number_set": "Int", "string_set": "STRING"}
 _LISTS = {"finite_set_literal": Op.SET, "tuple_literal": Op.TUPLE, "set_of_functions": Op.FUNCTIONS}
+_ATOMS = frozenset({"nat_number", "string", "boolean"})
 _BASES = {"binary_number": 2, "octal_number": 8, "hex_number": 16}
 _UNSUPPORTED = {
     "choose": ("`CHOOSE` without a set", "make its definition a model value in the configuration: `Name = Name`"),
@@ -76,7 +78,10 @@ class Reader(ABC):
         """Adds a definition of `LET` to a scope."""
 
     def read_expr(self, node: Node, scope: Scope) -> Expr:
-        span, parts = scope.span(node), children(node)
+        span = scope.span(node)
+        if node.type in _ATOMS:
+            return _read_literal(node, span)
+        parts = children(node)
 
         def made(op: Op, *nodes: Node) -> Expr:
             return Expr(op, tuple(self.read_expr(each, scope) for each in nodes), span)
@@ -191,6 +196,9 @@ class Reader(ABC):
 
     def _read_operation(self, node: Node, scope: Scope) -> Expr:
         name = symbol_name(child(node, "symbol"))
+        if name in ASSOCIATIVE and self.resolve(name, scope) == name and (links := links_of_long_chain(node)):
+            read = partial(self.read_expr, scope=scope)
+            return join_in_halves(links, read, lambda link, parts: self.read_use(name, parts, scope, scope.span(link)))
         left = children(node, "lhs")
         operands = [self.read_expr(each, scope) for each in (*left, *children(node, "rhs"))]
         expr = self.read_use(name, operands, scope, scope.span(node))

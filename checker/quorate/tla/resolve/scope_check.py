@@ -15,6 +15,7 @@ from tree_sitter import Node
 
 from quorate.source import Diagnostic, Severity, did_you_mean
 from quorate.support.plurals import count
+from quorate.tla.long_forms import distinct_parts
 from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import child, children, name_of, symbol_name
@@ -258,9 +259,9 @@ class _ModuleCheck:
             case "record_value":
                 self._check_expression(children(node)[0], visible)
             case "record_literal" | "set_of_records":
-                fields = children(node)[::2]
-                for position, name in enumerate(fields):
-                    if text_of(name) in map(text_of, fields[:position]):
+                first_fields: dict[str, Node] = {}
+                for name in children(node)[::2]:
+                    if first_fields.setdefault(text_of(name), name) != name:
                         self._warn(name, f"the field `{text_of(name)}` is given twice", "delete one of them")
                 self._check_parts(node, visible)
             case "label":
@@ -269,6 +270,7 @@ class _ModuleCheck:
                 "except_update_record_field",
                 "operator_declaration",
                 "string",
+                "nat_number",
                 *PROOF_NODE_TYPES,
             ):
                 self._check_parts(node, visible)
@@ -278,7 +280,7 @@ class _ModuleCheck:
 
         The names that it binds or has `defined` are visible in its parts, but not in the sets of its bounds.
         """
-        parts = node.named_children
+        parts = distinct_parts(node)
         bounds = [part for part in parts if part.type == "quantifier_bound"] or [node]
         patterns = [pattern for bound in bounds for pattern in children(bound, "intro")]
         sets = [among for bound in bounds for among in children(bound, "set")] if patterns else []
