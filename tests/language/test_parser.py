@@ -541,10 +541,10 @@ def test_positions_of_some_nodes() -> None:
     lambda n: "(" * n + "a" + ")" * n,
     lambda n: "not " * n + "a",
     lambda n: "a" + ".f" * n,
-    lambda n: "a" + " + a" * n,
+    lambda n: "a" + " - a" * n,
     lambda n: "a => " * n + "a",
     lambda n: "forall x in S: " * n + "a",
-    lambda n: "if a then b else " * n + "a",
+    lambda n: "if a then " * n + "a" + " else b" * n,
 ])  # fmt: skip
 def test_nesting_up_to_the_limit_is_accepted(make: Any) -> None:
     limit = MAX_NESTING if make(1).startswith("(") else MAX_DEPTH

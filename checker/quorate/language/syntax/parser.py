@@ -21,6 +21,7 @@ from lark import Lark, Token, UnexpectedToken
 
 from quorate.files import STANDARD_INPUT, decode_text, read_bytes
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.chains import balance_chains
 from quorate.language.syntax.errors import explain_parse_failure
 from quorate.language.syntax.failure import ParseFailure
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, word_set
@@ -318,8 +319,7 @@ def _parse_unit_strictly(unit: Unit, start: str) -> Any:
     tree, stopped = _run_parser(symbols, start)
     if stopped is not None:
         raise SpecError([explain_parse_failure(_build_failure(symbols, stopped, start))])
-    deep = _find_too_deep_node(tree)
-    if deep is not None:
+    if _find_too_deep_node(tree) and (deep := _find_too_deep_node(tree := balance_chains(tree, MAX_DEPTH))):
         message = f"operations are nested more than {MAX_DEPTH} deep"
         raise SpecError([Diagnostic("Q0105", message, deep, "split it up: name a part with `define` or `let`")])
     return tree
