@@ -20,7 +20,7 @@ from quorate.check.portfolio.policy import Policy
 from quorate.check.portfolio.scheduler import run_portfolio
 from quorate.language.load import load
 from quorate.report.text.trace import event_text, variable_change_texts
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Budget
 from quorate.verdict import Trace
 from quorate.verdict.folds import changed_variables

@@ -24,7 +24,7 @@ from bench.tlc import tlc_start
 
 _FILE = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
 _SEARCH = """import sys, time
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.machine import memory_used
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request

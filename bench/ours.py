@@ -22,7 +22,7 @@ from bench.measure import Sample
 if TYPE_CHECKING:
     from quorate.language import ir
     from quorate.search.liveness.fair_steps import FairSteps
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
 
 
 def peak_memory() -> int:
@@ -89,7 +89,7 @@ def sample(options: dict[str, Any]) -> Sample:
     """Run one search or check of liveness, with an empty cache of compiled programs."""
     from quorate.interpret.overrides import with_overrides
     from quorate.language.load import load
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
 
     spec = load(options["spec"]).spec
     instance = next(decl for decl in spec.instances if decl.name == options["instance"])

@@ -16,9 +16,8 @@ from quorate.hunt.fair_walker import FairWalker
 from quorate.language.syntax.parser import prebuild_tables
 from quorate.native import build
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, BuildError, CompileJob
-from quorate.native.engine import QUICK
 from quorate.native.evaluator import library as spec_evaluator
-from quorate.native.kernels import include_line, runtime_job
+from quorate.native.kernels import QUICK, include_line, runtime_job
 from quorate.native.walks.walker import Walker
 from quorate.support import machine, prebuilt
 from quorate.tla.direct.encoding import image

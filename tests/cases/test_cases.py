@@ -14,9 +14,9 @@ import pytest
 from quorate.check.engines import REDUCED
 from quorate.language.load import load_source
 from quorate.native.build import BuildError
+from quorate.search.capabilities import Unavailable
 from quorate.search.check import check
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.verdict import Assurance, Status, Verdict
 from quorate.verdict.check import ERROR_NAMES

@@ -15,7 +15,7 @@ from quorate.language.load import load_source
 from quorate.language.syntax.parser import read_source
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance

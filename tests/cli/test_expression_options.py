@@ -16,7 +16,8 @@ from quorate.cli import run
 from quorate.native.compiler.program import generate
 from quorate.native.disk.resuming import CHANGED, refusal_reason, search_identity
 from quorate.search.interpreted.history_errors import search_interpreter
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 
 from tests.edits import replaced
 

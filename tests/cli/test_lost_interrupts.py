@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 from quorate.check.instance import check_instance
 from quorate.prove.validation import cross_check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
 

@@ -8,7 +8,7 @@ from importlib import import_module
 import pytest
 from quorate.explain import page
 from quorate.native.build import SOURCES
-from quorate.native.fair_runs import MAX_FAIR_STEPS
+from quorate.native.fair_limits import MAX_FAIR_STEPS
 
 LIMITS = [
     ("Q0105", "language.syntax.logical_lines", "MAX_NESTING MAX_LEXEMES"),
@@ -27,8 +27,8 @@ LIMITS = [
     ("Q1021", "interpret.instance", "MAX_ELEMENTS"),
     ("Q1106", "tla.nesting", "MAX_TREE_DEPTH MAX_CHAIN_LENGTH"),
     ("limits", "native.kernels", "MAX_CAPACITY"),
-    ("limits", "native.fair_goals", "MAX_GOALS"),
-    ("limits", "native.fair_runs", "MAX_FAIR_STEPS MAX_STATES"),
+    ("limits", "native.fair_limits", "MAX_GOALS"),
+    ("limits", "native.fair_limits", "MAX_FAIR_STEPS MAX_STATES"),
     ("limits", "native.compiler.program", "MAX_BOUNDS"),
     ("limits", "native.compiler.interchangeable_sorts", "MAX_SORTS MAX_ELEMENTS MAX_LISTED"),
     ("limits", "native.compiler.lower.choices", "MAX_CHOICES"),

@@ -18,7 +18,7 @@ from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.fair_loss import needs_losses
 from quorate.language.types import Message
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult
 

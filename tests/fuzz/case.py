@@ -22,7 +22,8 @@ from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
 from quorate.search.interpreted.reference import interpreter_up_to
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult, Status, Verdict
 

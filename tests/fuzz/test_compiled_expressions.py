@@ -14,7 +14,8 @@ from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter, Sta
 from quorate.native.build import SOURCES, find_compiler
 from quorate.native.compiler.program import generate
 from quorate.native.compiler.state_packing import Layout
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 
 from tests.catalogue import seeds
 from tests.fuzz.expressions import Statements, spec_text

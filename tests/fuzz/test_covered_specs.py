@@ -9,11 +9,11 @@ from quorate.check.instance import check_instance
 from quorate.interpret.evaluate import OLD, Evaluator
 from quorate.interpret.execute import Executor
 from quorate.interpret.interpreter import CompiledSpec, Interpreter, state_readers
-from quorate.interpret.replay import span_text
+from quorate.interpret.spans import span_text
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.passes.branches import with_branch_flags
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 
 from tests.fuzz.campaign import KINDS

@@ -16,7 +16,7 @@ from quorate.report.text.style import Style
 from quorate.report.text.verdicts import report
 from quorate.search.check import check
 from quorate.search.interpreted.reference import interpreter_up_to
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 
 from tests.effort import counted

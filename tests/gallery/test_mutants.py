@@ -23,7 +23,7 @@ from quorate.language.load import load_source
 from quorate.native.fair_runs import native_runs
 from quorate.search.check import check
 from quorate.search.liveness.check import check_liveness
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Status
 
 from tests.catalogue import PROTOCOLS, THOROUGH, by_spec, is_quick, loaded

@@ -20,7 +20,7 @@ from quorate.prove.solver.discharge import Discharger, ProofOptions
 from quorate.prove.solver.second_solver import recheck_with_cvc5
 from quorate.report.formats.cache import VerdictCache
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, Verdict

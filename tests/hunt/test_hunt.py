@@ -12,7 +12,7 @@ from quorate.hunt.hunt import hunt, instance_problem
 from quorate.hunt.rounds import PORTFOLIO, Hunt, run_rounds
 from quorate.native import build
 from quorate.search.answer import End
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped
 from quorate.support.machine import memory_used

@@ -14,7 +14,7 @@ from quorate.hunt.rounds import Hunt
 from quorate.hunt.sampled import run_sample_hunt
 from quorate.native import build
 from quorate.search.liveness import replay
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Budget
 from quorate.verdict import Outcome, Status
 

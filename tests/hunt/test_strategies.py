@@ -10,7 +10,7 @@ from quorate.hunt.novelty import NoveltyWalker
 from quorate.hunt.shortening import shorten_run
 from quorate.hunt.strategies import FeatureView, Strategy, ViewScope
 from quorate.native.walks.walker import WalkTask
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 from tests.edits import replaced
 from tests.search.exploring import first, spec_of

@@ -12,7 +12,7 @@ from quorate.interpret.witness import explain_false
 from quorate.language.load import load_source
 from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source
 from quorate.tla.loading import LoadedModule
 from quorate.tla.request import Request

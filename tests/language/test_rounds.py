@@ -11,7 +11,7 @@ from quorate.language.types import show
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced

@@ -6,7 +6,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.load import load_source, make_expression_reader
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 
 pytestmark = pytest.mark.every_commit

@@ -14,7 +14,7 @@ from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.prove.instance.induction import prove_instance
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.support.work import Meter
 

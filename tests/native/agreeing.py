@@ -17,7 +17,8 @@ from quorate.native.compiler.lower.functions import actions
 from quorate.native.engine import explore as compiled
 from quorate.search.answer import ERROR, Answer, End
 from quorate.search.interpreted.reference import explore as interpreted
-from quorate.search.problem import Options, Problem, problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem, problem
 
 
 @dataclass(frozen=True)

@@ -21,6 +21,7 @@ import pytest
 from quorate.interpret.overrides import with_overrides
 from quorate.language.load import load
 from quorate.native import engine as native
+from quorate.native import monitoring
 from quorate.native.disk import cluster, engine, merging
 from quorate.native.disk.checkpoint import Manifest, decode
 from quorate.native.disk.local import shard
@@ -29,7 +30,8 @@ from quorate.native.disk.local.operations import DiskOperations
 from quorate.native.disk.shards import Shards
 from quorate.native.disk.storage import Storage
 from quorate.search.answer import Answer
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.disk import search
@@ -47,10 +49,10 @@ OPTIONS = Options(symmetry=False, threads=2, budget=Budget(memory=560 << 10))
 
 def shrink(patch: pytest.MonkeyPatch) -> None:
     """Make small searches spill, divide their work and join their files as large ones do."""
-    patch.setattr(native, "memory_used", lambda: 0)
+    patch.setattr(monitoring, "memory_used", lambda: 0)
     patch.setattr(os, "fsync", lambda _: None)  # it is slow, and matters only if the machine loses power
     patch.setattr(native, "generate", _generated)
-    for module in (native, shard):
+    for module in (monitoring, shard):
         patch.setattr(module, "SECONDS_PER_CHARACTER", 1.0)
     patch.setattr(shard, "SMALLEST_TABLE", 112 << 10)
     for name, value in {"SMALLEST_TASK": 1000, "FAN_IN": 3, "MAX_RUNS": 6, "JOINED_RUNS": 3}.items():

@@ -6,7 +6,8 @@ import pytest
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import control_paths_of
 from quorate.native.compiler.affected_properties import AffectedGoals
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 
 from tests.native.agreeing import question_of
 from tests.search.exploring import first, spec_of

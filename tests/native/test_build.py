@@ -16,11 +16,11 @@ import pytest
 import quorate
 from quorate.cli.output import progress
 from quorate.cli.output.console import Console
-from quorate.native import build, engine
+from quorate.native import build, engine, monitoring
 from quorate.native.build import Compilation, CompileJob, Compiler
 from quorate.native.library import Search
 from quorate.search.answer import End
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Budget, Stopped
 
 from tests.native.agreeing import question_of, summarise
@@ -110,23 +110,23 @@ def test_switching_to_optimised_code_does_not_change_the_result(
     assert (unoptimised.end, unoptimised.states) == (End.COMPLETE, 8**6)
 
     adopted: list[bool] = []
-    adopt, poll = Search.switch_library, engine.SearchMonitor.poll
+    adopt, poll = Search.switch_library, monitoring.SearchMonitor.poll
 
     def record_adoption(search: Search, library: object) -> bool:
         adopted.append(adopt(search, library))  # type: ignore[arg-type]
         return adopted[-1]
 
-    def wait_for_compiler(watch: engine.SearchMonitor, search: Search) -> None:
+    def wait_for_compiler(watch: monitoring.SearchMonitor, search: Search) -> None:
         poll(watch, search)
         if watch.optimiser._compilation is not None:
             watch.optimiser._compilation._process.wait()
             poll(watch, search)
 
     monkeypatch.setenv("QUORATE_CACHE", str(tmp_path))
-    monkeypatch.setattr(engine, "SECONDS_PER_CHARACTER", 0.0)
-    monkeypatch.setattr(engine, "POLL_SECONDS", 0.001)
+    monkeypatch.setattr(monitoring, "SECONDS_PER_CHARACTER", 0.0)
+    monkeypatch.setattr(monitoring, "POLL_SECONDS", 0.001)
     monkeypatch.setattr(Search, "switch_library", record_adoption)
-    monkeypatch.setattr(engine.SearchMonitor, "poll", wait_for_compiler)
+    monkeypatch.setattr(monitoring.SearchMonitor, "poll", wait_for_compiler)
     optimised = engine.explore(question, options)
     assert adopted == [True]
     assert summarise(question, replace(optimised, seconds=0.0)) == summarise(

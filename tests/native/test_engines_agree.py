@@ -18,7 +18,7 @@ from quorate.native.compiler.program import generate
 from quorate.native.engine import explore
 from quorate.search.answer import End
 from quorate.search.interpreted.reference import explore as interpreted
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source
 
 from tests.catalogue import BUGS, SPECS, instance, names, sample, spec_of

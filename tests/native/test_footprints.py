@@ -7,7 +7,7 @@ from random import Random
 import pytest
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 from tests.catalogue import one_in
 from tests.native.agreeing import both, question_of

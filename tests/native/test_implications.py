@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 from tests.native.agreeing import both, question_of
 from tests.search.exploring import first, spec_of

@@ -13,7 +13,7 @@ from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY
 from quorate.search.answer import DEADLOCK, ERROR
 from quorate.search.interpreted.reference import explore as interpreted
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 from tests.native.agreeing import question_of
 from tests.search.exploring import first, spec_of

@@ -9,12 +9,12 @@ import pytest
 from quorate.check.instance import check_instance
 from quorate.language.ir import Spec
 from quorate.language.load import load
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.program import generate
-from quorate.native.compiler.shapes import UnsupportedError
 from quorate.prove.prove import ProofOptions, prove
 from quorate.reduction.engine import explore as reduced
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.verdict import Status
 

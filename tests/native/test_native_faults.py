@@ -11,7 +11,7 @@ import pytest
 from quorate.check.engines import engine
 from quorate.native.engine import explore
 from quorate.search.interpreted.reference import explore as interpreted
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 from tests.catalogue import one_in, sample
 from tests.native.agreeing import assert_symmetry_changes_nothing, question_of, summarise

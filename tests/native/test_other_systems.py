@@ -12,7 +12,7 @@ from quorate.native import build
 from quorate.native.compiler.program import generate
 from quorate.reduction.native import engine, library
 from quorate.reduction.split import split
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.nesting import large_stack
 
 from tests.reduction.native.test_reduced_search import ELECTION, problem_of

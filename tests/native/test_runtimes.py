@@ -5,13 +5,12 @@ from types import SimpleNamespace
 
 import pytest
 from quorate.native import build, runtimes
-from quorate.native.engine import QUICK
-from quorate.native.kernels import runtime_job
+from quorate.native.kernels import QUICK, runtime_job
 from quorate.reduction.native import engine
 from quorate.reduction.native.library import SEARCH, ReducedSearch
 from quorate.reduction.split import split
 from quorate.search.answer import End
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import UNLIMITED
 from quorate.support.store import Store
 

@@ -21,7 +21,8 @@ from quorate.search.check import check
 from quorate.search.interpreted import sample
 from quorate.search.interpreted.sample import EnginesDiffer
 from quorate.search.liveness.check import check_liveness
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.support.budget import UNLIMITED
 from quorate.support.work import Meter, TooCostly
 from quorate.verdict import Status

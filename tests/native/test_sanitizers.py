@@ -21,13 +21,14 @@ EXPLORE = """
 import ctypes, os, sys
 from pathlib import Path
 from tests.native.agreeing import nothing_expanded, question_of
-from quorate.native import engine
-from quorate.search.problem import Options
+from quorate.native import engine, kernels
+from quorate.search.options import Options
 from quorate.language.load import load
 
 assert ctypes.CDLL(None).__asan_init, "the sanitizer is not loaded"
 del os.environ["LD_PRELOAD"]  # it would slow down the compiler
-engine.QUICK = engine.THOROUGH = "-O0"  # it keeps each access, and compiles several times as fast
+# This level keeps each access, and compiles several times as fast.
+engine.QUICK = engine.THOROUGH = kernels.QUICK = kernels.THOROUGH = "-O0"
 for path in sys.argv[1:]:
     spec = load(Path(path)).spec
     for decl in spec.instances:
@@ -43,7 +44,7 @@ EVALUATE = """
 import os, sys
 from quorate.check.engines import EVALUATOR
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.language.load import load
 from quorate.native.evaluator import library
 
@@ -57,7 +58,7 @@ print("clean")
 
 WALK = """
 import os, sys
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.interpreted.simulate import simulate
 from quorate.search.walks import Walks
 from quorate.hunt.hunt import hunt

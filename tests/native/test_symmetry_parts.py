@@ -7,7 +7,7 @@ from quorate.native.compiler.lower.functions import symmetry
 from quorate.native.compiler.program import generate
 from quorate.native.engine import explore
 from quorate.native.kernels import FIRST_CAPACITY
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 from tests.native.agreeing import question_of
 from tests.search.exploring import first, spec_of

@@ -8,7 +8,7 @@ from quorate.prove.planning.constraints import classify_constraints
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Assurance, Status
 
 from tests.catalogue import seeds

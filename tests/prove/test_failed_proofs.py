@@ -8,7 +8,7 @@ from quorate.report.text import proof
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Assurance
 
 from tests.edits import replaced

@@ -12,7 +12,7 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import spec_with_proof_network
 from quorate.search.check import check
 from quorate.search.interpreted.reference import INTERPRETER
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Assurance, Status, Verdict
 
 from tests.catalogue import one_in

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from quorate.prove.planning.obligations import Obligation, plan_obligations
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 

@@ -9,7 +9,8 @@ from quorate.prove.instance import bounded_check
 from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import prove, spec_with_proof_network
 from quorate.search.check import check
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 

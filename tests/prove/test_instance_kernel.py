@@ -14,7 +14,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.planning.transitions import translate_transition
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Assurance
 
 from tests.edits import replaced

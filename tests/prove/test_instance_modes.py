@@ -18,7 +18,7 @@ from quorate.report.text.exploration import answer
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict

@@ -2,8 +2,9 @@
 
 import pytest
 from quorate.reduction.over_approximation import over_approximate
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options, problem
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
+from quorate.search.problem import problem
 
 from tests.edits import replaced
 from tests.search.exploring import interpreter_of

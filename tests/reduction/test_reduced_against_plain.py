@@ -17,9 +17,9 @@ from quorate.reduction.native.task import Reductions
 from quorate.reduction.over_approximation import over_approximate
 from quorate.reduction.split import split
 from quorate.search.answer import End
+from quorate.search.capabilities import Unavailable
 from quorate.search.check import check
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Status
 

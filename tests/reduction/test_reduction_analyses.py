@@ -10,7 +10,8 @@ from quorate.reduction.over_approximation import with_repeated_lies, with_smalle
 from quorate.reduction.polarity import Cause, exact_kinds, uses_of_sent
 from quorate.reduction.split import obstacle_notes, split
 from quorate.reduction.switches import without_switches
-from quorate.search.problem import Options, Problem, problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem, problem
 
 from tests.edits import replaced
 from tests.search.exploring import interpreter_of

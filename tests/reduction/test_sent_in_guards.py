@@ -11,7 +11,8 @@ from quorate.language.ir import build
 from quorate.reduction.native.engine import search
 from quorate.reduction.split import obstacle_notes, split
 from quorate.search.interpreted.sample import EnginesDiffer
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 from quorate.verdict import Status
 
 from tests.catalogue import PROTOCOLS

@@ -3,7 +3,8 @@
 import pytest
 from quorate.interpret.runs import Run
 from quorate.reduction import runs
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 from quorate.support.budget import UNLIMITED, Budget
 
 from tests.search.exploring import interpreter_of

@@ -8,7 +8,7 @@ from textwrap import dedent
 from quorate.language.load import LoadedSpec, load_source
 from quorate.language.syntax.parser import read_source
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source
 from quorate.verdict import Verdict
 

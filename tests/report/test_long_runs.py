@@ -14,7 +14,7 @@ from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
 from quorate.report.text.trace import View
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source
 from quorate.verdict import Clause, MapValue, RecordValue, Step, Trace, Variable
 from quorate.verdict.trace import MOST_KEY_STEPS, ReadPart

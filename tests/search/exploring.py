@@ -14,7 +14,7 @@ from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.check import check
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.verdict import PropertyResult, Verdict
 

@@ -7,7 +7,7 @@ from quorate.check.engines import engine
 from quorate.export.tla import export
 from quorate.language.load import load_source
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.verdict import Status, show
 

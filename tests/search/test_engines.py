@@ -8,10 +8,9 @@ import pytest
 import quorate
 from quorate.check.engines import LimitReached, Refusal, Stage, StageName, automatic_engine, engine
 from quorate.search.answer import End
-from quorate.search.capabilities import Preserves
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Preserves, Unavailable
 from quorate.search.interpreted.reference import INTERPRETER, interpreter_up_to
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.work import TooCostly
 from quorate.verdict import Outcome, Status
 from quorate.verdict.check import unchecked

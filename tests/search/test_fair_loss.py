@@ -25,7 +25,7 @@ from quorate.search.liveness.check import check_liveness
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.state_space import build_state_space
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.support.budget import UNLIMITED, Budget
 from quorate.verdict import Status, show

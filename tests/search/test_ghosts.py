@@ -11,7 +11,7 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Assurance, Status, Verdict
 
 from tests.edits import replaced

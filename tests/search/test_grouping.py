@@ -16,7 +16,8 @@ from quorate.report.text.style import Style
 from quorate.search.answer import SearchFinding
 from quorate.search.check import check
 from quorate.search.interpreted.history_errors import search_interpreter
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 from quorate.search.reporting.grouping import reorder_findings
 from quorate.source import Source
 

@@ -7,7 +7,7 @@ from quorate.check.engines import EVALUATOR, engine
 from quorate.hunt.hunt import hunt
 from quorate.hunt.rounds import Hunt
 from quorate.search.liveness.disproving.unbounded import find
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Outcome, Status
 
 from tests.edits import replaced

@@ -15,7 +15,7 @@ from quorate.search.check import check
 from quorate.search.interpreted.reference import reference_runs
 from quorate.search.liveness.check import LivenessResults, check_liveness
 from quorate.search.liveness.fair_steps import FairSteps
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Verdict

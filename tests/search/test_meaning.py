@@ -20,7 +20,7 @@ from quorate.search.capabilities import Preserves
 from quorate.search.check import check
 from quorate.search.interpreted.simulate import simulate, walk_with_interpreter
 from quorate.search.interpreted.state_graph import state_graph
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.walks import Walks
 from quorate.source import Source, SpecError
 from quorate.verdict import Assurance, Status

@@ -8,7 +8,7 @@ from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
 from quorate.search.interpreted.simulate import simulate
 from quorate.search.liveness.reference import ReferenceRuns
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.walks import Walks
 from quorate.support.budget import Stopped
 from quorate.verdict import Outcome

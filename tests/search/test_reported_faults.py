@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 import quorate
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 from tests.native.agreeing import question_of
 from tests.search.exploring import first, spec_of

@@ -9,7 +9,7 @@ from quorate.debugger.session import Session
 from quorate.export.tla import export
 from quorate.language.load import load_source
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source
 from quorate.verdict import Status
 

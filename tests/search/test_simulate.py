@@ -9,7 +9,7 @@ import pytest
 from quorate.native.walks.sampling import sample
 from quorate.search.interpreted.simulate import simulate as simulate_by
 from quorate.search.interpreted.simulate import walk_with_interpreter
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.walks import Walks
 from quorate.support.budget import Budget
 from quorate.support.machine import memory_used

@@ -11,7 +11,7 @@ from quorate.language.load import load, load_source
 from quorate.search.answer import TooManyStates
 from quorate.search.check import check
 from quorate.search.interpreted.state_graph import state_graph
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source
 from quorate.verdict import StateGraph
 

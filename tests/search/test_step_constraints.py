@@ -7,7 +7,8 @@ import random
 import pytest
 from quorate.check.steering.saved_runs import SavedRun
 from quorate.debugger.session import Session
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 from quorate.source import SpecError
 from quorate.verdict import Status
 

@@ -12,7 +12,7 @@ from quorate.search.liveness.disproving.confirmation import RunClassifier
 from quorate.search.liveness.disproving.unbounded import attempt, find
 from quorate.search.liveness.disproving.unbounded.find import UnboundedRunSearch
 from quorate.search.liveness.graphs import liveness_graph_specs
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Stopped
 from quorate.support.work import TooCostly
 from quorate.verdict import Outcome, Status

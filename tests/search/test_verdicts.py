@@ -13,7 +13,8 @@ from quorate.search.capabilities import Preserves
 from quorate.search.check import check
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import explore
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.source import SpecError
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 

@@ -20,7 +20,8 @@ from quorate.report.results import verdict_result
 from quorate.report.text.verdicts import answer
 from quorate.search.check import check
 from quorate.search.interpreted.history_errors import search_interpreter
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 from quorate.source import Source, SpecError
 from quorate.verdict import Outcome, Status
 

@@ -2,7 +2,7 @@
 
 from quorate.check.instance import check_instance
 from quorate.language.load import load
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 SPEC = """spec Grid
 state x: 0..39 = 0

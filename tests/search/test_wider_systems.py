@@ -10,7 +10,7 @@ from quorate.search.check import check
 from quorate.search.liveness import graphs
 from quorate.search.liveness.proving.abstraction.check import Failure
 from quorate.search.liveness.proving.over_approximation import OverApproximation
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Status
 
 from tests.catalogue import ROOT, THOROUGH

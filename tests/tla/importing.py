@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import pytest
 from quorate.check.instance import check_instance
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importer import Import
 from quorate.tla.request import Request

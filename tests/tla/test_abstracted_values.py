@@ -12,7 +12,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla import samples
 from quorate.tla.decoding import Decoder

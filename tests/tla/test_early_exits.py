@@ -7,7 +7,7 @@ from quorate.check.instance import check_instance
 from quorate.check.module_proofs import ModuleProof
 from quorate.language.load import reload
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
 from quorate.verdict import Assurance

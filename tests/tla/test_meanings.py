@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from quorate.check.instance import check_instance
 from quorate.language.load import load_source
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.tla import samples
 from quorate.tla.comparison import Difference

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from quorate.export.tla import ExportedModule
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importer import Import
 from quorate.tla.loading import LoadedModule

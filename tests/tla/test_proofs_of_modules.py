@@ -10,7 +10,7 @@ from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status

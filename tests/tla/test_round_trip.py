@@ -7,7 +7,7 @@ from quorate.export.tla import export
 from quorate.interpret.overrides import with_overrides
 from quorate.language.load import load_source
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importer import Import

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from quorate.search.check import check
 from quorate.search.interpreted.reference import interpreter_up_to
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Outcome
 
 from tests.fuzz.campaign import Campaign

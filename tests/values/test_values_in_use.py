@@ -17,7 +17,7 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.prove.prove import prove
 from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.interpreted.reference import explore
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.verdict import Conformance, Conforms, Status, show
 

@@ -10,7 +10,7 @@ from quorate.api.specs import Spec, Subject
 from quorate.check.modules import ModuleInstance
 from quorate.ci.models import chosen_requests
 from quorate.language import ir
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.tla.request import ModuleOptions
 from quorate.tla.watching import ModuleWatcher

@@ -115,7 +115,7 @@ class Spec:
         `grow` is like `--grow`, in seconds: if it finds a run, the verdict is that of the larger instance.
         """
         from quorate.check.checker import Method
-        from quorate.search.problem import Options
+        from quorate.search.options import Options
 
         options = Options(
             depth,
@@ -169,8 +169,8 @@ class Spec:
         Raises SpecError like `check`, and if there is no C compiler.
         """
         from quorate.hunt.rounds import Hunt
-        from quorate.search.interpreted.simulate import fresh_seed
-        from quorate.search.problem import Options
+        from quorate.search.options import Options
+        from quorate.search.walks import fresh_seed
 
         options = Options(
             budget=Budget(timeout, memory), stop_at_first=stop_at_first, deadlock=deadlock, threads=threads
@@ -192,9 +192,8 @@ class Spec:
         """Takes random walks through an instance. The verdict contains the seed, with which the walks can be
         repeated.
         """
-        from quorate.search.interpreted.simulate import fresh_seed
-        from quorate.search.problem import Options
-        from quorate.search.walks import Walks
+        from quorate.search.options import Options
+        from quorate.search.walks import Walks, fresh_seed
 
         chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
         options = Options(budget=Budget(timeout))

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
     from quorate.language.ir import EngineChoice
     from quorate.native.disk.storage import Storage
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
     from quorate.search.progress import OnProgress
     from quorate.search.walks import Walks
     from quorate.source import Diagnostic

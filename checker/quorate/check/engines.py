@@ -15,12 +15,13 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
 from quorate.search.answer import Answer, End, TooManyStates
-from quorate.search.capabilities import Accepts, Preserves
-from quorate.search.engine import Engine, Unavailable, empty_answer
+from quorate.search.capabilities import Accepts, Preserves, Unavailable
+from quorate.search.engine import Engine, empty_answer
 from quorate.search.interpreted.reference import INTERPRETER, interpreter_up_to, reference_runs
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.queries import FairRuns
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, SpecError
 from quorate.support import machine

@@ -10,7 +10,7 @@ from quorate.check.checker import Method
 from quorate.check.module_proofs import ModuleProof, Tick, no_tick
 from quorate.check.modules import ModuleInstance
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.support.plurals import count
 from quorate.tla.loading import read_configuration

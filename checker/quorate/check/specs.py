@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from quorate.check.steering.route import Route
     from quorate.hunt.rounds import Hunt
     from quorate.interpret.watching import Watcher
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
     from quorate.search.progress import OnProgress
     from quorate.search.visited import VisitedStates
     from quorate.search.walks import Walks

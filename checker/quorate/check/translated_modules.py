@@ -19,8 +19,8 @@ from quorate.tla.importer import import_as_fallback
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
     from quorate.language.ir import InstanceDecl, Spec
-    from quorate.search.engine import Unavailable
-    from quorate.search.problem import Options
+    from quorate.search.capabilities import Unavailable
+    from quorate.search.options import Options
     from quorate.search.progress import OnProgress
     from quorate.search.walks import Walks
     from quorate.source import Diagnostic

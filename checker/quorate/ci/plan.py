@@ -188,7 +188,7 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
     key = cache.key("outline", file)
     if (stored := cache.read(key)) is not None and (cached := Outline.from_json(stored)).is_current:
         return cached
-    from quorate.interpret.replay import span_place
+    from quorate.interpret.spans import span_place
     from quorate.language.analyses.liveness import checked_liveness
     from quorate.language.load import load
     from quorate.search.liveness.assumptions import assumes_delivery

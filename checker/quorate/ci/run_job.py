@@ -5,13 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING
 
 from quorate.check.checker import Checker, Method
 from quorate.ci.checked import JobVerdict
 from quorate.ci.jobs import Job
-from quorate.interpret.instance import find_instance
-from quorate.language.ir import Spec
-from quorate.search.agenda import instance_agenda, proof_agenda
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Source, SpecError, digests
 from quorate.support.budget import Budget
@@ -19,6 +17,9 @@ from quorate.support.machine import cores
 from quorate.tla.request import Request
 from quorate.verdict.agenda import Item
 from quorate.verdict.check import ERROR_NAMES
+
+if TYPE_CHECKING:
+    from quorate.language.ir import Spec
 
 MODULES = {
     "proof": ("quorate.language.load", "quorate.prove.prove"),
@@ -48,6 +49,7 @@ def open_checker(job: Job) -> Checker:
         _require_unchanged(job, instance.sources)
         return instance
     from quorate.check.specs import SpecChecker
+    from quorate.interpret.instance import find_instance
 
     spec = _load_spec(job)
     return SpecChecker(spec, find_instance(spec, job.name), job.file)
@@ -68,7 +70,7 @@ def _require_unchanged(job: Job, sources: Iterable[Source]) -> None:
 
 
 def _check_instance(job: Job, threads: int | None, progress: Callable[[Progress], None] | None) -> JobVerdict:
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
 
     limits, checker = job.limits, open_checker(job)
     is_hunted = limits.hunt or job.name in job.outline.hunted
@@ -103,6 +105,9 @@ def _prove_model(job: Job, request: Request, threads: int | None) -> JobVerdict:
 
 def job_agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
     """Return the items that a job must decide."""
+    from quorate.interpret.instance import find_instance
+    from quorate.search.agenda import instance_agenda, proof_agenda
+
     if job.kind == "proof":
         return proof_agenda(spec.without_liveness_properties(job.left_out))
     return instance_agenda(spec, find_instance(spec, job.name))

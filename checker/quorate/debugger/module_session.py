@@ -19,7 +19,7 @@ from quorate.debugger.walk import DisabledSteps, NamedStep, StepReasons, Walk, c
 from quorate.report.formats.step_names import stored_event
 from quorate.report.text.trace import event_text
 from quorate.search.answer import Answer, End, SearchFinding
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.tla.configuration import Word
 from quorate.tla.direct.evaluator.interface import Row, Successor

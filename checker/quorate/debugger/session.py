@@ -21,7 +21,8 @@ from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
-from quorate.interpret.replay import TraceWriter, span_place, trace_of_steps
+from quorate.interpret.replay import TraceWriter, trace_of_steps
+from quorate.interpret.spans import span_place
 from quorate.interpret.watching import Watcher, property_named
 from quorate.interpret.witness import deadlock_note, explain_false, explain_true
 from quorate.language import ir

@@ -12,7 +12,8 @@ from quorate.interpret.replay import NotARun
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.search.answer import Answer
-from quorate.search.problem import Goal, Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Goal, Problem
 from quorate.search.progress import OnProgress
 
 COMPILED_STATES, INTERPRETED_STATES = 10_000_000, 100_000

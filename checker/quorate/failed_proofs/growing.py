@@ -17,7 +17,7 @@ from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes
 from quorate.language.analyses.unbounded_types import bound_offsets
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, stop_for

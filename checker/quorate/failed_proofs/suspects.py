@@ -9,7 +9,7 @@ from quorate.failed_proofs.growing import ROUNDS, ShortSearches
 from quorate.failed_proofs.spurious import SpuriousSearch, with_spurious_runs
 from quorate.failed_proofs.unproved_liveness import find_liveness_refutation
 from quorate.hunt.growing import second_element_advice
-from quorate.interpret.replay import span_place, span_text
+from quorate.interpret.spans import span_place, span_text
 from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes
 from quorate.language.analyses.unbounded_types import instance_type_bounds

@@ -7,7 +7,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.search.check import check
 from quorate.search.engine import Engine
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import Budget, stop_for

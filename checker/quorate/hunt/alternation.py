@@ -11,7 +11,8 @@ from quorate.language import ir
 from quorate.search.answer import Answer, End
 from quorate.search.interpreted.excluded_starts import with_excluded_starts
 from quorate.search.liveness.results import LivenessResults
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
 from quorate.support.budget import STOPS
 

@@ -17,13 +17,15 @@ from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import requested_invariants
 from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_safety
 from quorate.search.answer import DEADLOCK, Answer, End
-from quorate.search.check import Extent, search_extent, to_verdict
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
+from quorate.search.check import to_verdict
+from quorate.search.extent import Extent, search_extent
 from quorate.search.interpreted.declared import replay_declared
 from quorate.search.interpreted.excluded_starts import with_excluded_starts
 from quorate.search.interpreted.history_errors import unchecked_history_notes
 from quorate.search.liveness.results import LivenessResults, suspected_run_reason
-from quorate.search.problem import Options, Problem, problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.terminal_advice import terminal_advice
 from quorate.search.reporting.unchecked import with_unchecked_liveness

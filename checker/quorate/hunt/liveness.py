@@ -33,12 +33,12 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.ir import build
-from quorate.native.engine import POLL_SECONDS
 from quorate.native.fair_goals import FairGoals
 from quorate.native.kernels import MAX_CAPACITY, compile_errors_as_unavailable
 from quorate.native.library import SearchEnd
+from quorate.native.monitoring import POLL_SECONDS
 from quorate.native.walks.walker import WalkResult, WalkTask, first_capacity
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.search.liveness.disproving.classification import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.confirmation import RunClassifier
 from quorate.search.liveness.disproving.longer.fairness import order_end_reason
@@ -46,7 +46,8 @@ from quorate.search.liveness.disproving.longer.resizing import resized_interpret
 from quorate.search.liveness.graphs import liveness_graph_specs, unsupported_results
 from quorate.search.liveness.queries import FoundRun, TruncatedRun
 from quorate.search.liveness.results import LivenessResults, undecided_result
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress, Progress
 from quorate.search.walks import WalkProgress
 from quorate.source import SpecError

@@ -23,13 +23,14 @@ from quorate.hunt.shortening import shorten_run, tidy_run
 from quorate.hunt.strategies import PORTFOLIO, Strategy, ViewChoice, draw_strategy
 from quorate.interpret.interpreter import State
 from quorate.native.build import Optimiser, compiler_notes
-from quorate.native.engine import POLL_SECONDS, SECONDS_PER_CHARACTER
 from quorate.native.kernels import MAX_CAPACITY
 from quorate.native.library import SearchEnd
+from quorate.native.monitoring import POLL_SECONDS, SECONDS_PER_CHARACTER
 from quorate.native.walks.walker import LabelledRun, WalkResult, WalkSearch, WalkTask, first_capacity
 from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
 from quorate.search.walks import WalkProgress
 from quorate.support import machine

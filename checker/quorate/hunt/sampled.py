@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.hunt.hunt import liveness_names, run_hunt
 from quorate.hunt.rounds import Hunt
 from quorate.language import ir
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.support.plurals import count
 from quorate.verdict import Assurance, Status, Verdict

@@ -14,8 +14,8 @@ from typing import TypeAlias, TypeVar
 from quorate.hunt.novelty import NoveltyWalks
 from quorate.hunt.strategies import Strategy, usual_strategy
 from quorate.interpret.interpreter import State
-from quorate.native.engine import POLL_SECONDS
 from quorate.native.library import run_in_thread
+from quorate.native.monitoring import POLL_SECONDS
 from quorate.native.walks.walker import LabelledRun, WalkSearch, WalkTask
 from quorate.support.budget import STOPS, Cause, cause_of
 

@@ -11,7 +11,7 @@ from quorate.infer.guesses import GuessFile
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
 from quorate.infer.text.formulas import INDENT, clause_texts
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis

@@ -30,7 +30,7 @@ from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, Wr
 from quorate.language import ir
 from quorate.native.build import find_compiler
 from quorate.prove.prove import spec_for_every_size
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of
 from quorate.verdict import Assurance, Cut, ObligationResult, Status, Verdict

@@ -21,7 +21,7 @@ from quorate.language import ir
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.prove import ProofProgress, build_full_plan
 from quorate.prove.solver.discharge import ProofOptions
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import InductionFailure, ObligationResult, Verdict

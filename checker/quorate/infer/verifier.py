@@ -17,7 +17,7 @@ from quorate.infer.results import RepairOptions
 from quorate.infer.search.fallbacks import Additions
 from quorate.infer.text.patch import Patch, Premises, make_patch
 from quorate.infer.violations import RunFinder
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language.load import requested_invariants
 from quorate.prove.planning.known_start import needs_declared_network

@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.check.engines import engine
 from quorate.language import ir
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.support.budget import stop_for
 from quorate.verdict import Verdict

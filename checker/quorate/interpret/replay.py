@@ -15,11 +15,11 @@ from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.operations.bags_and_queues import remove_one_copy
+from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import walk_with_callees
-from quorate.source import Span
-from quorate.verdict import Place, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
+from quorate.verdict import RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
 from quorate.verdict.trace import Origin
 
 
@@ -94,30 +94,6 @@ def trace_of_steps(
         from_start=not from_anywhere,
     )
     return Trace(writer.variables, shown, steps, (*constants, *writer.show_quorums(used)), loop_from, origin=origin)
-
-
-def span_text(span: Span) -> str:
-    """The source text of a span, without surrounding parentheses."""
-    found = span.text
-    while found.startswith("(") and found.endswith(")") and _is_parenthesized(found):
-        found = found[1:-1].strip()
-    return found
-
-
-def _is_parenthesized(text: str) -> bool:
-    """Whether the first and the last character are a pair of parentheses."""
-    depth = 0
-    for i, character in enumerate(text):
-        depth += (character == "(") - (character == ")")
-        if depth == 0:
-            return i == len(text) - 1
-    return False
-
-
-def span_place(span: Span) -> Place:
-    """The location of a span, in the form that verdicts use."""
-    span = span.as_written
-    return Place(span.source.name, span.line, span.column, span.source.line(span.line))
 
 
 def consumed_message(action: ir.ActionDecl, taken: EnabledStep) -> tuple[str, Value] | None:

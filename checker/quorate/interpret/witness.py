@@ -16,7 +16,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
 from quorate.interpret.reads import bindings as bindings
 from quorate.interpret.reads import deciding_parts
-from quorate.interpret.replay import span_place, span_text
+from quorate.interpret.spans import span_place, span_text
 from quorate.language import ir, types
 from quorate.language.ir import build
 from quorate.language.traverse import free_uids, subterms

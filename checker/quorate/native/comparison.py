@@ -10,27 +10,19 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import closing
-from typing import Protocol
 
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import State
 from quorate.native.compiler.state_packing import TooLong
 from quorate.native.library import LevelSample, Library, Search, Settings
 from quorate.native.models import CALL_WORK, NativeModel
+from quorate.native.monitoring import StoredStates
 from quorate.search.answer import Answer, End
 from quorate.search.interpreted.sample import EnginesDiffer, SampledSteps, sample_work
 from quorate.search.problem import Problem
 
 _RUNS = 4  # from the initial states
 _LOOKUP = 300  # the work to look up a state, which may be on disk
-
-
-class StoredStates(Protocol):
-    """The states of a search that has ended; see `Search`."""
-
-    def samples(self) -> list[LevelSample]: ...
-
-    def has_state(self, packed: bytes) -> bool: ...
 
 
 def compare_with_interpreter(

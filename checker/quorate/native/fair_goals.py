@@ -12,18 +12,16 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.ir.build import compare, quantified, use
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.interchangeable_sorts import permuted_sorts
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.lower.functions.actions import FIRST_GOAL
-from quorate.native.compiler.shapes import UnsupportedError
+from quorate.native.fair_limits import MAX_GOALS
 from quorate.native.kernels import FIRST_CAPACITY
 from quorate.search.liveness.bound_names import bound_name_values
 from quorate.search.problem import Goal
 from quorate.source import Span
 from quorate.support.frozen import frozen
-
-MAX_GOALS = 62
-"""A state has a word with a bit for each finding."""
 
 SAMPLED_CHOICES, _LISTED_CHOICES = 32, 10_000
 """The most choices of a clause for a hunt, each of which is compiled, and the most of which it takes them."""

@@ -18,10 +18,11 @@ from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import FAIR_RUNS, CompileJob, Optimiser, build
 from quorate.native.compiler.program import Program, generate
-from quorate.native.engine import QUICK, THOROUGH, SearchMonitor, settings
+from quorate.native.engine import settings
 from quorate.native.fair_comparison import compare_graph
 from quorate.native.fair_goals import FairGoals, GoalChoice
-from quorate.native.kernels import TooManyItems, capacities_to_try, compile_errors_as_unavailable
+from quorate.native.fair_limits import LIMITS, check_graph
+from quorate.native.kernels import QUICK, THOROUGH, TooManyItems, capacities_to_try, compile_errors_as_unavailable
 from quorate.native.library import (
     FairStatus,
     Library,
@@ -32,18 +33,16 @@ from quorate.native.library import (
     SearchEnd,
 )
 from quorate.native.models import GeneratedModel, NativeModel
+from quorate.native.monitoring import SearchMonitor
 from quorate.native.spread import mask_of
 from quorate.search.answer import TooManyStates
-from quorate.search.engine import GOALS, Unavailable, require_supported
+from quorate.search.capabilities import Unavailable
+from quorate.search.engine import GOALS, require_supported
 from quorate.search.liveness.queries import FoundRun, RunQuery, TruncatedRun, counting_states_on_stop
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import Progress
-from quorate.support.budget import Limit, Stopped, Stopwatch, stop_for
-
-MAX_FAIR_STEPS, MAX_STATES = 1 << 19, (1 << 31) - 2  # as in fair_graph.h
-_UNSUPPORTED = (
-    f"an operation is undefined, or there are more than {MAX_FAIR_STEPS:,} fair steps or {MAX_STATES:,} states"
-)
+from quorate.support.budget import Stopped, Stopwatch, stop_for
 
 ALLOWED = Allowlist(
     "the compiled graph of fair runs",
@@ -59,8 +58,6 @@ ALLOWED = Allowlist(
 
 OPTIMISE_FROM_STATES = 200_000
 """From this number of states on, optimised code is compiled."""
-
-_LIMITS: dict[SearchEnd, Limit] = {SearchEnd.TIME: "time", SearchEnd.MEMORY: "memory"}
 
 
 @dataclass
@@ -208,7 +205,7 @@ def explore_fair_runs(
         if outcome is SearchEnd.STATES:
             raise TooManyStates(search.counts().states)
         if outcome is not SearchEnd.COMPLETE:
-            raise Stopped(_LIMITS[outcome])
+            raise Stopped(LIMITS[outcome])
         with building(search):
             graph = search.fair_graph(observed, strong_actions(goals.interpreter))
         unless_returned.callback(graph.close)
@@ -223,21 +220,6 @@ def explore_fair_runs(
         unless_returned.pop_all()
     compare = cache(partial(compare_graph, problem, model, library, search, graph))
     return NativeRuns(goals, model, search, graph, compare, search.counts().states, confirm)
-
-
-def check_graph(search: Search, graph: NativeFairGraph) -> None:
-    """Raise Stopped or Unavailable if the work on the graph did not end."""
-    if search.stopped:
-        raise stop_for(search.stopped)
-    match graph.status:
-        case FairStatus.STOPPED:
-            raise Stopped(_LIMITS[graph.outcome])
-        case FairStatus.MEMORY:
-            raise Stopped("memory")
-        case FairStatus.UNSUPPORTED:
-            raise Unavailable(_UNSUPPORTED)
-        case _:
-            pass
 
 
 def strong_actions(interpreter: Interpreter) -> list[bool]:

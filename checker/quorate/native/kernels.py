@@ -11,8 +11,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.native.build import SOURCES, BuildError, Compilation, CompileJob, build, load_cached
-from quorate.native.compiler.shapes import UnsupportedError
-from quorate.search.engine import Unavailable
+from quorate.native.compiler.errors import UnsupportedError
+from quorate.search.capabilities import Unavailable
 from quorate.support.budget import Budget
 from quorate.support.digests import source_digest
 from quorate.support.nesting import stack_limit
@@ -80,3 +80,10 @@ def build_with_runtime(shared: CompileJob, model: CompileJob) -> tuple[ctypes.CD
     with closing(Compilation(shared)) as compilation:
         made = build(model)
         return compilation.result(), made
+
+
+QUICK, THOROUGH = "-Og", "-O3"
+"""Optimisation levels of the compiler before a search starts, and while it runs.
+
+With `-Og`, the compiler needs two thirds of the time that it needs with `-O1`, and the code is 25 % slower.
+"""

@@ -11,13 +11,15 @@ from array import array
 from collections.abc import Callable, Iterator, Sequence
 from enum import IntEnum
 from queue import SimpleQueue
-from typing import TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from quorate.search.answer import End
-from quorate.search.problem import Problem
 from quorate.support import machine
 from quorate.support.budget import STOPS, Cause, cause_of
 from quorate.support.frozen import frozen
+
+if TYPE_CHECKING:
+    from quorate.search.problem import Problem
 
 _T = TypeVar("_T")
 

@@ -11,8 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.native.build import Optimiser, cache_store, library_name, load_cached
-from quorate.native.engine import QUICK
-from quorate.native.kernels import runtime_job
+from quorate.native.kernels import QUICK, runtime_job
 from quorate.support.budget import Stopwatch
 
 QUICK_CODE_SECONDS = 20

@@ -18,7 +18,7 @@ from quorate.report.text import verdicts as text
 from quorate.report.text.style import Style, sanitize
 from quorate.search.check import check
 from quorate.search.interpreted.reference import interpreter_up_to
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.frozen import frozen

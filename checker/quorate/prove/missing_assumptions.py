@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TypeGuard
 
-from quorate.interpret.replay import span_text
+from quorate.interpret.spans import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded_types import type_bounds_read

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
-from quorate.interpret.replay import span_text
+from quorate.interpret.spans import span_text
 from quorate.language import types as ty
 from quorate.prove.kernel import AcceptedProof
 from quorate.prove.logic.values import RangeEnds

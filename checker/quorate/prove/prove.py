@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import cast
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language.analyses.senders import delivery_notes
 from quorate.language.analyses.unbounded_orders import unbounded_orders
@@ -517,7 +517,7 @@ def find_violations(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tupl
     """
     from quorate.language.passes.claims import without_liveness
     from quorate.search.check import check  # most proofs do not need it
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
 
     options = Options(budget=Budget(seconds), deadlock=False, threads=1)
     provable = {p.name for p in spec.provable_claims}

@@ -29,9 +29,10 @@ from quorate.reduction.over_approximation import (
 from quorate.reduction.runs import replay_on_declared, slice_run
 from quorate.reduction.split import obstacle_notes, split
 from quorate.reduction.switches import without_switches
-from quorate.search.answer import ERROR, Answer, End, SearchFinding
-from quorate.search.engine import ReducedAnswer, Unavailable
-from quorate.search.problem import Options, Problem
+from quorate.search.answer import ERROR, Answer, End, ReducedAnswer, SearchFinding
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Stopwatch
 

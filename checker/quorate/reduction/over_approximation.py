@@ -22,8 +22,10 @@ from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.language.traverse import walk_with_callees
 from quorate.reduction.ghost_fields import without_unread_fields
-from quorate.search.engine import GOALS, Unavailable, require_supported
-from quorate.search.problem import Options, Problem
+from quorate.search.capabilities import Unavailable
+from quorate.search.engine import GOALS, require_supported
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.problem import problem as problem_of
 from quorate.source import Span, SpecError
 

@@ -12,7 +12,7 @@ from quorate.conform.read.events import Json
 from quorate.scenarios.generation import walk_goal
 from quorate.scenarios.shortest_runs import CoverageGoal, CoveringRun, ShortestRuns
 from quorate.scenarios.walks import Counting, random_runs
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.walks import MAX_STARTS, Walks
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of

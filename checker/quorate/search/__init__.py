@@ -1,5 +1,7 @@
 """The search through the states of an instance, and its verdict. The entry point is `check.check`.
 
+* The check of a module uses `options`, `answer`, `extent`, `progress` and `capabilities`. They import no code for
+  specs, because that would be a third of the time of a small check.
 * An engine states what it preserves and accepts (`capabilities.py`): exact counts, shortest runs, deadlocks and
   fairness. The choice of an engine, the expectations that a verdict decides, and its notes follow from this value.
 * A view belongs to a search, not to the spec. Only `check` puts it into a `Problem`, so all else sees every state.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language.passes.history import HistoryErrors
 from quorate.language.passes.lies import has_equal_lies_bound

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from enum import Enum
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from quorate.bounds import Bound
-from quorate.language.passes.views import AppliedView
 from quorate.search.capabilities import Preserves
 from quorate.support.budget import cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict.coverage import Spread
+
+if TYPE_CHECKING:
+    from quorate.language.passes.views import AppliedView
 
 MAX_WITNESSES = 64
 """The most runs to a target, as in runtime.h."""
@@ -98,3 +100,13 @@ class TooManyStates(Exception):
     def __init__(self, seen: int) -> None:
         super().__init__(f"more than {seen} states")
         self.seen = seen
+
+
+@frozen
+class ReducedAnswer(Answer):
+    """The result of a search in which one state represents many. `taken` and `bounds` count only zero or one.
+
+    `unconfirmed` has the subjects that were found with more runs than the instance has, and could not be replayed.
+    """
+
+    unconfirmed: frozenset[int] = frozenset()

@@ -28,3 +28,7 @@ class Accepts(Flag):
     DISK = auto()
     VIEW = auto()
     EVERYTHING = SYMMETRY | HASH_COMPACT | DISK | VIEW
+
+
+class Unavailable(Exception):
+    """An engine cannot solve a problem. The message gives the reason in one clause."""

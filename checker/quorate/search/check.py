@@ -12,8 +12,9 @@ from functools import partial
 from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.interpreter import State
-from quorate.interpret.replay import NotARun, span_place, span_text, trace_from_states
+from quorate.interpret.replay import NotARun, trace_from_states
 from quorate.interpret.slicing.results import add_key_steps
+from quorate.interpret.spans import span_place, span_text
 from quorate.interpret.witness import deadlock_note, explain_false, explain_true
 from quorate.language import ir
 from quorate.language.analyses.clocks import clock_notes
@@ -27,10 +28,11 @@ from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.links import is_fair_set
 from quorate.language.passes.views import applied_view, hidden_variables
 from quorate.search.agenda import instance_agenda
-from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
+from quorate.search.answer import DEADLOCK, ERROR, Answer, End, ReducedAnswer, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.early_results import EarlyResults
-from quorate.search.engine import Engine, ReducedAnswer
+from quorate.search.engine import Engine
+from quorate.search.extent import Extent, search_extent
 from quorate.search.interpreted.declared import replay_declared, sample_declared
 from quorate.search.interpreted.excluded_starts import answer_if_decisive, check_excluded_starts, with_findings
 from quorate.search.interpreted.hidden_deadlocks import hidden_deadlock_reason
@@ -40,7 +42,8 @@ from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.proving.scope import observed_bounds
 from quorate.search.liveness.queries import FairRuns
 from quorate.search.liveness.results import LivenessResults, result_of_error, undecided_result
-from quorate.search.problem import Goal, Options, Problem, problem
+from quorate.search.options import Options
+from quorate.search.problem import Goal, Problem, problem
 from quorate.search.progress import OnProgress, stage_progress
 from quorate.search.reporting.coverage import coverage_of
 from quorate.search.reporting.expectations import compare_expectations, length_mismatch_notes, state_count_notes
@@ -51,7 +54,7 @@ from quorate.search.reporting.unchecked import with_unchecked_deadlock, with_und
 from quorate.search.reporting.views import with_hidden_findings, with_view_assumption
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.frozen import frozen
-from quorate.verdict import ActionCount, Assurance, Census, Clause, Cut, PropertyResult, Status, Verdict, cut_text
+from quorate.verdict import ActionCount, Assurance, Census, Clause, PropertyResult, Status, Verdict, cut_text
 from quorate.verdict.agenda import Item
 from quorate.verdict.notes import Note, NoteKind, note_text, notes_in, prefix_fact
 
@@ -239,48 +242,6 @@ def _liveness_results(
 
 
 # --- coverage ---------------------------------------------------------------------------------------
-
-
-@frozen
-class Extent:
-    """The part of the state space that a search covered.
-
-    `reason`: why the search did not cover everything. `open_message`: the message for a property without a known
-    violation. `cut`: the limit that ended the search, as in `Verdict`.
-    """
-
-    assurance: Assurance
-    reason: str = ""
-    depth: int | None = None
-    seed: int | None = None
-    open_message: str = "not violated so far"
-    cut: Cut = ""
-
-
-def search_extent(answer: Answer, options: Options) -> Extent:
-    """Return the extent that follows from how a search ended. It does not take violations into account."""
-    match answer.end:
-        case End.COMPLETE:
-            return Extent(Assurance.EXHAUSTIVE)
-        case End.FOUND:
-            return Extent(Assurance.INCONCLUSIVE, "the search ended with a violation")
-        case End.DEPTH:
-            return Extent(Assurance.BOUNDED, depth=answer.depth if options.depth is None else options.depth)
-        case End.TIME:
-            return Extent(Assurance.INCONCLUSIVE, f"out of time after {answer.seconds:.1f} s", cut="time")
-        case End.STATES:
-            states = "reduced states" if isinstance(answer, ReducedAnswer) else "states"
-            return Extent(Assurance.INCONCLUSIVE, f"stopped after {answer.states:,} {states}", cut="states")
-        case End.MEMORY:
-            memory = options.budget.memory
-            limit = "" if memory is None else f" of {memory / (1 << 20):,.0f} MiB"
-            return Extent(Assurance.INCONCLUSIVE, f"out of memory: the limit{limit} is reached", cut="memory")
-        case End.DISK:
-            return Extent(Assurance.INCONCLUSIVE, "out of disk space", cut="disk")
-        case End.INTERRUPTED:
-            return Extent(Assurance.INCONCLUSIVE, "interrupted", cut="interrupted")
-        case End.SUPERSEDED:
-            return Extent(Assurance.INCONCLUSIVE, cut_text("superseded"), cut="superseded")
 
 
 # --- verdicts ---------------------------------------------------------------------------------------

@@ -7,17 +7,13 @@ from dataclasses import replace
 
 from quorate.language.constructs.allowlist import Allowlist, constructs_of
 from quorate.search.answer import Answer, End
-from quorate.search.capabilities import Accepts, Preserves
+from quorate.search.capabilities import Accepts, Preserves, Unavailable
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.queries import FairRuns
-from quorate.search.problem import Goal, Options, Problem
-from quorate.search.progress import OnProgress, Progress
+from quorate.search.options import Options
+from quorate.search.problem import Goal, Problem
+from quorate.search.progress import OnProgress
 from quorate.support.frozen import frozen
-
-
-class Unavailable(Exception):
-    """An engine cannot solve a problem. The message gives the reason in one clause."""
-
 
 GOALS = constructs_of(Goal, "name clauses", kind="invariant lemma step reachable probe waypoint")
 """The group of constructs for the goals of a problem."""
@@ -36,21 +32,6 @@ def empty_answer(problem: Problem, end: End) -> Answer:
     return Answer(
         end=end, states=0, transitions=0, depth=0, frontier=0, taken=zeros, discovered=zeros, bounds={}, found=()
     )
-
-
-@frozen
-class ReducedAnswer(Answer):
-    """The result of a search in which one state represents many. `taken` and `bounds` count only zero or one.
-
-    `unconfirmed` has the subjects that were found with more runs than the instance has, and could not be replayed.
-    """
-
-    unconfirmed: frozenset[int] = frozenset()
-
-
-@frozen
-class ReducedProgress(Progress):
-    """The progress of a search in which one state stands for many. It has no depth."""
 
 
 @frozen

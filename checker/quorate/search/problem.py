@@ -1,10 +1,9 @@
-"""The input of a search: an instance, the goals to look for, and the limits. Its result is an `Answer`."""
+"""The input of a search: an instance, and the goals to look for. Its result is an `Answer`."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from math import inf
 from typing import Literal
 
 from quorate.interpret.domains import Value
@@ -18,11 +17,9 @@ from quorate.language.passes.views import AppliedView
 from quorate.search.agenda import checked_claims
 from quorate.search.answer import DEADLOCK, ERROR
 from quorate.search.capabilities import Preserves
-from quorate.search.progress import OnProgress
+from quorate.search.options import Options
 from quorate.search.reporting.vacuity import probes
-from quorate.search.visited import VisitedStates
 from quorate.source import Diagnostic, Span, SpecError
-from quorate.support.budget import UNLIMITED, Budget
 from quorate.support.frozen import frozen
 from quorate.verdict.agenda import NO_DEADLOCK
 
@@ -193,54 +190,6 @@ class Problem:
         if self.enough and self.enough <= runs.keys():
             levels.append(max(len(runs[subject]) - 1 for subject in self.enough))
         return min(levels, default=None)
-
-
-@frozen
-class Options:
-    """The limits of a search: `depth` in steps, the `budget` that all of its parts share, `threads` (None: all cores).
-
-    `stop_at_first`: end after the level of the first violation that is neither expected by the instance nor in `known`;
-    otherwise continue and find a violation of each property. `deadlock`: look for deadlocks. `symmetry`: use symmetry
-    reduction or say why not; with None, an engine uses it if it can. `hash_compact`: store hashes instead of states.
-    `states`: stop after about this number of states.
-    """
-
-    depth: int | None = None
-    budget: Budget = UNLIMITED
-    stop_at_first: bool = True
-    known: frozenset[str] = frozenset()
-    deadlock: bool = True
-    threads: int | None = None
-    symmetry: bool | None = None
-    hash_compact: bool = False
-    states: int | None = None
-    interpreted_fair_states: float = inf
-    """A further limit for a search for fair runs that the much slower interpreter has to do."""
-    reduced_work: float = inf
-    """The most passes through the loops of a reduced search. With more, it raises TooCostly."""
-    keep_states: Callable[[VisitedStates], None] | None = None
-    """Gets the states when a plain search ends, if it has begun and has stored them whole in memory."""
-    coverage: bool = False
-    unread_ghosts: Literal["trial", "stored"] | frozenset[str] = "trial"
-    """How to treat ghost state that no checked property reads, if an error can depend on it; see `history_errors`.
-    A set names the variables to store."""
-    denies_warnings: bool = False
-    """Whether warnings fail the build. They must then not depend on which engine is first."""
-    ends_early: bool = True
-    """Whether a hunt ends when it has found all violations and witnesses that it looks for, and not only at a limit."""
-    arguments: tuple[str, ...] = ()
-    """The user's options that a recommended command must repeat, such as `--set`."""
-    is_refuted: Callable[[str, OnProgress], bool] | None = None
-    """Whether a larger instance violates a liveness property. A long attempt to prove it beyond the bounds asks."""
-    proved: frozenset[str] = frozenset()
-    """The liveness properties that a proof of the same spec has shown for every size."""
-    assumes_premises: bool = False
-    """Whether each `assuming` is a premise of its property, as in a translation. The property then holds vacuously."""
-
-    @property
-    def inspects_states(self) -> bool:
-        """Whether the caller needs the steps or states of the plain search, and not only its verdict."""
-        return self.coverage or self.keep_states is not None
 
 
 def problem(interpreter: Interpreter, options: Options, *, whole: bool = False) -> Problem:

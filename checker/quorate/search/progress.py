@@ -117,3 +117,8 @@ class StageMeter(Meter):
                 seconds = self._clock.seconds
                 used = min(1, self.spent / self._whole)
                 self._progress(WorkProgress(0, 0, 0, 0, seconds, stage=self._stage, is_brief=True, used=used))
+
+
+@frozen
+class ReducedProgress(Progress):
+    """The progress of a search in which one state stands for many. It has no depth."""

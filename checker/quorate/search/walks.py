@@ -11,14 +11,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from random import Random
+from random import Random, SystemRandom
 from typing import TYPE_CHECKING
 
 from quorate.bounds import Bound
 from quorate.interpret.expansion import Expansion
 from quorate.search.answer import ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
-from quorate.search.check import Extent
+from quorate.search.extent import Extent
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import STOPS, Budget, Stopwatch
 from quorate.support.frozen import frozen
@@ -220,3 +220,8 @@ _REASONS: dict[End, tuple[str, Cut]] = {
     End.TIME: ("out of time", "time"),
     End.MEMORY: ("out of memory", "memory"),
 }
+
+
+def fresh_seed() -> int:
+    """Return a random seed."""
+    return SystemRandom().randrange(1 << 32)

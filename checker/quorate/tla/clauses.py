@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.tla.reference.reasons import Reason
 from quorate.tla.resolve.model import Model
 from quorate.tla.shown import to_shown

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from quorate.search.reporting.views import without_claims
+from quorate.search.reporting.view_claims import without_claims
 from quorate.source import Diagnostic
 from quorate.tla.effects.operators import Effect
 from quorate.tla.loading import CompatibilityWarning

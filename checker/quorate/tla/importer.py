@@ -10,8 +10,8 @@ from itertools import combinations
 from quorate.formatting.formatter import format_unchecked
 from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import LoadedSpec, load_source
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.tla.comparison import Comparison, TranslationMismatch

@@ -10,7 +10,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Any, TypeVar
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.source import Source, Span
 from quorate.tla.comparison import TranslationMismatch
 from quorate.tla.decoding import Decoder

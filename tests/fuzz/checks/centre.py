@@ -10,8 +10,8 @@ from quorate.reduction.counters import without_idle_counters
 from quorate.reduction.links import with_working_links
 from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.over_approximation import describe_differences, over_approximate
+from quorate.search.capabilities import Unavailable
 from quorate.search.check import check
-from quorate.search.engine import Unavailable
 from quorate.search.problem import Problem
 from quorate.verdict import Verdict
 

@@ -9,7 +9,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.reduction.dead_fields import with_dead_fields_reset
 from quorate.reduction.local_constraints import with_local_constraints
 from quorate.reduction.over_approximation import over_approximate
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.search.problem import Problem
 
 from tests.fuzz.case import Case, Finding

@@ -7,9 +7,9 @@ from dataclasses import replace
 from quorate.check.engines import EVALUATOR
 from quorate.language.passes.claims import without_liveness
 from quorate.native.build import BuildError
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.search.interpreted.reference import explore as interpreted
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 from tests.fuzz.accounts import Engine
 from tests.fuzz.case import Case, Finding

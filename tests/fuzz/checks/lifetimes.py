@@ -16,7 +16,7 @@ from quorate.reduction.native.actions import acting_node, handled_message
 from quorate.reduction.native.task import Lifetime
 from quorate.reduction.over_approximation import over_approximate
 from quorate.reduction.split import split
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.search.interpreted.reference import goal_monitor
 from quorate.search.problem import Problem
 

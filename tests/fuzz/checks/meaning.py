@@ -21,7 +21,7 @@ from quorate.language.passes.constraints import state_constraints, step_constrai
 from quorate.language.passes.lies import without_new_lie_guard
 from quorate.language.passes.limits import with_limits
 from quorate.search.check import check
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Status
 
 from tests.fuzz.accounts import Engine

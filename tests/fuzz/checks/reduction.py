@@ -23,10 +23,11 @@ from quorate.reduction.over_approximation import describe_differences, over_appr
 from quorate.reduction.runs import slice_run
 from quorate.reduction.split import split
 from quorate.search.answer import ERROR, End
+from quorate.search.capabilities import Unavailable
 from quorate.search.check import check
-from quorate.search.engine import Unavailable
 from quorate.search.interpreted.reference import goal_monitor, interpreter_up_to
-from quorate.search.problem import Options, Problem, problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem, problem
 from quorate.support.budget import Budget
 from quorate.verdict import Status, Verdict
 

@@ -34,7 +34,8 @@ from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, uniform_
 from quorate.search.answer import ERROR, End
 from quorate.search.check import check
 from quorate.search.interpreted.reference import explore as interpreted
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 from quorate.source import Source
 from quorate.verdict import Assurance, Status, Verdict
 

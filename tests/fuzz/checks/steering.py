@@ -17,7 +17,7 @@ from quorate.interpret.interpreter import EnabledStep, Interpreter
 from quorate.interpret.replay import trace_of_steps
 from quorate.language.passes.pipelines import prepare_for_instance
 from quorate.search.answer import ERROR, MAX_WITNESSES
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.verdict import Assurance, MapValue, Status, Trace, Verdict, show
 
 from tests.fuzz.case import Case, Finding

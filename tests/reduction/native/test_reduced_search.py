@@ -21,8 +21,9 @@ from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.split import split
 from quorate.search.answer import ERROR, End
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options, Problem, problem
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
+from quorate.search.problem import Problem, problem
 from quorate.source import Source
 from quorate.support.budget import Budget
 

@@ -9,7 +9,7 @@ from quorate.reduction.native.engine import search
 from quorate.reduction.native.task import Reductions
 from quorate.reduction.split import split
 from quorate.search.answer import ERROR, End
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Budget
 
 from tests.processes import interruptible

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 from quorate.native.disk.storage import Storage
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Budget
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration, interface

@@ -4,7 +4,7 @@ import subprocess
 import sys
 
 import pytest
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator.interface import Runtime

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.cli import run
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.direct.search import views
 from quorate.verdict import Outcome, Status
 

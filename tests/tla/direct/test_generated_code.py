@@ -9,7 +9,7 @@ import pytest
 from quorate.hunt.rounds import Hunt
 from quorate.native.build import SOURCES, Compilation, find_compiler
 from quorate.native.disk.storage import Storage
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support import processes
 from quorate.support.budget import Budget
 from quorate.tla.direct.check import DirectCheck

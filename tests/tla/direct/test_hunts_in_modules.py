@@ -6,7 +6,7 @@ import pytest
 from quorate.check import translated_modules
 from quorate.check.modules import ModuleInstance
 from quorate.hunt.rounds import Hunt
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Stopped
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator.interface import Runtime

@@ -9,7 +9,7 @@ from quorate.check.modules import ModuleInstance
 from quorate.cli import run
 from quorate.export.tla import ExportedModule
 from quorate.report.text.exploration import answer
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla.errors import Refusal
 from quorate.tla.importer import Import

@@ -13,7 +13,7 @@ import pytest
 from quorate.native.disk.local import shard
 from quorate.native.disk.storage import Storage
 from quorate.search.answer import End
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.support.budget import Budget
 from quorate.tla.direct.check import DirectCheck

@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import pairwise, permutations
 
 import pytest
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration
 from quorate.tla.direct.evaluator.acceleration import CompileMode

@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import replace
 
 import pytest
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.search import orbits
 from quorate.tla.request import Request

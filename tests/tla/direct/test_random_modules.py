@@ -1,7 +1,7 @@
 """The direct check of random modules agrees with plain searches by the reference evaluator."""
 
 import pytest
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.direct.evaluator import acceleration
 from quorate.tla.direct.evaluator.acceleration import CompileMode
 from quorate.tla.errors import TooLarge

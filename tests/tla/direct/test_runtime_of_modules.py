@@ -22,8 +22,8 @@ import os, sys, tempfile
 from contextlib import suppress
 from pathlib import Path
 from quorate.hunt.rounds import Hunt
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration, interface
 from quorate.tla.request import Request
@@ -47,7 +47,7 @@ import os, sys
 from pathlib import Path
 from quorate.native.disk import merging
 from quorate.native.disk.storage import Storage
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.disk import checkpoints
 from quorate.tla.direct.evaluator import acceleration, interface

@@ -1,7 +1,7 @@
 """A term that is used several times is computed once, and the limits end an evaluation that has no loop."""
 
 import pytest
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Budget
 from quorate.tla.direct.evaluator import acceleration
 from quorate.tla.direct.evaluator.acceleration import CompileMode

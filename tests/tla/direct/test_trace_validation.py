@@ -12,8 +12,8 @@ from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration
 from quorate.tla.direct.search import orbits

@@ -1,7 +1,7 @@
 """What a direct check assumes, refuses and warns about, and how it ends early."""
 
 import pytest
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.budget import Budget
 from quorate.support.machine import memory_used
 from quorate.tla.direct import searches

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from quorate.check.modules import ModuleInstance
 from quorate.native.walks.walker import Walks as CompiledWalks
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.walks import Walks
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.check import DirectCheck

@@ -17,10 +17,11 @@ from quorate.interpret.interpreter import CutStep, EnabledStep
 from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.search.agenda import checked_claims
 from quorate.search.answer import DEADLOCK, ERROR, End, SearchFinding
-from quorate.search.check import Extent, to_verdict
+from quorate.search.check import to_verdict
 from quorate.search.engine import empty_answer
+from quorate.search.extent import Extent
 from quorate.search.interpreted.declared import replay_declared
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.reporting.forecast import command_line
 from quorate.source import SpecError
 from quorate.verdict import Assurance, PropertyResult, Trace

@@ -15,7 +15,7 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import has_assertions
 from quorate.search.check import check
 from quorate.search.engine import Engine
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress, Progress, stage_progress
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, Budget, Stopped, cause_of, stop_for

@@ -10,7 +10,8 @@ from quorate.language.traverse import walk_with_callees
 from quorate.search.answer import Answer
 from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import INTERPRETER
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import BETWEEN_REPORTS, OnProgress, Progress, WorkProgress
 from quorate.support.budget import Stopped, Stopwatch
 from quorate.support.work import PER_SECOND, Meter

@@ -16,7 +16,7 @@ from quorate.language import ir
 from quorate.search.agenda import open_results
 from quorate.search.check import check
 from quorate.search.liveness.results import suspected_run_reason
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import Decision, OnProgress, Progress
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of

@@ -14,8 +14,9 @@ from quorate.hunt.hunt import conclude_hunt, hunt_problem, needs_compiler_error
 from quorate.hunt.rounds import Hunt, run_rounds
 from quorate.language import ir
 from quorate.search.answer import Answer
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options, Problem
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
 from quorate.verdict import Verdict
 

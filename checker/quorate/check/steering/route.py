@@ -20,7 +20,8 @@ from quorate.search.check import to_verdict
 from quorate.search.interpreted.excluded_starts import check_excluded_starts
 from quorate.search.interpreted.history_errors import unchecked_history_notes
 from quorate.search.liveness.results import LivenessResults, undecided_result
-from quorate.search.problem import Goal, Options, Problem, problem
+from quorate.search.options import Options
+from quorate.search.problem import Goal, Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.frozen import frozen

@@ -18,8 +18,9 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
-from quorate.search.check import Extent, search_extent
-from quorate.search.problem import Goal, Options, Problem
+from quorate.search.extent import Extent, search_extent
+from quorate.search.options import Options
+from quorate.search.problem import Goal, Problem
 from quorate.search.progress import OnProgress, Progress
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Stopwatch

@@ -112,7 +112,7 @@ def command(
     """
     from quorate.check.checker import Method
     from quorate.check.option_conflicts import require_compatible, require_plain_search, steering_conflict_error
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
 
     if by is not None and not (dot or graph):
         raise usage_error("Q0713", "`--by` needs `--dot` or `--graph`", "add one of them, to write a state graph")

@@ -36,8 +36,8 @@ def command(
     """
     from quorate.hunt.hunt import TIMEOUT
     from quorate.hunt.rounds import Hunt
-    from quorate.search.interpreted.simulate import fresh_seed
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
+    from quorate.search.walks import fresh_seed
 
     plan = Hunt(fresh_seed() if seed is None else seed)
 

@@ -38,9 +38,8 @@ def command(run: Exploration, walks: int, length: int, seed: int | None, timeout
     Violations found are real, but the counterexample may not be a shortest one. Walks without a violation do not prove
     that a property holds. To find deep bugs, use `quorate hunt`.
     """
-    from quorate.search.interpreted.simulate import fresh_seed
-    from quorate.search.problem import Options
-    from quorate.search.walks import Walks
+    from quorate.search.options import Options
+    from quorate.search.walks import Walks, fresh_seed
 
     chosen = Walks(walks, length, fresh_seed() if seed is None else seed)
 

@@ -143,7 +143,7 @@ def _find_write_in_steps(model: ModuleInstance) -> Expr | Definition | None:
 
 def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, progress: OnProgress) -> Verdict:
     from quorate.check.checker import Method
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
     from quorate.search.walks import Walks
 
     options = Options(

@@ -25,7 +25,7 @@ class Board(ProgressLine):
 
     def show_event(self, event: JobEvent) -> None:
         """Shows that a job has started, advanced or been postponed."""
-        from quorate.search.engine import ReducedProgress
+        from quorate.search.progress import ReducedProgress
 
         self.running[event.job] = ""
         if isinstance(event, JobProgress):

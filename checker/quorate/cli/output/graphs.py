@@ -14,7 +14,7 @@ from quorate.verdict import Assurance, StateGraph, Verdict
 
 if TYPE_CHECKING:
     from quorate.check.checker import Checker
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
 
 MAX_DRAWN_NODES = 4_000
 """The maximal number of nodes. Larger drawings are unreadable, and slow in browsers."""

@@ -122,7 +122,7 @@ def _binders_text(binders: list[ir.Binder] | tuple[ir.Binder, ...], *, named_onl
 
 def _module_entries(instance: ModuleInstance) -> Iterator[Entry]:
     """Its variables, the properties of its configuration, and that configuration."""
-    from quorate.search.problem import Options
+    from quorate.search.options import Options
 
     yield from (Entry("state", name, "", span.line) for name, span in instance.module.model.variables.items())
     yield from (Entry(p.kind, p.name, "", p.place.line) for p in instance.undecided_results(Options()) if p.place)

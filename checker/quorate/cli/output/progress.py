@@ -31,8 +31,7 @@ FIRST_LIVE_SECONDS = 0.7
 
 def progress_text(progress: Progress, memory: int) -> str:
     """The statistics of a running search on one line. `memory` is in bytes, or 0 if unknown."""
-    from quorate.search.engine import ReducedProgress
-    from quorate.search.progress import WorkProgress
+    from quorate.search.progress import ReducedProgress, WorkProgress
     from quorate.search.walks import WalkProgress
 
     if isinstance(progress, WorkProgress):

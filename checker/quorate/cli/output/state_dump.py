@@ -15,8 +15,8 @@ from quorate.cli.output.replacing import report_or_states_of
 from quorate.cli.output.report_files import STDOUT
 from quorate.report.text.verdicts import verdict_line
 from quorate.search.answer import ERROR, Answer, End
-from quorate.search.check import search_extent
-from quorate.search.problem import Options
+from quorate.search.extent import search_extent
+from quorate.search.options import Options
 from quorate.support.plurals import count
 from quorate.verdict import Outcome, Verdict
 

@@ -11,7 +11,7 @@ from quorate.cli.output.output_files import make_directory, save_pieces
 from quorate.cli.tlc.arguments import TlcArguments
 from quorate.report.formats.tlc_files import dot_lines, dump_entries, trace_json
 from quorate.search.answer import TooManyStates
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget
 from quorate.support.resource_limits import ResourceGuard

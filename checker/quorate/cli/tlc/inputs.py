@@ -9,7 +9,7 @@ from pathlib import Path
 from quorate.check.modules import ModuleInstance
 from quorate.cli.tlc.arguments import TlcArguments, with_suffix
 from quorate.cli.tlc.class_path import refuse_unread_files
-from quorate.search.interpreted.simulate import fresh_seed
+from quorate.search.walks import fresh_seed
 from quorate.source import is_module
 from quorate.tla.embedded import is_own_configuration
 from quorate.tla.errors import BadConfiguration, BadModule

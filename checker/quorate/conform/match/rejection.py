@@ -19,7 +19,7 @@ from quorate.conform.stepping.obstacles import blocked_obstacle, shown_arguments
 from quorate.conform.stepping.single_step import BlockedStep, TakenStep
 from quorate.interpret.closures import Env
 from quorate.interpret.interpreter import State
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.language import types as ty
 from quorate.verdict import EventAtFault, Obstacle
 

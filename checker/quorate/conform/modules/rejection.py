@@ -13,7 +13,7 @@ from typing import NamedTuple
 from quorate.conform.modules.effects import Difference
 from quorate.conform.modules.events import ModuleEvent
 from quorate.conform.modules.search import Pass, Run
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.tla.clauses import reason_to_clause
 from quorate.tla.reference.named_steps import DeadEnd, PartialStep
 from quorate.tla.resolve.model import Model

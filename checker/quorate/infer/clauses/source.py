@@ -39,7 +39,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded_types import can_be_lemma
 from quorate.language.traverse import subterms, walk_with_callees
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.source import SpecError
 from quorate.support import plurals
 

@@ -14,7 +14,7 @@ from quorate.language.passes.sparse_maps.selection import with_sparse_maps
 from quorate.language.traverse import walk_parts
 from quorate.native.compiler.shapes import Collection, Shapes
 from quorate.native.compiler.state_packing import Field, Layout, decode, encode
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 
 
 def with_sparse_states(instance: Instance) -> Instance:

@@ -13,6 +13,7 @@ from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import footprints
 from quorate.native.compiler.affected_properties import NODE_AT, SHARED_BIT, AffectedGoals
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.interchangeable_sorts import (
     PermutedSort,
     explain_unpermuted_sorts,
@@ -36,7 +37,7 @@ from quorate.native.compiler.optimise.hoisting import hoist
 from quorate.native.compiler.optimise.masks import use_masks
 from quorate.native.compiler.optimise.sharing import share_cached_values
 from quorate.native.compiler.print_c import program_text
-from quorate.native.compiler.shapes import UnsupportedError, bits
+from quorate.native.compiler.shapes import bits
 from quorate.native.compiler.stack import MAX_STACK_BYTES, stack_bytes
 from quorate.native.compiler.state_packing import Layout
 from quorate.search.problem import Problem

@@ -18,6 +18,7 @@ from typing import TypeAlias, assert_never, cast
 
 from quorate.interpret.domains import Domains
 from quorate.language import types as ty
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.support.frozen import frozen
 
 MAX_BITS = 62
@@ -26,10 +27,6 @@ MAX_CODES = 1 << MAX_BITS
 
 BIT_SET = 512
 """Sets over at most this many codes are bit sets. Sets over more codes are bit sets or lists, whichever is smaller."""
-
-
-class UnsupportedError(Exception):
-    """The native engine does not support something that the interpreter supports. The message is one clause."""
 
 
 class SizedShape:

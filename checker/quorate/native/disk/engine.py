@@ -21,8 +21,10 @@ from quorate.native.disk.session import DiskSession
 from quorate.native.disk.shards import OpenShard, Shards
 from quorate.native.disk.storage import Storage
 from quorate.search.answer import Answer
-from quorate.search.engine import GOALS, Unavailable, empty_answer, require_supported
-from quorate.search.problem import Options, Problem
+from quorate.search.capabilities import Unavailable
+from quorate.search.engine import GOALS, empty_answer, require_supported
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Stopwatch

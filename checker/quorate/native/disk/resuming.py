@@ -34,7 +34,8 @@ from quorate.native.disk.levels import LevelSearch
 from quorate.native.disk.merging import FAN_IN, merge_files
 from quorate.native.disk.shards import Shards
 from quorate.native.library import Settings, Stop
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.support.version import __version__
 
 STATES_IF_IDENTIFIED, STATES_IF_NOT = 100_000, 10_000_000

@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.native import engine as native
+from quorate.native import monitoring
 from quorate.native.compiler.program import Program
 from quorate.native.disk import resuming
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, SearchIdentity, total_rows
@@ -21,7 +22,8 @@ from quorate.native.library import Library, OutOfMemory, SearchEnd, Settings, ru
 from quorate.native.models import GeneratedModel
 from quorate.search.answer import Answer, End
 from quorate.search.engine import empty_answer
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
 
@@ -45,7 +47,7 @@ class _Task:
     options: Options
     program: Program
     library: Library
-    watch: native.SearchMonitor
+    watch: monitoring.SearchMonitor
 
     @property
     def settings(self) -> Settings:
@@ -54,7 +56,7 @@ class _Task:
     def monitor_for(self, search: LevelSearch, *, is_resumed: bool) -> DiskMonitor:
         return DiskMonitor(search, self.options.budget, self.watch.progress, self.watch.clock, is_resumed=is_resumed)
 
-    def build_answer(self, results: native.SearchResults, end: End) -> Answer:
+    def build_answer(self, results: monitoring.SearchResults, end: End) -> Answer:
         model = GeneratedModel(self.program, self.problem.interpreter.instance)
         return native.build_answer(self.problem, model, self.library, results, end)
 
@@ -67,7 +69,7 @@ class DiskSession:
         self._stopped: Cause | None = None
 
     def search(
-        self, problem: Problem, options: Options, program: Program, library: Library, watch: native.SearchMonitor
+        self, problem: Problem, options: Options, program: Program, library: Library, watch: monitoring.SearchMonitor
     ) -> Answer | None:
         task = _Task(problem, options, program, library, watch)
         identity = resuming.search_identity(problem, options, program)
@@ -158,7 +160,7 @@ class DiskSession:
             return empty
         with closing(search), closing(task.watch):
             levels = MemoryLevels(search, self._shards, empty)
-            outcome = search.run(lambda: task.watch.poll(search), native.POLL_SECONDS)
+            outcome = search.run(lambda: task.watch.poll(search), monitoring.POLL_SECONDS)
             if outcome is SearchEnd.CAPACITY:
                 raise ListsTooShort
             answer = task.build_answer(search, outcome.end)

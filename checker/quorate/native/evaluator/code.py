@@ -7,7 +7,7 @@ from enum import IntEnum
 from typing import NamedTuple
 
 from quorate.bounds import Bound
-from quorate.native.compiler.shapes import UnsupportedError
+from quorate.native.compiler.errors import UnsupportedError
 
 MAX_BOUNDS, MAX_INPUTS = 64, 14
 UNDEFINED = -(1 << 31)

@@ -14,6 +14,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import BREADTH_FIRST, FAIR_RUNS, Optimiser, compiler_notes
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.interchangeable_sorts import (
     PermutedSort,
     explain_unpermuted_sorts,
@@ -22,8 +23,7 @@ from quorate.native.compiler.interchangeable_sorts import (
 )
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.compiler.lower.functions.views import compile_view
-from quorate.native.compiler.shapes import UnsupportedError
-from quorate.native.engine import POLL_SECONDS, SearchMonitor, build_answer, settings
+from quorate.native.engine import build_answer, settings
 from quorate.native.evaluator.hand_over import allowance
 from quorate.native.evaluator.library import Allowance, GaveUp, Trouble, liveness_macros, open_runtime, safety_macros
 from quorate.native.evaluator.program import OBSERVED, EvaluatedModel
@@ -31,9 +31,12 @@ from quorate.native.fair_goals import FairGoals
 from quorate.native.fair_runs import NativeRuns, explore_fair_runs
 from quorate.native.kernels import FIRST_CAPACITY, compile_errors_as_unavailable
 from quorate.native.library import Search, SearchEnd
+from quorate.native.monitoring import POLL_SECONDS, SearchMonitor
 from quorate.search.answer import Answer, End
-from quorate.search.engine import GOALS, Unavailable, empty_answer, require_supported
-from quorate.search.problem import Options, Problem
+from quorate.search.capabilities import Unavailable
+from quorate.search.engine import GOALS, empty_answer, require_supported
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of, stop_for

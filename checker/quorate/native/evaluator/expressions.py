@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import binders, subterms
-from quorate.native.compiler.shapes import UnsupportedError
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.evaluator.code import ANY_REGISTER, NONE, UNDEFINED, Code, CollectionKind, Op, Risk, Term, integer
 from quorate.native.evaluator.types import Types
 from quorate.native.evaluator.values import Values

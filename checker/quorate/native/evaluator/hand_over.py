@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from quorate.interpret.instance import Instance
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.encoding import encoding_of
 from quorate.native.evaluator.library import Allowance
 from quorate.native.kernels import FIRST_CAPACITY
@@ -25,7 +26,7 @@ def is_worth_compiling(instance: Instance, threads: int) -> bool:
     """Whether generated code on so many threads may be faster than the evaluator, which has one."""
     try:
         return 8 * encoding_of(instance, FIRST_CAPACITY).layout.state_words < HUGE_STATE * threads
-    except sh.UnsupportedError:
+    except UnsupportedError:
         return True
 
 
@@ -42,5 +43,5 @@ def _widest_item(instance: Instance) -> int:
     try:
         parts = (part for variable in instance.spec.variables for part in sh.parts(shapes.shape_of(variable.type)))
         return max([NARROW, *(sh.bits(part.item) for part in parts if isinstance(part, sh.List) and part.capacity)])
-    except sh.UnsupportedError:
+    except UnsupportedError:
         return NARROW

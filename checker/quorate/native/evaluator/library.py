@@ -11,11 +11,10 @@ from enum import IntEnum
 from pathlib import Path
 
 from quorate.native.compiler.interchangeable_sorts import MAX_SORTS, PermutedSort
-from quorate.native.engine import QUICK
 from quorate.native.evaluator.code import Op
-from quorate.native.kernels import include_line, private_library
+from quorate.native.kernels import QUICK, include_line, private_library
 from quorate.native.library import Library, Search
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 

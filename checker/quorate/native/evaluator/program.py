@@ -13,8 +13,8 @@ from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import fairness_representatives
 from quorate.language.analyses.unbounded_orders import node_orders
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.interchangeable_sorts import PermutedSort
-from quorate.native.compiler.shapes import UnsupportedError
 from quorate.native.evaluator.code import Code, Term
 from quorate.native.evaluator.expressions import Expressions, Variable
 from quorate.native.evaluator.library import BUNDLES, CProgram, GaveUp, Runtime, Trouble, integers

@@ -14,7 +14,7 @@ from typing import NamedTuple, assert_never
 from quorate.language import ir
 from quorate.language.analyses.expressions import conjuncts
 from quorate.language.passes.constraints import constraint_statements
-from quorate.native.compiler.shapes import UnsupportedError
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.evaluator.code import UNDEFINED, Op, Risk, Term
 from quorate.native.evaluator.expressions import Expressions, Variable
 

@@ -8,7 +8,7 @@ from functools import cache
 from typing import NamedTuple, assert_never
 
 from quorate.language import types as ty
-from quorate.native.compiler.shapes import UnsupportedError
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.evaluator.code import GREATEST, NONE, Code, integer
 from quorate.native.evaluator.values import Values
 

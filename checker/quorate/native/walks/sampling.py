@@ -6,15 +6,16 @@ import random
 from dataclasses import replace
 
 from quorate.native.build import compiler_notes
-from quorate.native.engine import POLL_SECONDS
 from quorate.native.library import SearchEnd, run_in_thread
+from quorate.native.monitoring import POLL_SECONDS
 from quorate.native.walks.walker import Walker, WalkResult, WalkSearch, WalkTask, first_capacity
 from quorate.native.walks.walker import Walks as CompiledWalks
 from quorate.search.answer import Answer, End, SearchFinding
-from quorate.search.capabilities import Preserves
-from quorate.search.engine import Unavailable, empty_answer
+from quorate.search.capabilities import Preserves, Unavailable
+from quorate.search.engine import empty_answer
 from quorate.search.interpreted.simulate import walk_with_interpreter
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
 from quorate.search.walks import ENGINE, MAX_STARTS, WalkProgress, Walks, WalkSample
 from quorate.support.budget import STOPS, Budget, Stopwatch

@@ -20,8 +20,8 @@ from quorate.language.constructs.allowlist import Allowlist
 from quorate.native.build import SOURCES, WALKER, CompileJob
 from quorate.native.compiler.program import Program, generate
 from quorate.native.compiler.state_packing import TooLong
-from quorate.native.engine import QUICK
 from quorate.native.kernels import (
+    QUICK,
     TooManyItems,
     build_with_runtime,
     capacities_to_try,

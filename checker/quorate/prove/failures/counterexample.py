@@ -18,8 +18,9 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
 from quorate.interpret.metered import instantiate_metered
-from quorate.interpret.replay import NotARun, TraceWriter, span_place, trace_from_states
+from quorate.interpret.replay import NotARun, TraceWriter, trace_from_states
 from quorate.interpret.slicing.results import add_key_steps_to_trace
+from quorate.interpret.spans import span_place
 from quorate.interpret.witness import explain_false
 from quorate.language import ir
 from quorate.language import types as ty

@@ -19,7 +19,8 @@ from quorate.prove.planning.transitions import locate_errors_at
 from quorate.search.answer import ERROR, Answer, End, SearchFinding
 from quorate.search.capabilities import Preserves
 from quorate.search.engine import Engine
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import Progress
 from quorate.support.budget import STOPS, Budget, Stopwatch
 from quorate.support.work import TooCostly

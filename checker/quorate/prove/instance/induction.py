@@ -14,8 +14,9 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.ghost_start import check_ghost_start
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import FailedStep, Interpreter, State
-from quorate.interpret.replay import NotARun, span_place, trace_from_states
+from quorate.interpret.replay import NotARun, trace_from_states
 from quorate.interpret.slicing.results import add_key_steps
+from quorate.interpret.spans import span_place
 from quorate.interpret.witness import explain_false
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -35,7 +36,8 @@ from quorate.prove.prove import ProofProgress, with_validation
 from quorate.prove.validation.simulation import validate_network
 from quorate.prove.validation.situations import ClauseKey
 from quorate.search.check import bound_notes, error_result
-from quorate.search.problem import Options, Problem, problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem, problem
 from quorate.search.reporting.unchecked import with_unchecked_liveness
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of

@@ -14,7 +14,7 @@ from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
-from quorate.interpret.replay import span_place, span_text
+from quorate.interpret.spans import span_place, span_text
 from quorate.interpret.witness import bindings
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from quorate.interpret.replay import span_place as place_of
+from quorate.interpret.spans import span_place as place_of
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.finiteness import Finiteness

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.interpret.replay import span_text
+from quorate.interpret.spans import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts

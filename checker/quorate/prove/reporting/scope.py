@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.interpret.replay import span_text
+from quorate.interpret.spans import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.ranges import nonempty_type_conditions

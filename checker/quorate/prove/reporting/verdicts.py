@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.prove.counting.plan import counting_notes
 from quorate.prove.kernel import AcceptedProof, MissingWitness

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import Literal
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.solver.phases import Query
 from quorate.prove.solver.smtlib import Script

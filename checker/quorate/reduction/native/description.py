@@ -11,6 +11,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.encoding import VALUATION_FIELD
 from quorate.native.compiler.state_packing import Field
 from quorate.native.library import Stop
@@ -52,7 +53,7 @@ class Description:
     def task(self, *, careful: bool) -> Task:
         """The task, without the model and the options of the search. Raises Unsupported."""
         if len(self.nodes) > MAX_NODES:
-            raise sh.UnsupportedError(f"there are more than {MAX_NODES} nodes")
+            raise UnsupportedError(f"there are more than {MAX_NODES} nodes")
         regions, group = self.program.regions, renamings.renaming_group(self.program.sorts)
         parts = [*map(self._part_row, range(len(self.program.parts)))]
         return Task(

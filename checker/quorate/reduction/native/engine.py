@@ -20,9 +20,10 @@ from quorate.reduction.native.library import SEARCH, FindingFlags, ReducedSearch
 from quorate.reduction.native.program import generate
 from quorate.reduction.native.task import ReducedResult, Reductions, Split
 from quorate.search.answer import ERROR, End, SearchFinding
-from quorate.search.engine import GOALS, ReducedProgress, require_supported
-from quorate.search.problem import Options, Problem
-from quorate.search.progress import OnProgress
+from quorate.search.engine import GOALS, require_supported
+from quorate.search.options import Options
+from quorate.search.problem import Problem
+from quorate.search.progress import OnProgress, ReducedProgress
 from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.support.work import TooCostly

@@ -10,9 +10,9 @@ from functools import partial
 from pathlib import Path
 
 from quorate.native.build import CompileJob
-from quorate.native.engine import POLL_SECONDS, QUICK
-from quorate.native.kernels import build_with_runtime, include_line
+from quorate.native.kernels import QUICK, build_with_runtime, include_line
 from quorate.native.library import OutOfMemory, SearchEnd, run_in_thread
+from quorate.native.monitoring import POLL_SECONDS
 from quorate.native.runtimes import TieredRuntime
 from quorate.support.budget import Cause
 

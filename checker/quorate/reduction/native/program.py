@@ -14,6 +14,7 @@ from quorate.language.ir import build
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.affected_properties import AffectedGoals
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.interchangeable_sorts import PermutedSort, permuted_sorts
 from quorate.native.compiler.lower.encoding import Encoding, encoding_of
 from quorate.native.compiler.lower.functions.actions import action_function
@@ -130,7 +131,7 @@ def generate(
         if part.arity is None and part.reads & split.local:
             goal, number = problem.goals[part.goal], len(goals)
             summary = summary_of(plain.analysis, split.local, part.clause, hit_if=not goal.is_violation, whole=careful)
-            with suppress(sh.UnsupportedError):  # it may build a value that the goal does not
+            with suppress(UnsupportedError):  # it may build a value that the goal does not
                 goals |= summary_functions(encoding, number, goal, summary)
                 summaries[i] = CompiledSummary(number, tuple(name.type for name in summary.chosen))
     sorts = permuted_sorts(plain, problem.goals) if symmetric else ()
@@ -147,7 +148,7 @@ def generate(
         [f"{spec.name}: generated, do not edit."], macros, [*map(optimise_function, functions)], ()
     )
     if len(bounds) > MAX_BOUNDS:
-        raise sh.UnsupportedError(f"there are more than {MAX_BOUNDS} bounds")
+        raise UnsupportedError(f"there are more than {MAX_BOUNDS} bounds")
     return ReducedProgram(text, regions, plain.shapes, bounds, sorts, shared, parts, summaries)
 
 

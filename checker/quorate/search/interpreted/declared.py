@@ -18,8 +18,7 @@ from quorate.interpret.replay import NotARun
 from quorate.interpret.restored_runs import first_states, instance_from_origin, overlay_known, trace_columns
 from quorate.language import ir
 from quorate.language.passes.pipelines import prepare_without_reductions
-from quorate.search.answer import ERROR, Answer, End
-from quorate.search.engine import ReducedAnswer
+from quorate.search.answer import ERROR, Answer, End, ReducedAnswer
 from quorate.search.interpreted.sample import MIN_WORK_UNITS, SampledSteps
 from quorate.search.problem import Problem
 from quorate.source import SpecError

@@ -13,7 +13,8 @@ from quorate.search.answer import Answer, End
 from quorate.search.capabilities import Preserves
 from quorate.search.interpreted.reference import INTERPRETER, CallbackModel, goal_monitor
 from quorate.search.interpreted.search import Limits, Monitor, search
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 

@@ -19,11 +19,12 @@ from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.analyses.unbounded_types import instance_type_bounds
 from quorate.language.passes.unbounded import without_guessed_cuts
 from quorate.search.answer import DEADLOCK, Answer, End
-from quorate.search.capabilities import Preserves
-from quorate.search.engine import Engine, Unavailable
+from quorate.search.capabilities import Preserves, Unavailable
+from quorate.search.engine import Engine
 from quorate.search.interpreted.reference import CallbackModel
 from quorate.search.interpreted.search import Limits, search
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
 from quorate.search.visited import VisitedStates
 from quorate.source import SpecError

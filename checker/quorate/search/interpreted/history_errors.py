@@ -16,7 +16,7 @@ from quorate.language.passes.history import HistoryErrors
 from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_safety
 from quorate.search.answer import ERROR, End
 from quorate.search.interpreted.search import Limits, search
-from quorate.search.problem import Options
+from quorate.search.options import Options
 
 MAX_STATES = 500
 

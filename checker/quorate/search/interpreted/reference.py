@@ -17,7 +17,8 @@ from quorate.search.interpreted.search import Limits, Monitor, search
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.queries import FairRuns
 from quorate.search.liveness.reference import ReferenceRuns
-from quorate.search.problem import Goal, Options, Problem
+from quorate.search.options import Options
+from quorate.search.problem import Goal, Problem
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.coverage import BranchRecorder
 from quorate.search.reporting.spread import spread_of

@@ -18,7 +18,8 @@ from quorate.search.check import to_verdict
 from quorate.search.interpreted.excluded_starts import with_excluded_starts
 from quorate.search.interpreted.history_errors import unchecked_history_notes
 from quorate.search.interpreted.stepping import SpecStepper
-from quorate.search.problem import Options, Problem, problem
+from quorate.search.options import Options
+from quorate.search.problem import Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.unchecked import with_unchecked_liveness
 from quorate.search.walks import MAX_STARTS, RandomWalker, Walks, WalkSample, extent_of_walks
@@ -40,11 +41,6 @@ def walk_with_interpreter(problem: Problem, walks: Walks, options: Options, prog
 
     walker = RandomWalker(stepper, walks, options.budget, progress, has_deadlock=problem.deadlock, is_enough=is_enough)
     return walker.take_walks(draw_starts())
-
-
-def fresh_seed() -> int:
-    """Return a random seed."""
-    return random.SystemRandom().randrange(1 << 32)
 
 
 def simulate(

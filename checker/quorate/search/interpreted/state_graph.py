@@ -10,7 +10,8 @@ from quorate.language.passes.claims import without_liveness
 from quorate.search.graph import build_state_graph
 from quorate.search.interpreted.history_errors import search_interpreter
 from quorate.search.interpreted.stepping import SpecStepper
-from quorate.search.problem import Options, problem
+from quorate.search.options import Options
+from quorate.search.problem import problem
 from quorate.search.progress import OnProgress
 from quorate.verdict import StateGraph
 

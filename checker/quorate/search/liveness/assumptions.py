@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from quorate.interpret.replay import span_text
+from quorate.interpret.spans import span_text
 from quorate.language import ir
 from quorate.source import Span
 

@@ -12,7 +12,7 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 
 from quorate.bounds import Bound
-from quorate.interpret.replay import span_place, span_text
+from quorate.interpret.spans import span_place, span_text
 from quorate.language import ir
 from quorate.language.passes import fair_loss
 from quorate.language.passes.recurrences import without_violation_tick
@@ -37,7 +37,7 @@ from quorate.search.liveness.queries import FairRuns, FoundRun, GraphUnfinished,
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.results import LivenessResults, liveness_result, result_of_error, undecided_result
 from quorate.search.liveness.vacuity import NO_FAIR_RUN, dead_end_note, missing_run_reason, vacuity_reason
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.forecast import command_line
 from quorate.support.budget import STOPS, Stopwatch, cause_of

@@ -9,7 +9,7 @@ from random import Random
 from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf, Limit
 from quorate.interpret.interpreter import CutStep, EnabledStep, Interpreter, State
 from quorate.interpret.metered import MeteredInterpreter
-from quorate.interpret.replay import span_text
+from quorate.interpret.spans import span_text
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.liveness import original_action_numbers

@@ -10,9 +10,10 @@ from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.reads import deciding_parts
-from quorate.interpret.replay import NotARun, span_place, span_text, trace_from_states, trace_of_steps
+from quorate.interpret.replay import NotARun, trace_from_states, trace_of_steps
 from quorate.interpret.runs import Run
 from quorate.interpret.slicing.results import add_key_steps
+from quorate.interpret.spans import span_place, span_text
 from quorate.language import ir
 from quorate.language.analyses.liveness import original_action_numbers
 from quorate.language.passes.observers import CHOSEN

@@ -7,7 +7,7 @@ from dataclasses import replace
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter, State
-from quorate.interpret.replay import span_place, span_text
+from quorate.interpret.spans import span_place, span_text
 from quorate.language import ir
 from quorate.language.analyses.written_branches import WrittenBranch, WrittenBranches
 from quorate.language.passes.branches import SpecWithBranchFlags

@@ -11,12 +11,16 @@ import shlex
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
+from typing import TYPE_CHECKING
 
-from quorate.language import ir
 from quorate.search.answer import Answer, End
-from quorate.search.problem import Options, Problem
+from quorate.search.options import Options
 from quorate.search.progress import Growth, OnProgress, Progress
 from quorate.support import machine
+
+if TYPE_CHECKING:
+    from quorate.language import ir
+    from quorate.search.problem import Problem
 
 PEAK, SLOWING, MARGIN = 10, 3, 10
 """The peak is assumed within `PEAK` levels, or earlier if the growth slows down `SLOWING` times as fast as it does now.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from quorate.search.engine import Unavailable
+from quorate.search.capabilities import Unavailable
 from quorate.source import Span
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.evaluator.interface import FlaggedPlaces, Kernel, NoValue, open_runtime

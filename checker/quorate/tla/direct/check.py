@@ -9,10 +9,10 @@ from copy import copy
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.native.build import compiler_notes
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress, stage_progress
 from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch

@@ -12,8 +12,8 @@ from typing import NamedTuple
 
 from quorate.bounds import Constraint
 from quorate.search.answer import Answer, End
-from quorate.search.check import search_extent
-from quorate.search.problem import Options
+from quorate.search.extent import search_extent
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.tla.direct.evaluator.interface import Row

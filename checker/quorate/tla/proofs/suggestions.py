@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.search.engine import Unavailable
-from quorate.search.problem import Options
+from quorate.search.capabilities import Unavailable
+from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request

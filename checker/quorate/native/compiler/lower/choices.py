@@ -14,6 +14,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.context import LoweringContext
 from quorate.native.compiler.lower.integers import integer_range, signed_term
 from quorate.native.compiler.lower.membership import contains
@@ -86,7 +87,7 @@ def loop_over_values(shape: sh.Shape, name_hint: str) -> tuple[list[Opening], Lo
     """A loop over all values of a shape, and the current value."""
     count = sh.codes(shape)
     if count is None or count > MAX_CHOICES:
-        raise sh.UnsupportedError(f"`{name_hint}` ranges over more than {MAX_CHOICES:,} values")
+        raise UnsupportedError(f"`{name_hint}` ranges over more than {MAX_CHOICES:,} values")
     if isinstance(shape, sh.Integer):
         name = c.Name(name_hint, c.SIGNED)
         return [

@@ -15,6 +15,7 @@ from quorate.language.passes.sparse_maps.selection import why_not_sparse
 from quorate.language.traverse import walk_parts
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.subroutines import Subroutines
 from quorate.native.compiler.lower.values import LoweredValue, constant_lookup
 from quorate.native.compiler.shapes import Sequence as SequenceShape
@@ -63,7 +64,7 @@ class Encoding:
         """The shape of a type, or None if it contains integers without bounds."""
         try:
             return self.shapes.shape_of(type_)
-        except sh.UnsupportedError:
+        except UnsupportedError:
             return None
 
     def least_shape(self, type_: ty.Type) -> sh.Shape:
@@ -155,14 +156,14 @@ def encoding_of(instance: Instance, capacity: int, shorter: Sequence[tuple[str, 
     """
     domains = instance.valuations[0].domains
     if any(world.domains is not domains for world in instance.valuations):
-        raise sh.UnsupportedError("the ranges of integers depend on a constant that the instance leaves open")
+        raise UnsupportedError("the ranges of integers depend on a constant that the instance leaves open")
     for part in walk_parts(instance.spec):
         if type(part) is ty.Map and not ty.is_flat(part.key, instance.spec):  # not every code is a key
             why = why_not_sparse(instance.spec, part.key)
             cause = f"{why[0]} ({why[1].source.name}:{why[1].line})" if why else f"`{ty.show(part)}` is not sparse"
-            raise sh.UnsupportedError(f"{cause}, and only the interpreter stores such a map")
+            raise UnsupportedError(f"{cause}, and only the interpreter stores such a map")
         if type(part) is ty.Set and (empty := domains.range_without_default(part)):
-            raise sh.UnsupportedError(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
+            raise UnsupportedError(f"the values of a sparse map have the empty range `{ty.show(empty)}`")
     shapes, own = sh.Shapes(domains, capacity), dict(shorter)
     placed = [
         (v.name, sh.with_capacity(shapes.shape_of(v.type), own.get(v.name, capacity))) for v in instance.spec.variables
@@ -170,5 +171,5 @@ def encoding_of(instance: Instance, capacity: int, shorter: Sequence[tuple[str, 
     if len(instance.valuations) > 1:
         placed.append((VALUATION_FIELD, sh.Integer(0, len(instance.valuations) - 1)))
     if sum(sh.bits(shape) for _, shape in placed) > 8 * MAX_STATE_BYTES:
-        raise sh.UnsupportedError(f"a state needs more than {MAX_STATE_BYTES >> 10} KiB")
+        raise UnsupportedError(f"a state needs more than {MAX_STATE_BYTES >> 10} KiB")
     return Encoding(instance, domains, shapes, lay_out(placed), Analysis(instance.spec))

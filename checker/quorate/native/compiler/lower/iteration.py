@@ -12,6 +12,7 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.choices import Opening, choice_loops, loop_over_items, nest_body
 from quorate.native.compiler.lower.context import LoweringContext, RecursionLevel
 from quorate.native.compiler.lower.integers import integer_range, signed_term
@@ -83,7 +84,7 @@ def _accumulation(lower: LoweringContext, expr: ir.Fold, initial: sh.Shape, roun
         if done == rounds or sh.join(shape, body.shape) == shape:
             break
         if done == MAX_GROWTH:
-            raise sh.UnsupportedError(f"the value of a `{expr.kind}` grows more than {MAX_GROWTH:,} times")
+            raise UnsupportedError(f"the value of a `{expr.kind}` grows more than {MAX_GROWTH:,} times")
         shape = sh.join(shape, body.shape)
     result = variable(expr.kind, shape)
     step = _guard_by_where(lower, expr, assignment(result, convert(body, shape)))
@@ -146,7 +147,7 @@ def _closure_shape(lower: LoweringContext, expr: ir.Closure, shape: sh.Shape) ->
         if larger == shape:
             return shape
         shape = larger
-    raise sh.UnsupportedError("the integers in a `reach` have no known bounds")
+    raise UnsupportedError("the integers in a `reach` have no known bounds")
 
 
 # --- recursion --------------------------------------------------------------------------------------
@@ -163,7 +164,7 @@ def unroll_recursion(lower: LoweringContext, expr: ir.Recursive | ir.Recur) -> L
     let_limit, limit = bind_name(lower.value(expr.limit), "limit")
     level = replace(outer, most=min(outer.most, integer_range(limit).high) - 1, depth=outer.depth + 1)
     if level.depth + level.most > MAX_LEVELS or next(level.calls) > MAX_CALLS:
-        raise sh.UnsupportedError(f"`{expr.span.text}` needs more than {MAX_LEVELS} levels or {MAX_CALLS} calls")
+        raise UnsupportedError(f"`{expr.span.text}` needs more than {MAX_LEVELS} levels or {MAX_CALLS} calls")
     inner = _context_for_level(lower, level, arguments)
     let_measure, measure = bind_name(inner.value(level.of.measure), "measure")
     if level.most < 0:

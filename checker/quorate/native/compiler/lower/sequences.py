@@ -11,6 +11,7 @@ from quorate.language import types as ty
 from quorate.language.traverse import free_uids
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.choices import choice_loops, loop_over_elements, nest_body
 from quorate.native.compiler.lower.context import LoweringContext
 from quorate.native.compiler.lower.values import (
@@ -138,7 +139,7 @@ def _shape_for_length(expr: ir.Expr, shape: sh.Sequence, needed: int) -> sh.Sequ
     if needed <= shape.longest or not ty.is_unbounded_sequence(expr.type):
         return shape
     if needed * max(1, sh.bits(shape.item)) > _MAX_BITS:
-        raise sh.UnsupportedError(f"`{expr.span.text}` may have {needed:,} items")
+        raise UnsupportedError(f"`{expr.span.text}` may have {needed:,} items")
     return replace(shape, longest=needed)
 
 

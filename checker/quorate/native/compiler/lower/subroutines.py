@@ -12,6 +12,7 @@ from typing import TypeAlias
 from quorate.bounds import Bound
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.values import THE_WORKER, LoweredValue, bind_names, put, variable, with_statements
 from quorate.support.frozen import frozen
@@ -105,7 +106,7 @@ class Subroutines:
 
     def _new_name(self, name_hint: str) -> str:
         if len(self.functions) == MAX_FUNCTIONS:
-            raise sh.UnsupportedError(f"the definitions and procedures need more than {MAX_FUNCTIONS:,} functions")
+            raise UnsupportedError(f"the definitions and procedures need more than {MAX_FUNCTIONS:,} functions")
         return c.identifier("call", len(self.functions), name_hint)
 
 

@@ -27,7 +27,7 @@ from quorate.search.liveness.proving import scope
 from quorate.search.liveness.queries import FoundRun
 from quorate.search.liveness.replay import checked_loop, violation_of
 from quorate.search.liveness.results import violation_result
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.forecast import command_line
 from quorate.support.frozen import frozen

@@ -26,7 +26,7 @@ from quorate.search.liveness.disproving.unbounded.find import UnboundedRunSearch
 from quorate.search.liveness.graphs import smallest_graphs
 from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.liveness.queries import FairRuns, RunQuery
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.support.frozen import frozen
 from quorate.verdict.notes import note_text
 

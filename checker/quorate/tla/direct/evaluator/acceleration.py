@@ -14,8 +14,7 @@ from functools import partial
 from pathlib import Path
 
 from quorate.native.build import BuildError, Compilation, CompileJob, build, cache_store, load_cached
-from quorate.native.engine import QUICK
-from quorate.native.kernels import include_line
+from quorate.native.kernels import QUICK, include_line
 from quorate.support.budget import Stopwatch
 from quorate.support.digests import digest, source_digest
 from quorate.tla.direct.encoding.image import SOURCE, Atoms, Evaluator, Image

@@ -7,7 +7,7 @@ from contextlib import AbstractContextManager
 from dataclasses import replace
 from typing import NamedTuple
 
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress, stage_progress
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.tla.configuration import Word
 from quorate.tla.direct.model.registers import refuse_updates_in_values
 from quorate.tla.effects.host import Host, LogLine

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.source import Span
 from quorate.tla.direct.evaluator.interface import NoValue, Row
 from quorate.tla.direct.model.system import Claim, ClaimLevel, System

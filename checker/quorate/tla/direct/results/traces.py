@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.support.plurals import count
 from quorate.tla.clauses import reason_to_clause
 from quorate.tla.direct.evaluator.interface import Row, Runtime, Successor

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from quorate.search.check import Extent
+from quorate.search.extent import Extent
 from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT
 from quorate.tla.effects.operators import Effect

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from quorate.interpret.replay import span_place
+from quorate.interpret.spans import span_place
 from quorate.native.library import Search
 from quorate.source import Span
 from quorate.tla.direct.evaluator.interface import NodeFlag, Runtime

@@ -12,11 +12,10 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from quorate.native.fair_goals import MAX_GOALS
-from quorate.native.fair_runs import check_graph
+from quorate.native.fair_limits import MAX_GOALS, check_graph
 from quorate.native.library import FairStatus, NativeFairGraph, NativeQuery, Search, Stop
 from quorate.search.answer import End
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Stopwatch, stop_for
 from quorate.support.frozen import frozen

@@ -9,10 +9,10 @@ from functools import partial
 from typing import NamedTuple
 
 from quorate.native.build import Optimiser
-from quorate.native.engine import SearchMonitor, SearchResults, settings_from_options
 from quorate.native.library import OutOfMemory, Search, Stop
+from quorate.native.monitoring import SearchMonitor, SearchResults, settings_from_options
 from quorate.search.answer import End
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Stopped, Stopwatch
 from quorate.support.frozen import frozen

@@ -10,8 +10,8 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import islice
 
-from quorate.search.problem import Options
-from quorate.search.reporting.views import MAX_DEPTH, MAX_STARTS, with_refuted_view, without_claims
+from quorate.search.options import Options
+from quorate.search.reporting.view_claims import MAX_DEPTH, MAX_STARTS, with_refuted_view, without_claims
 from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count
 from quorate.tla.direct.evaluator.interface import NoValue

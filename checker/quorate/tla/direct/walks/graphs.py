@@ -12,7 +12,7 @@ from quorate.bounds import Constraint
 from quorate.interpret.expansion import Expansion
 from quorate.search.answer import DEADLOCK, ERROR
 from quorate.search.graph import build_state_graph
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.tla.direct.evaluator.interface import Row, Successor, Words, WordStep
 from quorate.tla.direct.model.system import ClaimLevel

@@ -22,7 +22,7 @@ from quorate.native.kernels import compile_errors_as_unavailable
 from quorate.native.library import Search, Stop
 from quorate.native.walks.walker import WalkResult
 from quorate.search.answer import DEADLOCK, ERROR, Answer, End
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.evaluator.interface import Row, Runtime

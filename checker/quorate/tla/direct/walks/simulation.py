@@ -12,8 +12,8 @@ from functools import partial
 from operator import add
 
 from quorate.bounds import Bound
-from quorate.native.engine import POLL_SECONDS
 from quorate.native.library import SearchEnd, Stop, run_in_thread
+from quorate.native.monitoring import POLL_SECONDS
 from quorate.native.walks.sampling import build_answer
 from quorate.native.walks.walker import WalkResult, WalkSearch, WalkTask
 from quorate.search.answer import End

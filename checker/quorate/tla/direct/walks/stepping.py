@@ -9,7 +9,7 @@ from quorate.bounds import Bound, Constraint
 from quorate.native.library import Stop
 from quorate.search.answer import ERROR as ERROR_SUBJECT
 from quorate.search.answer import Answer, SearchFinding
-from quorate.search.problem import Options
+from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.tla.direct.evaluator.interface import Row, Runtime, Successor
 from quorate.tla.direct.model.graph import Node

@@ -15,6 +15,7 @@ from quorate.language.passes.constraints import constraint_statements
 from quorate.language.traverse import walk_with_callees
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.affected_properties import MAX_NODES, NODE_AT, AffectedGoals
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.choices import all_choice_loops, choice_loops, nest_body
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.escape import Escape
@@ -26,7 +27,7 @@ from quorate.native.compiler.lower.functions.statements import Execution
 from quorate.native.compiler.lower.functions.updates import assign
 from quorate.native.compiler.lower.values import STATE_BEFORE, THE_WORKER, LoweredValue, bind_name, fits
 from quorate.native.compiler.nodes import Nodes
-from quorate.native.compiler.shapes import Shape, UnsupportedError, codes, size
+from quorate.native.compiler.shapes import Shape, codes, size
 from quorate.support.frozen import frozen
 
 FEW_WORDS = 8

@@ -12,6 +12,7 @@ from quorate.language import ir
 from quorate.language.traverse import subterms
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.choices import Opening, loop_over_values, nest_body
 from quorate.native.compiler.lower.encoding import VALUATION_FIELD, Encoding
 from quorate.native.compiler.lower.escape import Escape
@@ -45,7 +46,7 @@ def _emit_loops(encoding: Encoding, interpreter: Interpreter) -> c.Body:
             if not rest:
                 listed += beginnings
                 break
-            with suppress(sh.UnsupportedError):
+            with suppress(UnsupportedError):
                 loop = _emit_loop(encoding, interpreter, beginnings, rest)
                 loops += [_emit_loop(encoding, interpreter, listed), loop] if listed else [loop]
                 listed = []
@@ -60,7 +61,7 @@ def _emit_loop(
     free, width = free_variables(interpreter.spec), 64 * encoding.layout.state_words
     cells = [step for step in rest if isinstance(step, Enumerate)]
     if len(cells) > MAX_LOOPS or len(cells) * encoding.layout.state_bytes > MAX_BYTES:
-        raise sh.UnsupportedError(f"`initially` needs more than {MAX_LOOPS} loops, or {MAX_BYTES >> 10} KiB for them")
+        raise UnsupportedError(f"`initially` needs more than {MAX_LOOPS} loops, or {MAX_BYTES >> 10} KiB for them")
     world, state = c.Name("world", c.WORD), c.Name("n", c.STATE)
     steps = _lower_steps(encoding, rest, state, free)
     for cell in cells:
@@ -101,7 +102,7 @@ def _loop_over_cell(
     if place and isinstance(shape, sh.Mapping) and sh.is_dense(shape.key):
         return _loop_over_cell(state, at + place[0] * sh.bits(shape.value), shape.value, place[1:], name)
     if sh.is_wide(shape) or not sh.is_dense(shape):
-        raise sh.UnsupportedError("the position of an entry is not its code, or some codes are not values")
+        raise UnsupportedError("the position of an entry is not its code, or some codes are not values")
     openings, value = _loop_over_field(LoweredValue(shape, state).part(at, shape), place, name)
     return openings, at, value
 
@@ -124,7 +125,7 @@ def _filter_condition(encoding: Encoding, step: Filter, state: c.Name) -> c.Term
     for local in subterms(formula):
         if isinstance(local, ir.Local) and local.uid in names:
             if (outside := encoding.domains.range_checker(local.type)) and outside(names[local.uid]):
-                raise sh.UnsupportedError("a name in `initially` has an integer outside of its range")
+                raise UnsupportedError("a name in `initially` has an integer outside of its range")
             shape = encoding.shape_for_values(local.type, [names[local.uid]])
             lower.names[local.uid] = constant_lookup(local.name, shape, [encode(shape, names[local.uid])], c.ZERO)
     return lower.condition(formula)
@@ -153,7 +154,7 @@ def _chosen_parts(at: int, shape: sh.Shape, name: str) -> Iterator[tuple[int, sh
             yield from _chosen_parts(at + key * sh.bits(shape.value), shape.value, name)
     elif isinstance(shape, sh.Tuple) and sh.is_wide(shape):
         if shape.cases:  # most combinations of its fields are not valid values
-            raise sh.UnsupportedError("`any` of an enum whose fields need more than one word is not compiled")
+            raise UnsupportedError("`any` of an enum whose fields need more than one word is not compiled")
         for field, part in shape.fields:
             yield from _chosen_parts(at, part, field)
             at += sh.bits(part)

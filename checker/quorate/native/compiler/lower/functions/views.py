@@ -7,6 +7,7 @@ from dataclasses import replace
 from quorate.language.passes.views import AppliedView
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh
+from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.lower.encoding import MAX_STATE_BYTES, VALUATION_FIELD, Encoding
 from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
@@ -37,7 +38,7 @@ def compile_view(encoding: Encoding, view: AppliedView) -> CompiledView:
     fields = tuple(replace(field, at=field.at + 64 * first) for field in own.fields)
     layout = Layout(fields, min_bytes=8 * (first + own.state_bytes // 8 + 1))  # the last bit stays free
     if layout.state_bytes > MAX_STATE_BYTES:
-        raise sh.UnsupportedError(f"a state and its view need more than {MAX_STATE_BYTES >> 10} KiB")
+        raise UnsupportedError(f"a state and its view need more than {MAX_STATE_BYTES >> 10} KiB")
     puts = (statement for field in fields for statement in _put(out, field.at, parts[field.name]))
     body = (c.Attempt((*puts, c.Return(c.TRUE))), c.Return(c.FALSE))
     return CompiledView(layout, first, c.Function("view_of", "bool", (THE_WORKER, state, out), body))
