@@ -130,3 +130,43 @@ def test_pytest_runs_a_proof_first_if_it_is_selected(selection: str, jobs: str) 
     command = [sys.executable, "-m", "pytest", "--no-spec-cache", "-k", selection]
     subprocess.run(command, env=variables, capture_output=True, check=True)
     assert Path("jobs").read_text() == jobs
+
+
+RESERVATIONS = """\
+spec Reservations
+order Ticket from zero
+state reserved: Set[Ticket] = {}
+state is_paying: Bool = false
+state is_closed: Bool = false
+action reserve(t in Ticket)
+    require not is_closed and not is_paying and t not in reserved
+    reserved := reserved union {t}
+    is_paying := true
+action pay
+    fair
+    require is_paying
+    is_paying := false
+action close
+    fair
+    require not is_closed and not is_paying
+    is_closed := true
+liveness Closes
+    eventually is_closed
+proof Closes
+    decreases {t in Ticket | t not in reserved}, {b in Bool | b and is_paying}, {b in Bool | b and not is_closed}
+liveness Pays
+    zero in reserved leads to not is_paying
+instance three
+    Ticket = 3
+    allow deadlock
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.every_commit
+def test_a_property_without_a_ranking_still_makes_an_order_endless() -> None:
+    Path("a.spec").write_text(RESERVATIONS)
+    assert run(["ci"]) == 0
+    Path("a.spec").write_text(replaced(RESERVATIONS, ("zero in reserved", "zero.next in reserved")))
+    assert not ci_uses_proof(code=1)
+    assert run(["ci", "-i", "proof"]) != 0

@@ -18,15 +18,16 @@ from quorate.verdict import Assurance, Place, Status, Verdict
 
 @frozen
 class LivenessOutline:
-    """A liveness property, and the `instances` that check it. `is_ranked`: it has a ranking, or a ranking uses it.
+    """A liveness property, and the `instances` that check it.
 
+    `is_in_proof`: it has a ranking, a ranking uses it, or without it the rankings would be about a finite order.
     `assumes_delivery`: it relies on fair handlers in a network that can lose their messages.
     """
 
     name: str
     place: Place
     instances: tuple[str, ...]
-    is_ranked: bool
+    is_in_proof: bool
     assumes_delivery: bool
 
 
@@ -57,7 +58,7 @@ class Outline:
 
     def to_json(self) -> Any:
         instances = [[name, asdict(place)] for name, place in self.instances]
-        liveness = [[p.name, asdict(p.place), p.instances, p.is_ranked, p.assumes_delivery] for p in self.liveness]
+        liveness = [[p.name, asdict(p.place), p.instances, p.is_in_proof, p.assumes_delivery] for p in self.liveness]
         return [self.sources, instances, self.proves, self.hunted, liveness]
 
     @staticmethod

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from quorate.ci.git_changes import is_affected
 from quorate.ci.jobs import Job, LivenessOutline, Outline
@@ -24,6 +24,9 @@ from quorate.support.budget import Stopped
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
 from quorate.verdict import Outcome, Place
+
+if TYPE_CHECKING:
+    from quorate.language.ir import Spec
 
 PROOF = "proof"
 """The name of the job that proves a spec. Other jobs have the name of their instance."""
@@ -145,9 +148,9 @@ def _jobs_of_spec(settings: ProjectSettings, file: str, outline: Outline, cache:
     is_inherited = settings.limits_of(path, "").assurance == "proved"  # an override for the proof can then lower it
     asking = (proof, *(instance_job for instance_job in instances if not instance_job.skipped and not is_inherited))
     is_required = any(asking_job.limits.assurance == "proved" for asking_job in asking)
-    if not is_required and (left_out := tuple(p.name for p in outline.liveness if not p.is_ranked)):
+    if not is_required and (left_out := tuple(p.name for p in outline.liveness if not p.is_in_proof)):
         proof = replace(proof, left_out=left_out, key=cache.key(proof.key, left_out))
-    helped = {name for p in outline.liveness if p.is_ranked and not proof.skipped for name in p.instances}
+    helped = {name for p in outline.liveness if p.is_in_proof and not proof.skipped for name in p.instances}
     yield from (replace(instance, proof=proof) if instance.name in helped else instance for instance in instances)
     if is_required or outline.proves:
         yield proof
@@ -195,7 +198,7 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
 
     loaded = load(file)
     spec = loaded.spec
-    ranked = {r.name for r in spec.rankings} | {r.strong.source for r in spec.rankings if r.strong is not None}
+    in_proof = _liveness_in_proof(spec)
     checked = [(d.name, p.name) for d in spec.instances for p in checked_liveness(spec, d)]
     outline = Outline(
         digests(loaded.sources),
@@ -210,7 +213,7 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
                 p.name,
                 span_place(p.span),
                 tuple(d for d, name in checked if name == p.name),
-                p.name in ranked,
+                p.name in in_proof,
                 assumes_delivery(spec, p),
             )
             for p in spec.liveness
@@ -219,3 +222,17 @@ def outline_of(file: str, cache: VerdictCache) -> Outline:
     if outline.is_current and not outline.warnings:  # warnings must be reported each time, and are not cached
         cache.write(key, outline.to_json())
     return outline
+
+
+def _liveness_in_proof(spec: Spec) -> set[str]:
+    """Return the liveness properties that a proof cannot leave to the instances."""
+    from quorate.language.analyses.unbounded_orders import unbounded_orders
+
+    def endless_orders(kept: set[str]) -> frozenset[str]:
+        return unbounded_orders(spec.without_liveness_properties(names - kept))
+
+    names = {p.name for p in spec.liveness}
+    ranked = {r.name for r in spec.rankings} | {r.strong.source for r in spec.rankings if r.strong is not None}
+    if not ranked or (endless := endless_orders(ranked)) == unbounded_orders(spec):
+        return ranked
+    return ranked | {name for name in names if endless_orders({*ranked, name}) != endless}
