@@ -1,4 +1,4 @@
-"""`quorate ci` with little memory, and with a long name of the temporary directory."""
+"""`quorate ci` with little memory, and the forking of its jobs."""
 
 import threading
 from types import SimpleNamespace
@@ -8,8 +8,10 @@ from quorate.ci import pool
 from quorate.ci.job_events import JobFinished, JobPostponed, JobProgress, JobStarted
 from quorate.ci.plan import plan_specs
 from quorate.ci.settings import ProjectSettings
+from quorate.cli import run
 from quorate.cli.output.ci_progress import Board
 from quorate.report.formats.cache import VerdictCache
+from quorate.support import machine
 from quorate.verdict import Outcome
 
 from tests.ci.projects import good
@@ -29,6 +31,14 @@ def test_jobs_that_do_not_fit_together_run_one_after_the_other(tmp_path, monkeyp
     assert [*map(type, events)] == [JobStarted, JobStarted, JobPostponed, JobFinished, JobStarted, JobFinished]
     outcomes = {e.job: e.answer.verdict.outcome for e in events if isinstance(e, JobFinished)}
     assert outcomes == dict.fromkeys(jobs, Outcome.PASSED)
+
+
+def test_the_memory_of_the_command_does_not_count_for_a_job(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "a.spec").write_text(good(2))
+    ballast = b"x" * (100 << 20)
+    assert machine.memory_used() > len(ballast)
+    assert run(["ci", "--no-cache", "--memory", "100M"]) == 0
 
 
 def test_the_live_line_has_no_thread_because_jobs_are_forked(monkeypatch, capsys):

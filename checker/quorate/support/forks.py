@@ -28,6 +28,7 @@ class ForkedChild(Child):
             for number in _INTERRUPTS:
                 signal.signal(number, signal.SIG_DFL)
             signal.pthread_sigmask(signal.SIG_SETMASK, blocked)
+            machine.exclude_inherited_memory()
             main(pipe, *arguments)
 
         self._process = context.Process(target=run_in_child, args=(theirs,), daemon=True)

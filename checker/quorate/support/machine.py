@@ -19,6 +19,8 @@ from typing import Literal
 
 PROCESS = Path("/proc/self")
 
+_inherited_bytes = 0
+
 
 def cores() -> int:
     """The number of cores that the affinity and the CPU quotas of this process allow; at least 1."""
@@ -37,7 +39,13 @@ def memory() -> int:
 
 def memory_used() -> int:
     """The memory that the process uses, in bytes, or its peak if the system does not provide the current value."""
-    return resident_memory("self") or _peak_memory()
+    return max(0, (resident_memory("self") or _peak_memory()) - _inherited_bytes)
+
+
+def exclude_inherited_memory() -> None:
+    """Call this after a fork. The pages that the process shares with its parent then do not count as used."""
+    global _inherited_bytes
+    _inherited_bytes = resident_memory("self")
 
 
 def resident_memory(process: int | Literal["self"]) -> int:

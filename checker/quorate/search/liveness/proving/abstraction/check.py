@@ -137,7 +137,7 @@ class _AbstractionAttempts:
         valuations = range(len(self._system.instance.valuations))
         try:
             graphs = (self._build_graph(valuation, precision, network, growth, limit) for valuation in valuations)
-            return not any(map(may_be_violated, graphs))
+            return not any(may_be_violated(graph) for graph in graphs)
         except Unsupported:
             self.failure = Failure.UNSUPPORTED
             return False
