@@ -48,9 +48,9 @@ def _long_relay_spec(_walks: int) -> inputs.Files:
 
 MODULE_JOBS = (
     Job("check, a tiny module", inputs.relay_module, 2, f"{_CHECK} Relay.tla", f"{_TLC} Relay.tla"),
-    Job("check, a module", inputs.relay_module, 300, f"{_CHECK} Relay.tla", f"{_TLC} Relay.tla"),
-    Job("check, liveness", inputs.live_relay_module, 100, f"{_CHECK} Relay.tla", f"{_TLC} Relay.tla"),
-    Job("check, on disk", inputs.relay_module, 300, f"{_CHECK} Relay.tla --disk states", f"{_TLC} Relay.tla"),
+    Job("check, a module", inputs.relay_module, 100, f"{_CHECK} Relay.tla", f"{_TLC} Relay.tla"),
+    Job("check, liveness", inputs.live_relay_module, 10, f"{_CHECK} Relay.tla", f"{_TLC} Relay.tla"),
+    Job("check, on disk", inputs.relay_module, 100, f"{_CHECK} Relay.tla --disk states", f"{_TLC} Relay.tla"),
     Job("check, a long literal", inputs.table_module, 1000, f"{_CHECK} Table.tla", f"{_TLC} Table.tla"),
     Job("check, many actions", inputs.pipeline_module, 100, f"{_CHECK} Pipeline.tla", f"{_TLC} Pipeline.tla"),
     _same_arguments("tlc, a long counterexample", inputs.broken_relay_module, 30, "Relay.tla", 12),
@@ -69,7 +69,7 @@ MODULE_JOBS = (
     Job("hunt, a module", inputs.broken_relay_module, 30, "quorate hunt Relay.tla --jobs 1 --seed 1", exit_code=1),
     Job("ci, modules", inputs.relay_modules, 5, "quorate ci --jobs 1 *.tla", _TLC_ON_EACH),
     Job("pytest, modules", inputs.relay_modules, 5, "python -m pytest -q *.tla", _TLC_ON_EACH),
-    Job("the API, a module", inputs.relay_module, 300, _API.format("Relay.tla"), f"{_TLC} Relay.tla"),
+    Job("the API, a module", inputs.relay_module, 100, _API.format("Relay.tla"), f"{_TLC} Relay.tla"),
     Job("lint, a module", inputs.pipeline_module, 100, "quorate lint Pipeline.tla", "java tla2sany.SANY Pipeline.tla"),
     Job("pluscal", inputs.pipeline_algorithm, 40, "quorate pluscal Pipeline.tla", "java pcal.trans Pipeline.tla"),
     Job("generate, a module", inputs.pipeline_module, 30, "quorate generate Pipeline.tla -o runs.json"),
