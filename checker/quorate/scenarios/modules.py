@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from functools import lru_cache
+from functools import lru_cache, partial
 from itertools import islice
 
 from quorate.check.modules import ModuleInstance
@@ -39,10 +39,11 @@ class ModuleSuite:
         with instance.open_stepper("generate", Options()) as self._stepper, allow_deep_calls(instance.request.path):
             self._labels = [*self._stepper.system.actions.labels]
             self._goals = [CoverageGoal("action", name) for name, _, _ in self._labels]
+            run_queries = self._stepper.runtime.run_queries
             try:
-                self._search(most_states, progress)
+                run_queries(partial(self._search, most_states, progress))
                 if walks:
-                    self._add_walks(walks, progress)
+                    run_queries(partial(self._add_walks, walks, progress))
             except STOPS as stop:
                 self.cut = cause_of(stop)
             self._build_scenarios()
