@@ -453,6 +453,13 @@ def test_the_work_for_logged_arguments_does_not_depend_on_their_domain(of_x, mon
         assert code == DEVIATES and "the module has here only" in printed
 
 
+@pytest.mark.slow
+def test_a_false_guard_is_shown_for_a_late_value_of_a_wide_argument(of_x):
+    body = "Put(v) == x = 7 /\\ x' = v\nNext == \\E v \\in 0..5000 : Put(v)"
+    code, printed = of_x(body, [step("Put", v=4000)])
+    assert code == DEVIATES and "fails: x = 7" in printed
+
+
 @pytest.mark.parametrize(
     ("relation", "logged"),
     [

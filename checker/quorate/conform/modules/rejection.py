@@ -7,7 +7,9 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from enum import IntEnum, auto
+from heapq import nsmallest
 from itertools import islice
+from operator import attrgetter
 from typing import NamedTuple
 
 from quorate.conform.modules.effects import Difference
@@ -67,7 +69,7 @@ class Rejection:
         ways = self._steps.find_steps(run.state, self._rejected.wanted, stops.append, details=_MAX_WAYS)
         for way in islice(ways, _MAX_WAYS):
             yield _Attempt(run, way, None, [*self._rejected.effects.differences(run.state, way.after)])
-        yield from (_Attempt(run, each.way, each) for each in stops[:_MAX_WAYS])
+        yield from nsmallest(_MAX_WAYS, (_Attempt(run, each.way, each) for each in stops), key=attrgetter("stage"))
 
     @property
     def fault(self) -> EventAtFault:
