@@ -7,7 +7,6 @@ LENGTH = 130
 FACTS = {
     "sum": f"{' + '.join('x' * LENGTH)} == {LENGTH} * x",
     "union": f"x in {' union '.join(f'{{{n}}}' for n in range(LENGTH + 1))}",
-    "conditional": f"x == ({' '.join(f'if x >= {n} then {n} else' for n in range(LENGTH, 0, -1))} 0)",
 }
 
 

@@ -544,7 +544,7 @@ def test_positions_of_some_nodes() -> None:
     lambda n: "a" + " - a" * n,
     lambda n: "a => " * n + "a",
     lambda n: "forall x in S: " * n + "a",
-    lambda n: "if a then " * n + "a" + " else b" * n,
+    lambda n: "if a then b else " * n + "a",
 ])  # fmt: skip
 def test_nesting_up_to_the_limit_is_accepted(make: Any) -> None:
     limit = MAX_NESTING if make(1).startswith("(") else MAX_DEPTH

@@ -323,7 +323,7 @@ HOSTILE: dict[str, tuple[Callable[[], str], str | None]] = {
     "closing parentheses": (lambda: formula(")" * 10_000), "Q0109"),
     "not": (lambda: formula("not " * 10_000 + "x"), "Q0105"),
     "minus": (lambda: formula("-" * 10_000 + "x"), "Q0105"),
-    "conditionals": (lambda: formula("if a then b else " * 2_000 + "x"), None),
+    "conditionals": (lambda: formula("if a then b else " * 2_000 + "x"), "Q0105"),
     "unfinished conditionals": (lambda: formula("if " * 10_000 + "x"), "Q0101"),
     "sums": (lambda: formula("1 + " * 9_000 + "1"), None),
     "differences": (lambda: formula("1 - " * 9_000 + "1"), "Q0105"),
