@@ -237,7 +237,7 @@ def test_both_searches_of_a_random_module_leave_the_same_registers(seed, monkeyp
 @pytest.mark.parametrize(
     ("more", "engine"),
     [
-        ("Mark == LET old == TLCGet(1) IN x > old => TLCSet(1, x)\n--", "native"),
+        ("Mark == LET old == TLCGet(1) IN x > old => TLCSet(1, x)\n--", "interpreter"),
         ("Mark == x > TLCGet(1) => TLCSet(1, x)\nAll == <<x>>\n-- VIEW All", "native"),
         ("Mark == x > TLCGet(1) => TLCSet(1, x)\nPart == x + 1\n-- VIEW Part", "interpreter"),
         ("Mark == LET k == 1 + x - x IN x > TLCGet(k) => TLCSet(k, x)\n--", "interpreter"),
@@ -247,6 +247,24 @@ def test_a_watermark_needs_the_reference_only_if_the_order_can_matter(more, engi
     text = f"{COUNTER}ASSUME TLCSet(1, 0)\nNext == Step\nRight == TLCGet(1) = 3\nWrong == TLCGet(1) = 2\n"
     verdict = verdict_of(f"{text}{more} CONSTRAINT Mark POSTCONDITION Right Wrong")
     assert (verdict.engine, statuses(verdict)) == (engine, {"Right": Status.HOLDS, "Wrong": Status.VIOLATED})
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "update",
+    [
+        "LET old == TLCGet(1)\n RECURSIVE Down(_)\n"
+        " Down(n) == IF n = 0 THEN TRUE ELSE (n > old => TLCSet(1, n)) /\\ Down(n - 1) IN Down(3)",
+        "TLCSet(1, Larger(TLCEval(TLCGet(1)), x))",
+        "TLCSet(1, LargerThanKept(TLCGet(1), x))",
+    ],
+)
+def test_an_update_that_tlc_compares_with_an_old_number_is_refused_in_a_rare_state(update):
+    text = f"{HEAD}VARIABLE x\nASSUME TLCSet(1, 0)\nInit == x = 0\nNext == x < 4000 /\\ x' = x + 1\n"
+    text += "Larger(a, b) == IF a > b THEN a ELSE b\nLargerThanKept(a, b) == Larger(TLCEval(a), b)\n"
+    text += f"Post == TLCGet(1) > 0\nMark == x = 1234 => {update}\n-- CONSTRAINT Mark POSTCONDITION Post"
+    with pytest.raises(Unsupported):
+        verdict_of(text)
 
 
 def test_a_watermark_needs_no_compiler(monkeypatch):

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from enum import Enum
 
+CACHED_BY_TLC = "TLCEval", "TLCCache"
+
 
 class Effect(Enum):
     """Each value is the name of the operator."""

@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.direct.model.graph import Code, Node, walk_nodes
-from quorate.tla.effects.operators import Effect
+from quorate.tla.effects.operators import CACHED_BY_TLC, Effect
 from quorate.tla.errors import Unsupported, UntranslatedEffect
 from quorate.tla.resolve.expressions import Definition, Expr, Op, walk_reachable
 from quorate.tla.values import Value
@@ -109,11 +109,11 @@ class RegisterUpdates:
                     message = "this `TLCSet` is not supported, because its register depends on the order of the search"
                     raise Unsupported(message, update.call.span, _HINT)
 
-    def can_be_recorded(self, formulas: Sequence[Expr], steps: Sequence[Node], calls: Container[Node]) -> bool:
-        """Whether a search that only records the updates has TLC's results. The `steps` are those of the `formulas`.
+    def can_be_recorded(self, formulas: Sequence[Expr], calls: Container[Node]) -> bool:
+        """Whether a search of some formulas has TLC's results if it only records the updates.
 
-        TLC keeps the value of a name for a register, so a second update may compare with an outdated number. It
-        can also store a set or a function whose `calls` it evaluates later.
+        TLC keeps the value of a name for a register, and that of a `TLCEval`, so a later update may compare with an
+        outdated number. It can also store a set or a function whose `calls` it evaluates later.
         """
         if any(each.call.number is None or each.call.number < 0 for each in self._updates):
             return False
@@ -122,9 +122,7 @@ class RegisterUpdates:
         extremes = [each for each in self._updates if each.extreme]
         if not all(map(self._commutes_with_all, extremes)):
             return False
-        in_steps = {*walk_nodes(steps)}
-        may_repeat = any(x.call.node in in_steps or len(_updates_of(x.call.number, extremes)) > 1 for x in extremes)
-        return not (may_repeat and _may_name_register(formulas, {x.call.number for x in extremes}))
+        return not (_may_name_register(formulas, {x.call.number for x in extremes}) or _may_cache_register(formulas))
 
     def apply(self, before: Mapping[int, Value], stored_by: Callable[[Node], Sequence[Value]]) -> dict[int, Value]:
         """Return the registers after a search. Those that no postcondition may read keep their values."""
@@ -244,6 +242,22 @@ def _may_name_register(formulas: Sequence[Expr], numbers: Container[int | None])
     unnamed = {*in_updates, *(operand for test in tests for operand in test.args)}
     keys = (e.args[0] for e in expressions if _is_call(e, Effect.GET) and e not in unnamed)
     return any(key.op is not Op.LITERAL or key.data in numbers for key in keys)
+
+
+def _may_cache_register(formulas: Sequence[Expr]) -> bool:
+    """Whether a use of a register can be within an operator whose value TLC keeps, or have one in its arguments."""
+
+    def is_cached(e: Expr) -> bool:
+        return isinstance(e.data, Definition) and e.data.span is None and e.data.name in CACHED_BY_TLC
+
+    def is_use(e: Expr) -> bool:
+        return _is_call(e, Effect.GET) or _is_call(e, Effect.SET)
+
+    expressions = [*_expressions_in(formulas)]
+    return any(
+        any(map(is_inner, _expressions_in(part for e in filter(is_outer, expressions) for part in e.args)))
+        for is_outer, is_inner in ((is_cached, is_use), (is_use, is_cached))
+    )
 
 
 def _numbers_read(formulas: Sequence[Expr]) -> Iterator[int | None]:

@@ -165,7 +165,7 @@ class System:
         words = [config.specification, config.init, config.next, config.view]
         words += (*config.invariants, *config.constraints, *config.action_constraints)
         written = [model.formula_named(word).expr for word in words if word and word.text not in self._left_out]
-        if not self.register_updates.can_be_recorded(written, steps, self.effects.register_calls):
+        if not self.register_updates.can_be_recorded(written, self.effects.register_calls):
             self.ordered += self.effects.registers.values()
 
     def set_initial_states(self, states: Sequence[State]) -> None:

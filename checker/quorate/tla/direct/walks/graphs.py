@@ -108,10 +108,10 @@ class _WordStepper:
         if self._expanded[0] is not state:
             self.successors(state)
         claims = self._of_steps
-        return [
-            (self._show_step(label, arguments), after, claims and self._test_claims(claims, state + after))
-            for label, arguments, after in self._expanded[1]
-        ]
+        steps = dict.fromkeys(
+            (self._show_step(label, arguments), after) for label, arguments, after in self._expanded[1]
+        )
+        return [(step, after, claims and self._test_claims(claims, state + after)) for step, after in steps]
 
     def _convert_word(self, word: int) -> ShownValue:
         return to_shown(self._runtime.value_of(word), self._system.model.order)
