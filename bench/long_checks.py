@@ -1,7 +1,7 @@
 """`python -m bench.long_checks M.tla[:CONFIG]… --tlc JAR`: whole checks of modules that hold, beside TLC.
 
 Both tools have one worker, and do not check for deadlocks. They must find the same number of states. Quorate's
-evaluator is compiled already, but not the code for the module. Times are CPU seconds, with those of the compiler.
+cache is empty. Times are CPU seconds, with those of the compiler.
 """
 
 from __future__ import annotations
@@ -17,9 +17,7 @@ from typing import Any, NamedTuple
 
 import click
 
-from bench.cases import ROOT
-from bench.measure import Failed, jars_option, python, run
-from bench.tla_models import WARM_UP
+from bench.measure import Failed, first_run, jars_option, run
 from bench.tlc import tlc_start
 
 
@@ -42,20 +40,20 @@ class Row(NamedTuple):
         return f"| {self.name} | {self.kind} | {self.states:,} | {times} |"
 
 
-def check_module(module: Path, config: Path, warm: Path, *, with_disk: bool) -> tuple[dict[str, Any], float]:
+def check_module(module: Path, config: Path, *, with_disk: bool) -> tuple[dict[str, Any], float]:
     """Return Quorate's verdict as JSON, and its seconds."""
     with TemporaryDirectory() as scratch:
-        cache, report = shutil.copytree(warm, Path(scratch) / "cache"), Path(scratch) / "report.json"
+        report = Path(scratch) / "report.json"
         options = ["--config", str(config), "--jobs=1", "--no-deadlock", f"--json={report}"]
         options += [f"--disk={scratch}/states"] * with_disk
-        seconds = run([*python(ROOT, cache), "-m", "quorate", "check", str(module), *options]).cpu
+        seconds = first_run(["check", str(module), *options]).cpu
         (verdict,) = json.loads(report.read_bytes())["verdicts"]
     return verdict, seconds
 
 
-def measure_module(module: Path, config: Path, jars: Sequence[Path], warm: Path) -> Row:
-    verdict, in_memory = check_module(module, config, warm, with_disk=False)
-    stored, with_disk = check_module(module, config, warm, with_disk=True)
+def measure_module(module: Path, config: Path, jars: Sequence[Path]) -> Row:
+    verdict, in_memory = check_module(module, config, with_disk=False)
+    stored, with_disk = check_module(module, config, with_disk=True)
     with TemporaryDirectory() as scratch:
         home = shutil.copytree(module.parent, Path(scratch) / "model")
         theirs = run(
@@ -76,15 +74,13 @@ def measure_module(module: Path, config: Path, jars: Sequence[Path], warm: Path)
 def main(models: Sequence[str], jars: Sequence[Path]) -> None:
     rows = list[Row]()
     click.echo("| module | check | states | Quorate | with `--disk` | TLC | ratio |\n|---|---|--:|--:|--:|--:|--:|")
-    with TemporaryDirectory() as warm:
-        run([*python(ROOT, warm), "-c", WARM_UP])
-        for name, _, config in (each.partition(":") for each in models):
-            module = Path(name).resolve()
-            try:
-                rows.append(measure_module(module, module.parent / (config or f"{module.stem}.cfg"), jars, Path(warm)))
-                click.echo(rows[-1])
-            except Failed as error:
-                click.echo(f"{name}: {error}", err=True)
+    for name, _, config in (each.partition(":") for each in models):
+        module = Path(name).resolve()
+        try:
+            rows.append(measure_module(module, module.parent / (config or f"{module.stem}.cfg"), jars))
+            click.echo(rows[-1])
+        except Failed as error:
+            click.echo(f"{name}: {error}", err=True)
     for kind in dict.fromkeys(each.kind for each in rows):
         ratios = [each.ratio for each in rows if each.kind == kind]
         click.echo(f"{kind}: median {median(ratios):.0f}, lowest {min(ratios):.0f}")

@@ -10,6 +10,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
+from tempfile import TemporaryDirectory
 from typing import TypeVar
 
 import click
@@ -66,6 +67,12 @@ def python(checkout: Path, cache: Path | str | None = None) -> list[str]:
     """The command that starts Python with the Quorate of a checkout, and with a cache directory."""
     variables = [f"PYTHONPATH={package(checkout).parent}", *([f"QUORATE_CACHE={cache}"] if cache else [])]
     return ["env", *variables, sys.executable]
+
+
+def first_run(arguments: Sequence[str], cwd: Path | None = None, codes: Sequence[int] = (0,)) -> Finished:
+    """Run the Quorate of this Python with an empty cache. An editable installation then compiles its evaluators."""
+    with TemporaryDirectory() as cache:
+        return run(["env", f"QUORATE_CACHE={cache}", sys.executable, "-m", "quorate", *arguments], cwd, codes)
 
 
 def package(checkout: Path) -> Path:

@@ -20,17 +20,11 @@ from quorate.ci.models import listed_models
 from quorate.ci.settings import find_settings
 from quorate.tla.request import Request
 
-from bench.cases import ROOT
-from bench.measure import Failed, jars_option, python, run
+from bench.measure import Failed, first_run, jars_option, run
 from bench.tlc import tlc_start
 
 _DIRECTORY = click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path)
 _TLC_VERDICTS = (0, 11, 12, 13)
-
-
-def first_run_seconds(arguments: Sequence[str], home: Path, codes: Sequence[int]) -> float:
-    with TemporaryDirectory() as cache:
-        return run([*python(ROOT, cache), "-m", "quorate", *arguments], home, codes).cpu
 
 
 def single_check_seconds(request: Request, jars: Sequence[Path]) -> tuple[float, float]:
@@ -40,12 +34,12 @@ def single_check_seconds(request: Request, jars: Sequence[Path]) -> tuple[float,
     arguments += ["-deadlock"] * (not request.deadlock)
     libraries = [f"-DTLA-Library={os.pathsep.join(map(os.path.abspath, request.libraries))}"] * bool(request.libraries)
     theirs = run([*tlc_start(jars, module.parent, libraries), *arguments], module.parent, _TLC_VERDICTS)
-    return first_run_seconds(["tlc", "-workers", "1", *libraries, *arguments], module.parent, [theirs.code]), theirs.cpu
+    return first_run(["tlc", "-workers", "1", *libraries, *arguments], module.parent, [theirs.code]).cpu, theirs.cpu
 
 
 def measure_project(directory: Path, jars: Sequence[Path]) -> str:
     with TemporaryDirectory() as scratch, chdir(home := shutil.copytree(directory, Path(scratch) / "project")):
-        ours = first_run_seconds(["ci", "--jobs=1"], home, (0, 1))
+        ours = first_run(["ci", "--jobs=1"], home, (0, 1)).cpu
         checks = [single_check_seconds(model.request, jars) for model in listed_models(find_settings(home))]
     if not checks:
         raise Failed("its settings list no module")

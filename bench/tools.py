@@ -15,7 +15,7 @@ from pathlib import Path
 from tempfile import mkdtemp
 
 from bench.cases import ROOT, Case
-from bench.measure import Failed, Sample, python, run
+from bench.measure import Failed, Sample, first_run, python, run
 
 SPIN_FLAGS = ("-O2", "-march=native", "-DSAFETY", "-DNOREDUCE", "-DNOCLAIM")
 """Exact depth-first search. Partial-order reduction is off, because it has no effect on a single process."""
@@ -60,19 +60,11 @@ def quorate(
         yield sample
 
 
-def quorate_command(case: Case, scratch: Path) -> Iterator[Sample]:
-    """All of `quorate check` with all properties on one thread, as after an edit of the spec.
-
-    The cache has what does not depend on the spec: the tables of the parser, the runtime, and the evaluator.
-    """
+def quorate_command(case: Case, _scratch: Path) -> Iterator[Sample]:
+    """All of `quorate check` with all properties on one thread, with an empty cache."""
     sizes = [f"--set={name}={size}" for name, size in case.sizes.items()]
-    check = [*python(ROOT, scratch), "-m", "quorate", "check", str(case.spec), "-i", case.instance]
-    run(check := [*check, *sizes, "--jobs=1", "--no-symmetry"])
     while True:
-        for library in scratch.rglob("*.so"):
-            if b"evaluator_open" not in library.read_bytes():
-                library.unlink()
-        finished = run(check)
+        finished = first_run(["check", str(case.spec), "-i", case.instance, *sizes, "--jobs=1", "--no-symmetry"])
         if f" {case.states:,} states, " not in finished.output:
             raise Failed(f"did not find {case.states:,} states")
         steps = _number(r"(\d+) steps", finished.output.replace(",", ""))
