@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.direct.search import orbits
+from quorate.tla.direct.search import orbits, unfolding
 from quorate.tla.request import Request
 from quorate.verdict import Status
 
@@ -96,3 +96,9 @@ def test_a_loop_that_ends_early_hides_no_error_in_a_property(odd, tmp_path):
     test = rf"owner = Nil \/ \E k \in Node : <<TRUE>>[IF k = {odd} THEN 2 ELSE 1]"
     path = written(tmp_path, replaced(LOCK, (_SERVED, rf"\A n \in Node : []<>({test})")))
     assert not compared(path)[1] and any(each.is_error for each in DirectCheck(Request(path)).check(_ALL).properties)
+
+
+@pytest.mark.parametrize(("nodes", "is_unfolded"), [("{a, b, c}", True), ("{a, b, c, d, e}", False)])
+def test_small_orbits_of_a_large_group_are_not_unfolded(nodes, is_unfolded, tmp_path, monkeypatch):
+    monkeypatch.setattr(unfolding, "SMALL_TABLE", 0)
+    assert compared(written(tmp_path, replaced(LOCK, ("{a, b, c}", nodes)))) == (Status.HOLDS, is_unfolded)

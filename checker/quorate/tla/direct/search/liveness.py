@@ -37,7 +37,7 @@ from quorate.tla.direct.model.temporal import (
 )
 from quorate.tla.direct.search.orbits import Orbits, SymmetryBroken
 from quorate.tla.direct.search.safety import ERROR, FIRST_GOAL, Goal, compare_generated_code, run_search, with_goals
-from quorate.tla.direct.search.unfolding import Unfolding, unbound_terms
+from quorate.tla.direct.search.unfolding import Unfolding, require_small_table, unbound_terms
 from quorate.tla.values import Value, is_same
 
 _MAX_STEP_TESTS = 11
@@ -227,6 +227,7 @@ class FairRunSearch:
         with ExitStack() as stack:
             with runtime.attached_to(search):
                 if orbits:
+                    require_small_table(runtime.evaluator.count_stored(search), len(orbits.images), counts.states)
                     orbits.merge_in_graph()
                 graph = stack.enter_context(closing(search.fair_graph(observed, (False, True), report)))
                 if unfolding and graph.status is FairStatus.NONE:

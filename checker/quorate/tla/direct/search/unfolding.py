@@ -41,7 +41,18 @@ _CONNECTIVES = frozenset({Code.NOT, Code.AND, Code.OR, Code.CASE, Code.PLUS, Cod
 """The operations with which tests are joined in a model. A program has each with the same parts."""
 _FINDINGS, _ACTION_BITS = 64, 12  # as in unfolding.h
 
+SMALL_TABLE, _ENTRIES_PER_STATE = 1 << 22, 8  # an entry has four bytes
+
 _T = TypeVar("_T")
+
+
+def require_small_table(stored: int, permutations: int, states: int) -> None:
+    """Raise SymmetryBroken if the orbits are so small that unfolding needs more memory than a plain search.
+
+    Its table has an entry for each stored state and each permutation.
+    """
+    if stored * permutations > max(SMALL_TABLE, _ENTRIES_PER_STATE * states):
+        raise SymmetryBroken
 
 
 def unbound_terms(runtime: Runtime, bindings: Mapping[Node, Value], tests: Sequence[Node]) -> Iterator[Node]:
