@@ -39,7 +39,8 @@ def spec_dump(spec: ir.Spec, visited: VisitedStates) -> Dump:
 
 
 def module_dump(stored: StoredStates) -> Dump:
-    states = ({name: value_to_json(value) for name, value in state.items()} for state in stored.states())
+    names = stored.model.variables
+    states = (dict(zip(names, map(value_to_json, state), strict=True)) for state in stored.states())
     return Dump(stored.answer, (json.dumps(state, separators=(",", ":")) for state in states))
 
 

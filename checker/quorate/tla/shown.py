@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
+
+from quorate.support.identity_cache import cache_by_identity
 from quorate.tla.values import Function, InexactNumber, ModelValue, Order, Value
 from quorate.verdict import SetValue, ShownValue
 from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
@@ -27,6 +31,15 @@ def from_shown(shown_value: ShownValue) -> Value:
 
 def to_shown(value: Value, order: Order) -> ShownValue:
     """Return the value for a trace, a step or a clause. It carries its notation, so reports write it as TLA+."""
+    return shown_converter(order)(value)
+
+
+def shown_converter(order: Order) -> Callable[[Value], ShownValue]:
+    """Return `to_shown` for many values. A part that they share is converted once, and the results share it too."""
+    return cache_by_identity(partial(_convert, order))
+
+
+def _convert(order: Order, value: Value, convert_part: Callable[[Value], ShownValue]) -> ShownValue:
     match value:
         case bool() | str():
             return TlaLiteral(value)
@@ -37,7 +50,7 @@ def to_shown(value: Value, order: Order) -> ShownValue:
         case ModelValue(name):
             return name
         case frozenset():
-            return SetValue(tuple(to_shown(item, order) for item in order.sorted(value)))
+            return SetValue(tuple(map(convert_part, order.sorted(value))))
         case tuple():
-            return TlaSequence(tuple(to_shown(item, order) for item in value))
-    return TlaFunction(tuple((to_shown(key, order), to_shown(value[key], order)) for key in order.sorted(value)))
+            return TlaSequence(tuple(map(convert_part, value)))
+    return TlaFunction(tuple((convert_part(key), convert_part(value[key])) for key in order.sorted(value)))

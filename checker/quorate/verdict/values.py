@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Any, TypeAlias, assert_never
 
 from quorate.support.frozen import frozen
@@ -69,8 +69,12 @@ class TlaFunction(MapValue):
     @property
     def fields(self) -> dict[str, ShownValue]:
         """The entries by name if it is a record, and otherwise none."""
-        named = {name: value for key, value in self.entries if (name := field_name(key))}
-        return named if len(named) == len(self.entries) else {}
+        named = {}
+        for key, value in self.entries:
+            if (name := field_name(key)) is None:
+                return {}
+            named[name] = value
+        return named
 
 
 # Elements of sorts, enumerators and model values are their names; elements of orders are plain integers; none is None.
@@ -85,6 +89,11 @@ def field_name(key: ShownValue) -> str | None:
 
 def show(value: ShownValue) -> str:
     """A value on one line, in the notation of the language or of TLA+. A bag is a map to the numbers of copies."""
+    return show_with(value, show)
+
+
+def show_with(value: ShownValue, show_part: Callable[[ShownValue], str]) -> str:
+    """Like `show`, with another function for the parts of the value, such as one with a cache."""
     match value:
         case None:
             return "none"
@@ -97,21 +106,21 @@ def show(value: ShownValue) -> str:
         case TlaLiteral(literal):
             return json.dumps(literal, ensure_ascii=False) if isinstance(literal, str) else str(literal).upper()
         case TlaSequence(items):
-            return "<<" + ", ".join(map(show, items)) + ">>"
+            return "<<" + ", ".join(map(show_part, items)) + ">>"
         case TlaFunction() if named := value.fields:
-            return "[" + ", ".join(f"{name} |-> {show(v)}" for name, v in named.items()) + "]"
+            return "[" + ", ".join(f"{name} |-> {show_part(v)}" for name, v in named.items()) + "]"
         case TlaFunction(entries):
-            return "(" + " @@ ".join(f"{show(k)} :> {show(v)}" for k, v in entries) + ")"
+            return "(" + " @@ ".join(f"{show_part(k)} :> {show_part(v)}" for k, v in entries) + ")"
         case RecordValue(name, fields):
-            return f"{name}({', '.join(show(v) for _, v in fields)})" if fields else name
+            return f"{name}({', '.join(show_part(v) for _, v in fields)})" if fields else name
         case SetValue(items):
-            return "{" + ", ".join(map(show, items)) + "}"
+            return "{" + ", ".join(map(show_part, items)) + "}"
         case BagValue(items):
-            return show(MapValue(items))
+            return show_part(MapValue(items))
         case SeqValue(items):
-            return "[" + ", ".join(map(show, items)) + "]"
+            return "[" + ", ".join(map(show_part, items)) + "]"
         case MapValue(entries):
-            return "[" + ", ".join(f"{show(k)} -> {show(v)}" for k, v in entries) + "]"
+            return "[" + ", ".join(f"{show_part(k)} -> {show_part(v)}" for k, v in entries) + "]"
         case _:
             assert_never(value)
 

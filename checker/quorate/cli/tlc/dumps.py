@@ -37,7 +37,7 @@ def write_dumps(
     if arguments.trace_file and traces:
         _save([trace_json(traces[0])], arguments.trace_file)
     if arguments.states_file:
-        _save(dump_entries(kept[-1].states() if kept else ()), arguments.states_file)
+        _save(dump_entries(kept[-1].model.variables, kept[-1].states()) if kept else (), arguments.states_file)
     if arguments.graph_file and not verdict.cut:
         styles = arguments.graph_styles
         graph = _explore_graph(model, verdict, budget, progress)
@@ -52,7 +52,7 @@ def _explore_graph(model: ModuleInstance, verdict: Verdict, budget: Budget, prog
     options = Options(budget=budget, depth=verdict.census.depth + 1 if verdict.failures else None)
     try:
         with ResourceGuard(budget.seconds_left, strict=True):
-            return model.state_graph("-dump dot", _MAX_GRAPH_STATES, options, progress)
+            return model.state_graph("-dump dot", _MAX_GRAPH_STATES, options, progress, tests_claims=False)
     except TooManyStates:
         message = f"`-dump dot` writes at most {_MAX_GRAPH_STATES:,} states"
         raise usage_error("Q0721", message, "use smaller constants, or `-dump FILE` for only the states") from None

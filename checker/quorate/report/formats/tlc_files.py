@@ -3,35 +3,36 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import PurePath
 from typing import Any
 
+from quorate.support.identity_cache import cache_by_identity
 from quorate.verdict import MapValue, SeqValue, SetValue, ShownValue, StateGraph, Step, Trace, Variable
-from quorate.verdict.values import TlaLiteral, show
+from quorate.verdict.values import TlaLiteral, show, show_with
 
 _COLORS = 12  # of the scheme `paired12` of Graphviz
 _quoted = json.JSONEncoder(ensure_ascii=False).encode
 
 
-def dump_entries(states: Iterable[Mapping[str, ShownValue]]) -> Iterator[str]:
+def dump_entries(names: Sequence[str], states: Iterable[Iterable[ShownValue]]) -> Iterator[str]:
+    template = _state_template(names)
+    show_once = cache_by_identity(show_with)
     for number, state in enumerate(states, 1):
-        yield f"State {number}:\n{_state_formula(state)}\n\n"
+        yield f"State {number}:\n{template.format(*map(show_once, state))}\n\n"
 
 
 def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Iterator[str]:
     """Initial states are filled. The labels and colours of edges are those of their actions."""
     yield "strict digraph DiskGraph {\n"
     yield 'node [shape=box,style=rounded]\nedge [colorscheme="paired12"]\n'
-    texts: dict[int, str] = {}  # by the identity of a value or a step, since a graph shares them
-
-    def show_once(value: ShownValue) -> str:
-        return texts.get(id(value)) or texts.setdefault(id(value), show(value))
-
+    template = _state_template([variable.name for variable in graph.variables])
+    show_once = cache_by_identity(show_with)
     for number, values in enumerate(graph.states):
-        label = _quoted(_state_formula(_state_by_name(graph.variables, values), show_once))
+        label = _quoted(template.format(*map(show_once, values)))
         yield f"{number} [label={label}{',style = filled' if number < graph.initial else ''}]\n"
     colors: dict[str, int] = {}
+    texts: dict[int, str] = {}  # by the identity of a step, since edges share them
     for edge in graph.edges:
         if id(step := edge.step) not in texts:
             label = _quoted(_action_label(step) if has_labels else "")
@@ -65,9 +66,10 @@ def _state_by_name(variables: Sequence[Variable], values: Sequence[ShownValue]) 
     return {variable.name: value for variable, value in zip(variables, values, strict=True)}
 
 
-def _state_formula(state: Mapping[str, ShownValue], to_text: Callable[[ShownValue], str] = show) -> str:
-    bullet = "/\\ " if len(state) > 1 else ""
-    return "\n".join(f"{bullet}{name} = {to_text(value)}" for name, value in state.items())
+def _state_template(names: Sequence[str]) -> str:
+    """Return the formula of a state, with `{}` for the value of each variable."""
+    bullet = "/\\ " if len(names) > 1 else ""
+    return "\n".join(f"{bullet}{name} = {{}}" for name in names)
 
 
 def _action_label(step: Step) -> str:

@@ -9,7 +9,7 @@ from quorate.search.answer import Answer
 from quorate.support.frozen import frozen
 from quorate.tla.direct.evaluator.interface import Row
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import to_shown
+from quorate.tla.shown import shown_converter
 from quorate.verdict import ShownValue
 
 
@@ -22,9 +22,7 @@ class StoredStates:
     rows: Iterator[Row]
     resources: ExitStack
 
-    def states(self) -> Iterator[dict[str, ShownValue]]:
-        """Yield the values of the variables in each state. They can be read only once."""
-        for row in self.rows:
-            yield {
-                name: to_shown(value, self.model.order) for name, value in zip(self.model.variables, row, strict=False)
-            }
+    def states(self) -> Iterator[tuple[ShownValue, ...]]:
+        """Yield the values of the model's variables in each state. They can be read only once."""
+        convert, count = shown_converter(self.model.order), len(self.model.variables)
+        return (tuple(map(convert, row[:count])) for row in self.rows)

@@ -18,7 +18,7 @@ from quorate.tla.direct.evaluator.interface import Row, Successor, Words, WordSt
 from quorate.tla.direct.model.system import ClaimLevel
 from quorate.tla.direct.search.safety import FIRST_GOAL
 from quorate.tla.direct.walks.stepping import ModuleStepper
-from quorate.tla.shown import to_shown
+from quorate.tla.shown import shown_converter
 from quorate.verdict import ShownValue, StateGraph, Step, Variable
 
 
@@ -30,9 +30,10 @@ def build_module_graph(
     progress: OnProgress,
     *,
     has_deadlock: bool,
+    tests_claims: bool,
 ) -> StateGraph:
     """Return the graph, as `build_state_graph` does. One thread makes all calls of C, and this one reports."""
-    words = _WordStepper(stepper, [*islice(stepper.initial_states(), max_states + 1)])
+    words = _WordStepper(stepper, [*islice(stepper.initial_states(), max_states + 1)], tests_claims=tests_claims)
     name, reports = stepper.system.model.modules.root.name, list[Progress]()
 
     def build() -> StateGraph:
@@ -57,18 +58,21 @@ def build_module_graph(
 class _WordStepper:
     """The `Stepper` of a module. A finding is an index into the claims of safety."""
 
-    def __init__(self, stepper: ModuleStepper, starts: Sequence[Row]) -> None:
+    def __init__(self, stepper: ModuleStepper, starts: Sequence[Row], *, tests_claims: bool) -> None:
         self._system, self._runtime, self._traces = stepper.system, stepper.runtime, stepper.replay.traces
         self._starts = starts
         claims = self._system.safety_claims
         self.goal_names = [claim.name for claim in claims]
         self._initial, self._of_states, self._of_steps = (
-            [number for number, claim in enumerate(claims) if claim.level is level]
+            [number for number, claim in enumerate(claims) if tests_claims and claim.level is level]
             for level in (ClaimLevel.INITIALLY, ClaimLevel.IN_STATES, ClaimLevel.IN_STEPS)
         )
         self._constraints = [*enumerate(self._system.constraints, FIRST_GOAL + len(claims))]
         self._expanded: tuple[Words, list[WordStep]] = (), []
-        self._show_word, self._show_step = cache(self._convert_word), cache(self._convert_step)
+        convert = shown_converter(self._system.model.order)
+        self._show_word = cache(lambda word: convert(self._runtime.value_of(word)))
+        self._show_step = cache(self._convert_step)
+        self._shared_steps: dict[Step, Step] = {}
 
     def initial_states(self) -> Iterator[Words]:
         return map(self._runtime.words_of, self._starts)
@@ -88,7 +92,8 @@ class _WordStepper:
         return Expansion([(label, after) for label, _, after in allowed], frozenset(cuts), has_error)
 
     def state_findings(self, state: Words, known: Container[int] = (), *, is_initial: bool) -> list[int]:
-        return self._test_claims(self._initial * is_initial + self._of_states, state)
+        claims = self._initial + self._of_states if is_initial else self._of_states
+        return claims and self._test_claims(claims, state)
 
     def stuck_findings(self, state: Words) -> list[int]:
         return [DEADLOCK]
@@ -108,13 +113,13 @@ class _WordStepper:
         if self._expanded[0] is not state:
             self.successors(state)
         claims = self._of_steps
-        steps = dict.fromkeys(
-            (self._show_step(label, arguments), after) for label, arguments, after in self._expanded[1]
-        )
-        return [(step, after, claims and self._test_claims(claims, state + after)) for step, after in steps]
-
-    def _convert_word(self, word: int) -> ShownValue:
-        return to_shown(self._runtime.value_of(word), self._system.model.order)
+        steps = {}
+        for label, arguments, after in self._expanded[1]:
+            step = self._show_step(label, arguments)
+            steps[id(step), after] = step, after, claims and self._test_claims(claims, state + after)
+        return [*steps.values()]
 
     def _convert_step(self, label: int, arguments: int) -> Step:
-        return self._traces.step(Successor(label, self._runtime.items_of(arguments), ()))
+        """Return a step for reports. Equal ones are the same object, because a step is slow to hash."""
+        step = self._traces.step(Successor(label, self._runtime.items_of(arguments), ()))
+        return self._shared_steps.setdefault(step, step)
