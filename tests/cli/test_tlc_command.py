@@ -128,7 +128,7 @@ def test_a_violated_or_undecided_model_fails_also_where_tlc_passes(
 def test_only_a_complete_search_is_a_success() -> None:
     holds = PropertyResult("Safe", "invariant", Status.HOLDS)
     whole = Verdict("M", "model", "native", Assurance.EXHAUSTIVE, (holds,))
-    assert tlc_result(whole).lines == (SUCCESS,)
+    assert [message.text for message in tlc_result(whole).messages] == [SUCCESS]
     partial = [
         replace(whole, cut="memory"),
         replace(whole, cut="interrupted"),
@@ -137,7 +137,7 @@ def test_only_a_complete_search_is_a_success() -> None:
         replace(whole, properties=(replace(holds, status=Status.UNKNOWN),)),
         replace(whole, agenda=(NO_DEADLOCK,)),
     ]
-    assert [tlc_result(each).code for each in partial] == [255] * len(partial)
+    assert [tlc_result(each).code for each in partial] == [255, 130, 255, 255, 255, 255]
 
 
 @pytest.mark.compiler
@@ -167,7 +167,7 @@ def test_a_script_can_keep_all_that_follows_java(tlc: Tlc, words: str) -> None:
         ("-Dtlc2.overrides.TLCOverrides=Mine Stairs", "`-Dtlc2.overrides.TLCOverrides=Mine`"),
         ("-simulate num=1,file=runs Stairs", "`-simulate file=runs`"),
         ("-dump dot,snapshot graph Stairs", "`-dump dot,snapshot`"),
-        ("-dumpTrace tlc run Stairs", "`-dumpTrace tlc`"),
+        ("-dumpTrace tla run Stairs", "`-dumpTrace tla`"),
         ("-simulate -dump states Stairs", "`-dump`"),
         ("-cp a.jar pcal.trans Stairs", "quorate pluscal"),
         ("-coverage Stairs", "`-coverage` needs a number"),

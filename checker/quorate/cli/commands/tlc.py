@@ -1,4 +1,4 @@
-"""`quorate tlc`: checks a module with the command line, the exit codes and the result lines of TLC."""
+"""`quorate tlc`: checks a module with the command line, the exit codes and the output of TLC."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import os
 import sys
 from collections.abc import Sequence
 from contextlib import ExitStack
-from datetime import datetime
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import click
@@ -16,15 +16,17 @@ from quorate.cli.output.console import Console
 from quorate.cli.output.prints import show_prints
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.tlc.arguments import TlcArguments, parse_arguments
+from quorate.cli.tlc.output import TlcConsole, TlcProgress, current_time, print_verdict
 from quorate.cli.tlc.warnings import select_compatibility_warnings, select_sany_errors
 from quorate.report.formats import tlc
 from quorate.report.formats.tlc import TlcExit, TlcResult, tlc_error
+from quorate.report.formats.tlc_messages import Code
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget, Stopped, Stopwatch
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.version import __version__
 from quorate.tla import errors
-from quorate.verdict import Assurance, Outcome, Verdict
+from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
     from quorate.check.modules import ModuleInstance
@@ -43,7 +45,7 @@ class _RawCommand(click.Command):
 @click.command("tlc", cls=_RawCommand, options_metavar="[OPTIONS OF TLC]")
 @click.argument("words", nargs=-1, metavar="MODULE")
 def command(words: tuple[str, ...]) -> int:
-    """Check a TLA+ module with the options, the exit codes and the result lines of TLC.
+    """Check a TLA+ module with the options, the exit codes and the output of TLC.
 
     In a script, write `quorate tlc` in place of `java -jar tla2tools.jar`, or only in place of `java`. Options that
     only tune Java or TLC have no effect. Any other option that is not listed here is refused.
@@ -60,28 +62,31 @@ def command(words: tuple[str, ...]) -> int:
       -coverage N              Show how often each action is taken.
       -dump [dot] FILE         Write the states, or their graph.
       -dumpTrace json FILE     Write the counterexample.
+      -tool                    Mark each message with its code, for programs.
       -nowarning               Print no progress and no harmless warnings.
     """
-    console, clock = Console(), Stopwatch()
+    clock = Stopwatch()
     if words in (("-version",), ("--version",)):  # scripts test for Java in this way
-        console.print_result(f"quorate {__version__}")
+        Console().print_result(f"quorate {__version__}")
         return TlcExit.SUCCESS
     try:
         arguments = parse_arguments(words, os.environ)
     except SpecError as error:
-        console.diagnose(error.diagnostics)
+        Console().diagnose(error.diagnostics)
         return TlcExit.COMMAND_LINE
-    console = Console(quiet=not arguments.shows_warnings)
+    console = TlcConsole(quiet=not arguments.shows_warnings, has_markers=arguments.has_markers)
+    console.print_messages(tlc.opening_messages(__version__, arguments.seed if arguments.simulates else None))
     try:
         with show_prints(console.print_result):
             code = _check_and_dump(arguments, console)
     except (SpecError, Stopped) as error:
         code = _print_error(_describe_error(error), _diagnostics_of(error), console)
-    console.print_result(tlc.finish_line(clock.seconds, datetime.now().astimezone()))
+    if code is not TlcExit.INTERRUPTED:
+        console.print_messages([tlc.finish_message(clock.seconds, current_time())])
     return code
 
 
-def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
+def _check_and_dump(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
     """Print the verdict, and write the dumps. Raises SpecError or Stopped if there is no verdict."""
     from quorate.cli.tlc.dumps import write_dumps
     from quorate.cli.tlc.inputs import load_model
@@ -91,19 +96,18 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
     if mistakes := select_sany_errors(warnings := model.warnings):
         return _print_error(tlc.BAD_MODULE, mistakes, console)
     _refuse_unfit_options(arguments, model)
-    compatibility = select_compatibility_warnings(
-        warnings
-    )  # these are printed after the search, which can add or resolve some
+    compatibility = select_compatibility_warnings(warnings)  # the search can add or resolve some, so they follow it
     console.diagnose(each for each in warnings if each not in compatibility)
+    console.print_messages(tlc.starting_messages(current_time()))
     budget = Budget(arguments.limit_seconds)
     with ExitStack() as searches:
         searches.callback(model.release_states)
-        with SearchProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
+        with TlcProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
             verdict = _search(model, arguments, budget, progress)
-        Console().diagnose(compatibility := select_compatibility_warnings(model.warnings))
+        replace(console, quiet=False).diagnose(compatibility := select_compatibility_warnings(model.warnings))
         result = tlc.tlc_result(verdict, compatibility, model.initial_predicates)
         if result.code is not TlcExit.SUCCESS:  # a success is announced only after the dumps
-            _print_verdict(verdict, result, compatibility, arguments, model.request.seed, console)
+            print_verdict(verdict, result, compatibility, arguments, console)
         if verdict.cut != "interrupted":
             try:
                 with SearchProgress(console, f"dump of {model.name}") as progress:
@@ -112,7 +116,7 @@ def _check_and_dump(arguments: TlcArguments, console: Console) -> TlcExit:
                 failure = tlc_error(result.code or TlcExit.OTHER, "A dump is not written.")
                 return _print_error(failure, _diagnostics_of(error), console)
     if result.code is TlcExit.SUCCESS:
-        _print_verdict(verdict, result, compatibility, arguments, model.request.seed, console)
+        print_verdict(verdict, result, compatibility, arguments, console)
     return result.code
 
 
@@ -155,64 +159,21 @@ def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, prog
     if not arguments.simulates:
         return model.check(options, progress, Method(keeps_states=bool(arguments.states_file)))
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
-    walks = Walks(number, arguments.walk_length, model.request.seed)
+    walks = Walks(number, arguments.walk_length, arguments.seed)
     verdict = model.simulate(walks, options, progress)
     if not (verdict.failures or verdict.cut):
         model.refuse_translation("-simulate", budget)  # whose walks test only the steps that they take
     return verdict
 
 
-def _print_error(result: TlcResult, diagnostics: Sequence[Diagnostic], console: Console) -> TlcExit:
-    console.print_result("\n".join(result.lines))
+def _print_error(result: TlcResult, diagnostics: Sequence[Diagnostic], console: TlcConsole) -> TlcExit:
+    console.print_messages(result.messages)
     console.diagnose(diagnostics)
     return result.code
 
 
 def _diagnostics_of(error: SpecError | Stopped) -> Sequence[Diagnostic]:
     return error.diagnostics if isinstance(error, SpecError) else [limit_diagnostic(error)]
-
-
-def _print_verdict(
-    verdict: Verdict,
-    result: TlcResult,
-    warnings: Sequence[Diagnostic],
-    arguments: TlcArguments,
-    seed: int,
-    console: Console,
-) -> None:
-    """Print TLC's lines around the report."""
-    from quorate.report.text.verdicts import report
-    from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND
-
-    # Scripts search for words such as "deadlock", which the table of a success also has.
-    is_brief = result.code is TlcExit.SUCCESS and not arguments.shows_coverage
-    if warnings and not verdict.failures:  # the report could say `holds`
-        text = "unknown: TLC may get another result"
-    else:
-        text = _describe_success(verdict, seed, console) if is_brief else report(verdict, console.style)
-    if arguments.asks_depth_first and not arguments.simulates:
-        assumption = f", {verdict.assumption}" if verdict.assumes_view else ""
-        text += f"\nnote: `StateDeque` has no effect: the search was breadth-first{assumption}"
-        if any(result.kind == POSTCONDITION_KIND for result in verdict.properties):
-            text += "\nnote: the postcondition is about that search; a depth-first one may give it another value"
-    console.print_result("\n".join([*result.lines, "", text, "", *tlc.statistics_lines(verdict)]))
-
-
-def _describe_success(verdict: Verdict, seed: int, console: Console) -> str:
-    """Return the last line of a report. TLC passes in some cases in which that line would say `unknown`."""
-    from quorate.report.text.style import paint_answer
-    from quorate.report.text.translations import name_stale_translations
-    from quorate.report.text.verdicts import verdict_line
-
-    if verdict.assurance is Assurance.SAMPLED and tlc.is_simulation(verdict):
-        text = "the random walks have ended; they cover only some runs"
-    elif verdict.assurance is Assurance.SAMPLED:
-        text = f"the search has ended, but is only a sample: the module draws random values; `-seed {seed}` repeats it"
-    elif verdict.outcome is Outcome.NOTHING:
-        text = "the search has ended; the configuration has no properties"
-    else:
-        return verdict_line(verdict, console.style)
-    return paint_answer(name_stale_translations((text, "plain"), verdict), console.style)
 
 
 def _describe_error(error: SpecError | Stopped) -> TlcResult:
@@ -226,7 +187,7 @@ def _describe_error(error: SpecError | Stopped) -> TlcResult:
             return tlc.FALSE_ASSERTION
         case errors.FalseAssumption():
             place = f" {error.span.place}" if error.span else ""
-            return tlc_error(TlcExit.ASSUMPTION, f"Assumption{place} is false.")
+            return tlc_error(TlcExit.ASSUMPTION, f"Assumption{place} is false.", Code.FALSE_ASSUMPTION)
         case errors.Undefined():
             return tlc.NO_VALUE
         case _:

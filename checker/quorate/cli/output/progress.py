@@ -106,10 +106,14 @@ class ProgressLine:
         """Whether the line must be updated, `elapsed` seconds after the start."""
         return not self.console.quiet and elapsed >= self.next
 
+    def postpone(self, elapsed: float) -> None:
+        """Take note that a plain line is printed, `elapsed` seconds after the start."""
+        self.next = elapsed + PLAIN_INTERVAL_SECONDS
+
     def show(self, text: str, elapsed: float) -> None:
         line = printable(f"{self.label}: {text}")
         if not self.live:
-            self.next = elapsed + PLAIN_INTERVAL_SECONDS
+            self.postpone(elapsed)
             self.console.note(line, "soft")
         elif not self.drawing:  # a timer's signal can interrupt the start of a live line, and would start a second one
             self.drawing = True

@@ -9,7 +9,6 @@ from pathlib import Path
 from quorate.check.modules import ModuleInstance
 from quorate.cli.tlc.arguments import TlcArguments, with_suffix
 from quorate.cli.tlc.class_path import refuse_unread_files
-from quorate.search.walks import fresh_seed
 from quorate.source import is_module
 from quorate.tla.embedded import is_own_configuration
 from quorate.tla.errors import BadConfiguration, BadModule
@@ -33,9 +32,8 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
         message = f"there is no configuration `{Path(path).with_suffix('.cfg')}`"
         raise BadConfiguration(message, None, f"add `-config {Path(path).name}` to use the one in the module's file")
     request = Request(path, config, libraries, invariants=arguments.invariants, deadlock=arguments.checks_deadlock)
-    seed = fresh_seed() if arguments.seed is None else arguments.seed
-    request = replace(request, seed=seed, simulates=arguments.simulates, asks_depth_first=arguments.asks_depth_first)
-    model = ModuleInstance(replace(request, replaces_tlc=True))
+    request = replace(request, seed=arguments.seed, simulates=arguments.simulates)
+    model = ModuleInstance(replace(request, asks_depth_first=arguments.asks_depth_first, replaces_tlc=True))
     if model.name != (name := Path(path).stem):
         raise BadModule(f"`{path}` has the module `{model.name}`, so TLC refuses it", None, f"name it `{name}`")
     read_files = [source.name for source in model.module.sources]
