@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from operator import add
 from pathlib import PurePath
 from typing import Any
 
@@ -16,20 +17,18 @@ _quoted = json.JSONEncoder(ensure_ascii=False).encode
 
 
 def dump_entries(names: Sequence[str], states: Iterable[Iterable[ShownValue]]) -> Iterator[str]:
-    template = _state_template(names)
-    show_once = cache_by_identity(show_with)
+    format_state = state_formatter(names)
     for number, state in enumerate(states, 1):
-        yield f"State {number}:\n{template.format(*map(show_once, state))}\n\n"
+        yield f"State {number}:\n{format_state(state)}\n\n"
 
 
 def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Iterator[str]:
     """Initial states are filled. The labels and colours of edges are those of their actions."""
     yield "strict digraph DiskGraph {\n"
     yield 'node [shape=box,style=rounded]\nedge [colorscheme="paired12"]\n'
-    template = _state_template([variable.name for variable in graph.variables])
-    show_once = cache_by_identity(show_with)
+    format_state = state_formatter([variable.name for variable in graph.variables])
     for number, values in enumerate(graph.states):
-        label = _quoted(template.format(*map(show_once, values)))
+        label = _quoted(format_state(values))
         yield f"{number} [label={label}{',style = filled' if number < graph.initial else ''}]\n"
     colors: dict[str, int] = {}
     texts: dict[int, str] = {}  # by the identity of a step, since edges share them
@@ -66,10 +65,11 @@ def _state_by_name(variables: Sequence[Variable], values: Sequence[ShownValue]) 
     return {variable.name: value for variable, value in zip(variables, values, strict=True)}
 
 
-def _state_template(names: Sequence[str]) -> str:
-    """Return the formula of a state, with `{}` for the value of each variable."""
+def state_formatter(names: Sequence[str]) -> Callable[[Iterable[ShownValue]], str]:
+    """Return a function from the values of these variables to a formula. It prints each shared value only once."""
     bullet = "/\\ " if len(names) > 1 else ""
-    return "\n".join(f"{bullet}{name} = {{}}" for name in names)
+    prefixes, show_once = [f"{bullet}{name} = " for name in names], cache_by_identity(show_with)
+    return lambda values: "\n".join(map(add, prefixes, map(show_once, values)))
 
 
 def _action_label(step: Step) -> str:

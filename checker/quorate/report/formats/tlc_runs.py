@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import PurePath
 
-from quorate.report.formats.tlc_files import _action_label, _state_formula
+from quorate.report.formats.tlc_files import _action_label, state_formatter
 from quorate.report.formats.tlc_messages import Code, Level, Message
 from quorate.verdict import Step, Trace
 
@@ -35,7 +35,7 @@ def state_text(trace: Trace, index: int) -> str:
     values = zip(trace.variables, trace.states[index], strict=True)
     state = {variable.name: value for variable, value in values if not variable.ghost}
     state |= {column.expression: value for column in trace.watched if (value := column.values[index]) is not None}
-    return _state_formula(state) + "\n"
+    return state_formatter([*state])(state.values()) + "\n"
 
 
 def location_text(file: str, extent: tuple[int, int, int, int]) -> str:

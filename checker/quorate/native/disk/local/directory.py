@@ -106,6 +106,12 @@ class SearchDirectory:
             self._delete(each for each, name in self._state_files().items() if name not in names)
             return sum(os.lstat(each, dir_fd=self.descriptor).st_size for each in self._state_files())
 
+    def delete_search(self) -> None:
+        """Delete all files of the search, and no others."""
+        self.keep_only(())
+        with self._translate_os_errors():
+            self._delete({DRAFT, CHECKPOINT, LOCK}.intersection(os.listdir(self.descriptor)))
+
     def size(self, name: str) -> int:
         with self._translate_os_errors(), self._open(name, "rb") as file:
             return os.fstat(file.fileno()).st_size
