@@ -15,13 +15,14 @@ from quorate.cli.errors import limit_diagnostic, usage_error
 from quorate.cli.output.console import Console
 from quorate.cli.output.prints import show_prints
 from quorate.cli.output.progress import SearchProgress
-from quorate.cli.tlc.arguments import TlcArguments, parse_arguments
+from quorate.cli.tlc.arguments import TlcArguments, Tool, module_path, parse_arguments
 from quorate.cli.tlc.output import TlcConsole, TlcProgress, current_time, print_verdict
 from quorate.cli.tlc.warnings import select_compatibility_warnings, select_sany_errors
 from quorate.report.formats import tlc
 from quorate.report.formats.tlc import TlcExit, TlcResult, tlc_error
 from quorate.report.formats.tlc_messages import Code
-from quorate.source import Diagnostic, SpecError
+from quorate.report.formats.tlc_parsers import sany_error_lines, sany_success_lines
+from quorate.source import Diagnostic, SpecError, is_module
 from quorate.support.budget import Budget, Stopped, Stopwatch
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.version import __version__
@@ -48,7 +49,8 @@ def command(words: tuple[str, ...]) -> int:
     """Check a TLA+ module with the options, the exit codes and the output of TLC.
 
     In a script, write `quorate tlc` in place of `java -jar tla2tools.jar`, or only in place of `java`. Options that
-    only tune Java or TLC have no effect. Any other option that is not listed here is refused.
+    only tune Java or TLC have no effect. Any other option that is not listed here is refused. In place of `java`,
+    it also runs `pcal.trans FILE` and `tla2sany.SANY FILE...`.
 
     \b
       -config FILE             The configuration; default: MODULE.cfg.
@@ -66,8 +68,9 @@ def command(words: tuple[str, ...]) -> int:
       -nowarning               Print no progress and no harmless warnings.
     """
     clock = Stopwatch()
-    if words in (("-version",), ("--version",)):  # scripts test for Java in this way
-        Console().print_result(f"quorate {__version__}")
+    if words in (("-version",), ("--version",)):  # programs test for Java in this way, and read the quoted number
+        write = Console().note if words == ("-version",) else Console().print_result
+        write(f'quorate {__version__}, in place of java version "21"')
         return TlcExit.SUCCESS
     try:
         arguments = parse_arguments(words, os.environ)
@@ -75,12 +78,16 @@ def command(words: tuple[str, ...]) -> int:
         Console().diagnose(error.diagnostics)
         return TlcExit.COMMAND_LINE
     console = TlcConsole(quiet=not arguments.shows_warnings, has_markers=arguments.has_markers)
+    if arguments.tool is not Tool.TLC:
+        from quorate.cli.tlc.other_tools import run_other_tool
+
+        return run_other_tool(arguments, console)
     console.print_messages(tlc.opening_messages(__version__, arguments.seed if arguments.simulates else None))
     try:
         with show_prints(console.print_result):
             code = _check_and_dump(arguments, console)
     except (SpecError, Stopped) as error:
-        code = _print_error(_describe_error(error), _diagnostics_of(error), console)
+        code = _print_error(_describe_error(error), _diagnostics_of(error), arguments, console)
     if code is not TlcExit.INTERRUPTED:
         console.print_messages([tlc.finish_message(clock.seconds, current_time())])
     return code
@@ -94,7 +101,8 @@ def _check_and_dump(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
     with SearchProgress(console, arguments.module), ResourceGuard(arguments.limit_seconds):
         model = load_model(arguments)
     if mistakes := select_sany_errors(warnings := model.warnings):
-        return _print_error(tlc.BAD_MODULE, mistakes, console)
+        return _print_error(tlc.BAD_MODULE, mistakes, arguments, console)
+    console.print_parsing(sany_success_lines(each.name for each in model.sources if is_module(each.name)))
     _refuse_unfit_options(arguments, model)
     compatibility = select_compatibility_warnings(warnings)  # the search can add or resolve some, so they follow it
     console.diagnose(each for each in warnings if each not in compatibility)
@@ -114,7 +122,7 @@ def _check_and_dump(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
                     write_dumps(arguments, model, verdict, model.kept_states, budget, progress)
             except (SpecError, Stopped) as error:
                 failure = tlc_error(result.code or TlcExit.OTHER, "A dump is not written.")
-                return _print_error(failure, _diagnostics_of(error), console)
+                return _print_error(failure, _diagnostics_of(error), arguments, console)
     if result.code is TlcExit.SUCCESS:
         print_verdict(verdict, result, compatibility, arguments, console)
     return result.code
@@ -166,7 +174,12 @@ def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, prog
     return verdict
 
 
-def _print_error(result: TlcResult, diagnostics: Sequence[Diagnostic], console: TlcConsole) -> TlcExit:
+def _print_error(
+    result: TlcResult, diagnostics: Sequence[Diagnostic], arguments: TlcArguments, console: TlcConsole
+) -> TlcExit:
+    if result is tlc.BAD_MODULE and console.has_markers:
+        console.print_parsing(sany_error_lines(module_path(arguments.module), diagnostics))
+        diagnostics = ()
     console.print_messages(result.messages)
     console.diagnose(diagnostics)
     return result.code

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.check.modules import ModuleInstance
-from quorate.cli.tlc.arguments import TlcArguments, with_suffix
+from quorate.cli.tlc.arguments import TlcArguments, module_path, with_suffix
 from quorate.cli.tlc.class_path import refuse_unread_files
 from quorate.source import is_module
 from quorate.tla.embedded import is_own_configuration
@@ -17,7 +17,7 @@ from quorate.tla.request import Request
 
 def load_model(arguments: TlcArguments) -> ModuleInstance:
     """Raises SpecError."""
-    path = arguments.module if is_module(arguments.module) else f"{arguments.module}.tla"
+    path = module_path(arguments.module)
     if not os.path.exists(path):
         raise BadModule(f"there is no module `{path}`", None, "check the path")
     home = os.path.dirname(path)

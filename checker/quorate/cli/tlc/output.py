@@ -34,6 +34,13 @@ class TlcConsole(Console):
         if text := "\n".join(message.render(has_markers=self.has_markers) for message in messages):
             Console(self.color).print_result(text)
 
+    def print_parsing(self, lines: Iterable[str]) -> None:
+        """Print the lines of SANY, from which a program that reads markers takes the paths of the modules."""
+        if self.has_markers:
+            self.print_messages([Message(Code.PARSING_START, "Reading the modules...")])
+            self.print_result("\n".join(lines))
+            self.print_messages([Message(Code.PARSING_END, "SANY finished.")])
+
     def diagnose(self, diagnostics: Iterable[Diagnostic]) -> None:
         if not self.has_markers:
             super().diagnose(diagnostics)
