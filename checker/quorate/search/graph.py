@@ -5,7 +5,7 @@ Unlike a search, it keeps every step, so it is only for small state spaces. It u
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection
 
 from quorate.search.answer import DEADLOCK, ERROR, TooManyStates
 from quorate.search.progress import OnProgress, Progress
@@ -32,8 +32,8 @@ def build_state_graph(
     findings: list[set[int]] = []
     edges: list[Edge] = []
 
-    def sorted_names(subjects: Iterable[int]) -> tuple[str, ...]:
-        return tuple(sorted({names[subject] for subject in subjects}))
+    def sorted_names(subjects: Collection[int]) -> tuple[str, ...]:
+        return tuple(sorted({names[subject] for subject in subjects})) if subjects else ()
 
     def add_state(state: State, parent: State | None) -> int:
         """Add a new state, and return its number."""
@@ -59,7 +59,7 @@ def build_state_graph(
         for step, after, violated in stepper.show_steps(state):
             if (target := states.numbers.get(after)) is None:
                 target = add_state(after, state)
-            edges.append(Edge(source, target, step, sorted_names(violated) if violated else ()))
+            edges.append(Edge(source, target, step, sorted_names(violated)))
     return StateGraph(
         spec=spec,
         instance=instance,

@@ -64,6 +64,9 @@ def command(words: tuple[str, ...]) -> int:
       -coverage N              Show how often each action is taken.
       -dump [dot] FILE         Write the states, or their graph.
       -dumpTrace json FILE     Write the counterexample.
+      -metadir DIR             The place for states on disk; default: states.
+      -checkpoint MINUTES      Save the search so often.
+      -recover DIR/TIME        Continue a saved search.
       -tool                    Mark each message with its code, for programs.
       -nowarning               Print no progress and no harmless warnings.
     """
@@ -111,7 +114,7 @@ def _check_and_dump(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
     with ExitStack() as searches:
         searches.callback(model.release_states)
         with TlcProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
-            verdict = _search(model, arguments, budget, progress)
+            verdict = _search(model, arguments, budget, progress, console)
         replace(console, quiet=False).diagnose(compatibility := select_compatibility_warnings(model.warnings))
         result = tlc.tlc_result(verdict, compatibility, model.initial_predicates)
         if result.code is not TlcExit.SUCCESS:  # a success is announced only after the dumps
@@ -153,8 +156,10 @@ def _find_write_in_steps(model: ModuleInstance) -> Expr | Definition | None:
     return next(filter(is_write, walk_reachable([resolved.formula_named(word).expr for word in words])), None)
 
 
-def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, progress: OnProgress) -> Verdict:
-    from quorate.check.checker import Method
+def _search(
+    model: ModuleInstance, arguments: TlcArguments, budget: Budget, progress: OnProgress, console: TlcConsole
+) -> Verdict:
+    from quorate.cli.tlc.metadir import check_with_metadir
     from quorate.search.options import Options
     from quorate.search.walks import Walks
 
@@ -165,7 +170,7 @@ def _search(model: ModuleInstance, arguments: TlcArguments, budget: Budget, prog
         coverage=arguments.shows_coverage,
     )
     if not arguments.simulates:
-        return model.check(options, progress, Method(keeps_states=bool(arguments.states_file)))
+        return check_with_metadir(model, options, progress, arguments, console)
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
     walks = Walks(number, arguments.walk_length, arguments.seed)
     verdict = model.simulate(walks, options, progress)
