@@ -8,7 +8,7 @@ from quorate.source import Span
 from quorate.tla.direct.model.graph import NAMES, Code, Node, all_reads
 from quorate.tla.direct.model.lowering import Env, Lowering, inner_quantifiers
 from quorate.tla.direct.model.statements import Mode
-from quorate.tla.errors import TooLarge
+from quorate.tla.errors import TooManyActions
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
 
@@ -66,7 +66,7 @@ class Actions:
         }
 
     def _label_branches(self, e: Expr, env: Env, label: Label, arguments: tuple[Node, ...], *, is_whole: bool) -> Node:
-        """Return the statement for an action, with a `LABEL` around each branch. Raises TooLarge."""
+        """Return the statement for an action, with a `LABEL` around each branch. Raises a Refusal."""
         lowering, g = self._lowering, self._graph
         match e.op:
             case Op.CALL if _is_action(definition := lowering.resolve_operator(e, env).definition):
@@ -103,7 +103,8 @@ class Actions:
                 )
                 return lowering.statements.sequence(parts)
         if self.labels.setdefault(label, len(self.labels)) >= _MAX_LABELS:
-            raise TooLarge(f"the model has more than {_MAX_LABELS:,} actions", e.span, "join some of them")
+            hint = "join some of them: `Step == TRUE /\\ (A \\/ B \\/ C)` is one action"
+            raise TooManyActions(f"the model has more than {_MAX_LABELS:,} actions", e.span, hint)
         return g.node(
             Code.LABEL, self._step_statement(e, env), g.node(Code.TUPLE, *arguments), detail=self.labels[label]
         )
