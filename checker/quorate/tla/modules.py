@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -21,7 +20,7 @@ from quorate.tla.lexical import Text, module_starts, read_source, separate_comme
 from quorate.tla.long_forms import continues_chain, distinct_parts
 from quorate.tla.nesting import MAX_CHAIN_LENGTH, MAX_TREE_DEPTH, check_nesting
 from quorate.tla.one_line import on_one_line
-from quorate.tla.parsing import parse_code
+from quorate.tla.parsing import locate_byte, parse_code
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins, span_in_code
@@ -86,8 +85,8 @@ class Module:
 
     def contains(self, span: Span) -> bool:
         span = span_in_code(span)
-        is_within = self.node.start_point[0] < span.line + self.added_lines <= self.node.end_point[0] + 1
-        return is_within and span.source is self.text.source
+        (first, _), (last, _) = (locate_byte(self.text.code, byte) for byte in self.node.byte_range)
+        return first < span.line + self.added_lines <= last + 1 and span.source is self.text.source
 
     def byte_offset(self, line: int, column: int) -> int:
         """Return the number of bytes in its code before a place of its source."""
@@ -96,11 +95,8 @@ class Module:
 
     def span(self, node: Node) -> Span:
         """Return the place of a node in the source, or in the algorithm if the node comes from PlusCal."""
-        (line, column), (end_line, end_column) = node.start_point, node.end_point
-        if not self.text.code.isascii():
-            column, end_column = (
-                _characters_before(self.text.code, *point) for point in (node.start_point, node.end_point)
-            )
+        line, column = locate_byte(self.text.code, node.start_byte)
+        end_line, end_column = locate_byte(self.text.code, node.end_byte)
         source, first = self.text.source, 1 - self.added_lines
         start, end = (line + first, column + 1), (end_line + first, end_column + 1)
         if self.added_lines:
@@ -335,16 +331,6 @@ def text_of(node: Node) -> str:
 @cache
 def _encoded_lines(code: str) -> list[bytes]:
     return code.encode().split(b"\n")
-
-
-def _characters_before(code: str, line: int, column: int) -> int:
-    """Return the characters in the first bytes of a line."""
-    return column - bisect_left(_continuation_bytes(_encoded_lines(code)[line]), column)
-
-
-@cache
-def _continuation_bytes(line: bytes) -> list[int]:
-    return [found.start() for found in re.finditer(rb"[\x80-\xbf]", line)]
 
 
 def _nodes_outside_proofs(node: Node, kind: str) -> Iterator[Node]:

@@ -65,7 +65,8 @@ def different_definitions(file: Path) -> list[str]:
     algorithm = find_algorithm(text := module_text(file))
     assert algorithm is not None
     trees = (parse_code(each.code) for each in (text, algorithm.insert_translation().text))
-    theirs, ours = (normal_units(module_at(tree, algorithm.header.line - 1)) for tree in trees)
+    header = len("\n".join(text.code.split("\n")[: algorithm.header.line - 1]).encode())
+    theirs, ours = (normal_units(module_at(tree, header)) for tree in trees)
     texts = [{name: form.text for name, form in units.items()} for units in (theirs, ours)]
     names = [name for name in theirs | ours if texts[0].get(name) != texts[1].get(name)]
     return names or [name for name, other in zip(theirs, ours, strict=True) if name != other]

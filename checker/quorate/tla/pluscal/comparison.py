@@ -10,6 +10,8 @@ from typing import NamedTuple
 
 from tree_sitter import Node
 
+from quorate.tla.long_forms import links_of_long_chain
+
 _JUNCTIONS = {"conj_list": "and", "disj_list": "or", "land": "and", "lor": "or"}
 _WRAPPER_NODES = ("parentheses", "conj_item", "disj_item")
 _DECLARATIONS = ("variable_declaration", "constant_declaration")
@@ -26,11 +28,11 @@ class Form(NamedTuple):
     leaves: tuple[Node, ...] = ()
 
 
-def normal_units(module: Node, rows: Container[int] | None = None) -> dict[str, Form]:
-    """Return the declarations and definitions that begin in some rows. The key of a definition is its name."""
+def normal_units(module: Node, offsets: Container[int] | None = None) -> dict[str, Form]:
+    """Return the declarations and definitions that begin at some bytes. The key of a definition is its name."""
     units = dict[str, Form]()
     for node in _units(module):
-        if rows is not None and node.start_point[0] not in rows:
+        if offsets is not None and node.start_byte not in offsets:
             continue
         if node.type in _DECLARATIONS:
             units.update((f"{node.type} {_text(name)}", _normal_form(name)) for name in node.named_children)
@@ -44,10 +46,10 @@ def normal_units(module: Node, rows: Container[int] | None = None) -> dict[str, 
     return units
 
 
-def module_at(tree: Node, row: int = -1) -> Node:
-    """Return the innermost module around a row, or else the outermost one."""
+def module_at(tree: Node, byte: int = -1) -> Node:
+    """Return the innermost module around a byte, or else the outermost one."""
     module = next((node for node in tree.named_children if node.type == "module"), tree)
-    while inner := [x for x in module.children if x.type == "module" and x.start_point[0] <= row <= x.end_point[0]]:
+    while inner := [x for x in module.children if x.type == "module" and x.start_byte <= byte < x.end_byte]:
         module = inner[0]
     return module
 
@@ -104,7 +106,7 @@ def _normal_form(root: Node, definition: str = "") -> Form:
     """Return the normal form of a syntax tree. `Init` and `Spec` have further rules, so it needs the `definition`."""
     nodes, child_counts = [root], list[int]()
     for node in nodes:
-        children = [] if node.type == "string" else [x for x in node.named_children if x.type not in _BULLETS]
+        children = _children(node)
         nodes += children
         child_counts.append(len(children))
     forms, end = [Form("", "")] * len(nodes), len(nodes)
@@ -120,6 +122,15 @@ def _normal_form(root: Node, definition: str = "") -> Form:
     return forms[0]
 
 
+def _children(node: Node) -> list[Node]:
+    """Return the parts of a node. Those of a long junction are all its operands, with the operators between them."""
+    children = [] if node.type == "string" else [x for x in node.named_children if x.type not in _BULLETS]
+    if node.type == "bound_infix_op" and len(children) == 3 and children[1].type in _JUNCTIONS:
+        if links := links_of_long_chain(node):
+            return [links[0].named_children[0], *(part for link in links for part in link.named_children[1:])]
+    return children
+
+
 def _simplify(node: Node, parts: list[Form]) -> Form:
     """Return the normal form of one node from those of its children."""
     kind, texts = node.type, [part.text for part in parts]
@@ -129,11 +140,11 @@ def _simplify(node: Node, parts: list[Form]) -> Form:
         return parts[0]
     if kind in _JUNCTIONS:
         return _flatten_junction(_JUNCTIONS[kind], parts)
-    if kind == "bound_infix_op" and len(parts) == 3:
+    if kind == "bound_infix_op" and len(parts) >= 3:
         if _is_product(node):  # without parentheses, it continues a product to its left
             return _compose("product", [*(parts[0].parts if _is_product(node.named_child(0)) else parts[:1]), parts[2]])
         if parts[1].kind in _JUNCTIONS:
-            return _flatten_junction(_JUNCTIONS[parts[1].kind], [parts[0], parts[2]])
+            return _flatten_junction(_JUNCTIONS[parts[1].kind], parts[::2])
         if parts[2].kind == "identifier_ref" and texts[:2] == [f"bound_postfix_op({texts[2]} ')", "="]:
             return _compose("UNCHANGED", [parts[2]])
     if kind == "bound_prefix_op" and parts[0].kind == "unchanged":

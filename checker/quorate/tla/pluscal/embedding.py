@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import cache, cached_property
-from itertools import pairwise
+from itertools import accumulate, pairwise
 
 from tree_sitter import Node
 
@@ -14,7 +14,7 @@ from quorate.source import Source, Span
 from quorate.tla.errors import BadAlgorithm, Refusal, TooLarge
 from quorate.tla.lexical import Comment, Text
 from quorate.tla.nesting import check_nesting
-from quorate.tla.parsing import parse_code
+from quorate.tla.parsing import locate_byte, parse_code
 from quorate.tla.pluscal.comparison import Form, declared_names, declared_variables, module_at, normal_units
 from quorate.tla.pluscal.layout import Block
 from quorate.tla.pluscal.mismatch import Mismatch
@@ -29,6 +29,7 @@ from quorate.tla.precedence import misread_prefix, precedence_conflict
 
 _BEHAVIOUR_NAMES = frozenset({"Init", "Next", "Spec"})
 _GENERATED_NAMES = _BEHAVIOUR_NAMES | {"pc", "stack", "vars", "ProcSet", "Terminating", "Termination", DEFAULT_VALUE}
+_HEADER = "---- MODULE Translation ----\n"
 
 
 class EmbeddedAlgorithm:
@@ -55,11 +56,15 @@ class EmbeddedAlgorithm:
     def _algorithm(self) -> Algorithm:
         if self._header_error:
             raise self._header_error
-        return parse_algorithm(read_tokens(self._text.source, self._offset))
+        return parse_algorithm(self.tokens)
 
     @cached_property
     def _module(self) -> Node:
-        return module_at(parse_code(self._text.code), (self.markers[0] if self.markers else self.header.line) - 1)
+        line = self.markers[0] if self.markers else self.header.line
+        return module_at(parse_code(self._text.code), self._byte_of_row(line) - 1)
+
+    def _byte_of_row(self, row: int) -> int:
+        return sum(len(line.encode()) + 1 for line in self._code_lines[:row])
 
     @cached_property
     def tokens(self) -> list[Token]:
@@ -162,7 +167,9 @@ class EmbeddedAlgorithm:
 
     @cached_property
     def _written_units(self) -> dict[str, Form]:
-        return normal_units(self._module, range(self.markers[0], self.markers[1] - 1) if self.markers else None)
+        if not self.markers:
+            return normal_units(self._module)
+        return normal_units(self._module, range(*map(self._byte_of_row, (self.markers[0], self.markers[1] - 1))))
 
     @property
     def is_current(self) -> bool:
@@ -227,14 +234,14 @@ class EmbeddedAlgorithm:
         ]
 
     def _mismatch_in(self, name: str, expected: dict[str, Form], block: Block) -> Mismatch:
-        origin_of = _origin_by_point(block)
+        origin_of = _origin_by_byte(block)
         leaves = expected[name].leaves if name in expected else ()
-        span = next((origin_of[leaf.start_point] for leaf in leaves if leaf.start_point in origin_of), self.header)
+        span = next((origin_of[leaf.start_byte] for leaf in leaves if leaf.start_byte in origin_of), self.header)
         return Mismatch(span, name=name.split()[-1] if "(" not in name else "")
 
     def _map_leaves(self, written: dict[str, Form], expected: dict[str, Form], block: Block) -> Origins:
         """Return the place in the algorithm of each token of the written units that are as expected."""
-        origin_of = _origin_by_point(block)
+        origin_of = _origin_by_byte(block)
         pairs = (
             pair
             for name, form in expected.items()
@@ -243,23 +250,24 @@ class EmbeddedAlgorithm:
         )
         origins = sorted(
             (
-                (self._position(leaf), origin_of[twin.start_point])
+                (self._position(leaf), origin_of[twin.start_byte])
                 for leaf, twin in pairs
-                if twin.start_point in origin_of
+                if twin.start_byte in origin_of
             ),
             key=lambda entry: entry[0],
         )
         return Origins(tuple(position for position, _ in origins), tuple(span for _, span in origins), self.header)
 
     def _position(self, node: Node) -> Position:
-        row, byte = node.start_point
-        return row + 1, len(self._code_lines[row].encode()[:byte].decode()) + 1
+        row, column = locate_byte(self._text.code, node.start_byte)
+        return row + 1, column + 1
 
 
-def _origin_by_point(block: Block) -> dict[tuple[int, int], Span]:
-    """Return the origins by the parser's row and byte, in a module that has one line before the block."""
-    lines = block.text.split("\n")
-    return {(row + 1, len(lines[row][:column].encode())): span for row, column, span in block.origins()}
+def _origin_by_byte(block: Block) -> dict[int, Span]:
+    """Return the origins by their bytes in the module of `_parse_block`."""
+    lines = _code_of(block).split("\n")
+    starts = [*accumulate((len(line.encode()) + 1 for line in lines), initial=len(_HEADER))]
+    return {starts[row] + len(lines[row][:column].encode()): span for row, column, span in block.origins()}
 
 
 def _code_of(block: Block) -> str:
@@ -268,7 +276,7 @@ def _code_of(block: Block) -> str:
 
 def _parse_block(block: Block, end: Span) -> Node:
     """Return a module of definitions. Raises BadAlgorithm at the origin of a syntax error, or else at the `end`."""
-    node = tree = parse_code(f"---- MODULE Translation ----\n{_code_of(block)}\n====")
+    node = tree = parse_code(f"{_HEADER}{_code_of(block)}\n====")
     if tree.has_error:
         message, hint = "an expression is not valid TLA+", "look for a missing operand, bracket or `;`"
         while inner := [child for child in node.children if child.has_error]:
@@ -278,8 +286,8 @@ def _parse_block(block: Block, end: Span) -> Node:
         node = operator
     else:
         return module_at(tree)
-    origins = _origin_by_point(block).items() if node.start_byte else ()
-    raise BadAlgorithm(message, next((span for point, span in origins if point >= node.start_point), end), hint)
+    origins = _origin_by_byte(block).items() if node.start_byte else ()
+    raise BadAlgorithm(message, next((span for byte, span in origins if byte >= node.start_byte), end), hint)
 
 
 def _find_ambiguous_operator(tree: Node) -> Node | None:
