@@ -29,10 +29,21 @@ class Place:
 
 
 @frozen
+class ActionBody:
+    """The `extent` of an action's formula in a module: its first and last line and column, as TLC counts them.
+
+    Of the arguments of a step, so many are `parameters` of the definition. The others are choices in the formula.
+    """
+
+    extent: tuple[int, int, int, int]
+    parameters: int
+
+
+@frozen
 class Step:
     """One step of a run: the action and its arguments, the node, and the messages received and sent.
 
-    The action of a module has an `extent`: its first and last line and column, as TLC counts them. It is not stored.
+    The action of a module has a `body`, which is not stored.
     """
 
     action: str
@@ -42,7 +53,7 @@ class Step:
     received: RecordValue | None = None
     sent: tuple[RecordValue, ...] = ()
     place: Place | None = None
-    extent: tuple[int, int, int, int] | None = field(default=None, compare=False, repr=False)
+    body: ActionBody | None = field(default=None, compare=False, repr=False)
 
 
 @frozen

@@ -160,7 +160,7 @@ def encode(data: Any) -> Any:
         case tuple():
             return [encode(item) for item in data]
         case _ if dataclasses.is_dataclass(data):
-            members = {f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name != "extent"}
+            members = {f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name != "body"}
             return {name: value for name, value in members.items() if value or name != "open_run"}
         case _:
             return data

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from operator import add
 from pathlib import PurePath
 from typing import Any
 
 from quorate.support.identity_cache import cache_by_identity
-from quorate.verdict import MapValue, SeqValue, SetValue, ShownValue, StateGraph, Step, Trace, Variable
+from quorate.verdict import MapValue, Place, SeqValue, SetValue, ShownValue, StateGraph, Step, Trace, Variable
 from quorate.verdict.values import TlaLiteral, show, show_with
 
 _COLORS = 12  # of the scheme `paired12` of Graphviz
@@ -34,7 +35,7 @@ def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Itera
     texts: dict[int, str] = {}  # by the identity of a step, since edges share them
     for edge in graph.edges:
         if id(step := edge.step) not in texts:
-            label = _quoted(_action_label(step) if has_labels else "")
+            label = _quoted(action_label(step) if has_labels else "")
             color = colors.setdefault(step.action, len(colors) % _COLORS + 1) if has_colors else "black"
             texts[id(step)] = f'label={label},color="{color}",fontcolor="{color}"'
         yield f"{edge.source} -> {edge.target} [{texts[id(step)]}];\n"
@@ -46,6 +47,7 @@ def trace_json(trace: Trace) -> str:
 
     A run that stutters forever ends with a step from its last state to itself. As in TLC, it repeats the last action.
     """
+    trace = close_loop_early(trace)
     states: list[Any] = [
         [number, {name: _to_plain_json(value) for name, value in _state_by_name(trace.variables, values).items()}]
         for number, values in enumerate(trace.states, 1)
@@ -72,16 +74,27 @@ def state_formatter(names: Sequence[str]) -> Callable[[Iterable[ShownValue]], st
     return lambda values: "\n".join(map(add, prefixes, map(show_once, values)))
 
 
-def _action_label(step: Step) -> str:
-    arguments = ",".join(show(value) for _, value in step.arguments)
+def action_label(step: Step) -> str:
+    arguments = ",".join(show(value) for _, value in step.arguments[: step.body.parameters if step.body else None])
     return f"{step.action}({arguments})" if arguments else step.action
+
+
+def action_extent(step: Step, place: Place) -> tuple[int, int, int, int]:
+    """Without a `body`, it is the rest of the line."""
+    return step.body.extent if step.body else (place.line, place.column, place.line, len(place.text.rstrip()))
+
+
+def close_loop_early(trace: Trace) -> Trace:
+    """Return the same infinite run, with its loop moved back for as long as it ends like the steps before it."""
+    while (start := trace.loop_from) and trace.loop and trace.states[start - 1] == trace.states[-2]:
+        trace = replace(trace, states=trace.states[:-1], steps=trace.steps[:-1], loop_from=start - 1)
+    return trace
 
 
 def _action_json(step: Step) -> dict[str, Any]:
     action: dict[str, Any] = {"name": step.action}
     if place := step.place:
-        extent = step.extent or (place.line, place.column, place.line, len(place.text.rstrip()))
-        ends = dict(zip(("beginLine", "beginColumn", "endLine", "endColumn"), extent, strict=True))
+        ends = dict(zip(("beginLine", "beginColumn", "endLine", "endColumn"), action_extent(step, place), strict=True))
         action["location"] = {**ends, "module": PurePath(place.file).stem}
     if step.arguments:
         action["parameters"] = [name for name, _ in step.arguments]

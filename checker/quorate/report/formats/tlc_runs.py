@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import PurePath
 
-from quorate.report.formats.tlc_files import _action_label, state_formatter
+from quorate.report.formats.tlc_files import action_extent, action_label, close_loop_early, state_formatter
 from quorate.report.formats.tlc_messages import Code, Level, Message
 from quorate.verdict import Step, Trace
 
 
 def run_messages(trace: Trace) -> Iterator[Message]:
     """States are numbered from 1. The last state of a loop is not shown again."""
+    trace = close_loop_early(trace)
     if trace.loop_from is None:
         yield Message(Code.RUN_FOLLOWS, "The behavior up to this point is:", Level.ERROR)
     else:
@@ -46,5 +47,4 @@ def location_text(file: str, extent: tuple[int, int, int, int]) -> str:
 def _step_heading(step: Step) -> str:
     if not (place := step.place):
         return f"<{step.action}>"
-    extent = step.extent or (place.line, place.column, place.line, len(place.text.rstrip()))
-    return f"<{_action_label(step)} {location_text(place.file, extent)}>"
+    return f"<{action_label(step)} {location_text(place.file, action_extent(step, place))}>"

@@ -27,11 +27,13 @@ class Actions:
     """Builds the `statement` for the next-state relation, with a label on each branch.
 
     `labels` has the number of each label. The branches end at the first conjunction below the whole relation.
+    `definitions` has the definition of each label, by its span.
     """
 
     def __init__(self, lowering: Lowering, relation: Closure) -> None:
         self._lowering, self._graph = lowering, lowering.graph
         self.labels: dict[Label, int] = {}
+        self.definitions: dict[Span | None, Definition] = {}
         label = Label("Next", relation.expr.span, ())
         self.statement = self._label_branches(relation.expr, lowering.env_of(relation), label, (), is_whole=True)
 
@@ -80,6 +82,7 @@ class Actions:
                         if isinstance(each, Node) and self._is_shown_argument(each)
                     }
                     label, arguments = Label(definition.name, definition.span, (*shown,)), (*shown.values(),)
+                    self.definitions[label.span] = definition
                 return self._label_branches(definition.body, inner, label, arguments, is_whole=is_whole and not given)
             case Op.OR:
                 return g.node(

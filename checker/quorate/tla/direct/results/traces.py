@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from quorate.interpret.spans import span_place
+from quorate.source import Span
 from quorate.support.plurals import count
 from quorate.tla.clauses import reason_to_clause
 from quorate.tla.direct.evaluator.interface import Row, Runtime, Successor
@@ -14,7 +15,7 @@ from quorate.tla.reference.reasons import Reason
 from quorate.tla.shown import to_shown
 from quorate.tla.values import Value
 from quorate.verdict import Clause, ShownValue, Step, Trace, show
-from quorate.verdict.trace import Variable
+from quorate.verdict.trace import ActionBody, Variable
 
 _MAX_NAMED = 3
 
@@ -59,8 +60,17 @@ class TraceBuilder(TraceFormatter):
     def step(self, taken: Successor) -> Step:
         name, span, parameters = self._labels[taken.label]
         arguments = tuple(zip(parameters, map(self._show_value, taken.arguments), strict=False))
-        extent = (span.line, span.column, span.end_line, span.end_column - 1) if span else None
-        return Step(name, "action", arguments, place=span_place(span) if span else None, extent=extent)
+        if span is None:
+            return Step(name, "action", arguments)
+        return Step(name, "action", arguments, place=span_place(span), body=self._describe_body(span, parameters))
+
+    def _describe_body(self, span: Span, names: Sequence[str]) -> ActionBody:
+        declared = set[str]()
+        if definition := self._system.actions.definitions.get(span):
+            declared = {parameter.name for parameter in definition.parameters}
+            if (inner := definition.body.span) and inner.source is span.source:
+                span = inner
+        return ActionBody((span.line, span.column, span.end_line, span.end_column - 1), len(declared & {*names}))
 
     def untaken_steps_note(self, lasso: Lasso) -> str:
         """Return a note on the actions that could leave the loop of a fair run."""
