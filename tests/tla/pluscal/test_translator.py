@@ -46,7 +46,7 @@ def forms_or_error(algorithm):
 
 
 def with_translation(algorithm):
-    (change,) = update_translation(Source("M.tla", module(algorithm)))
+    (change,), _ = update_translation(Source("M.tla", module(algorithm)))
     return module(algorithm, rest=change.text)
 
 
@@ -327,7 +327,7 @@ def test_an_option_is_inferred_only_if_it_changes_no_verdict(options, algorithm,
         with pytest.raises(Refusal, match="needs a label"):
             update_translation(source)
     else:
-        assert update_translation(source)
+        assert update_translation(source)[0]
         assert forms(read_module(separate_comments(source, 0), retranslate=True).text.code) == forms(module(algorithm))
 
 
@@ -475,7 +475,7 @@ def test_both_syntaxes_have_one_translation(algorithm):
 def test_a_written_translation_is_current_until_an_initial_value_or_an_assignment_changes(algorithm, choice):
     assume(isinstance(forms_or_error(algorithm.c), dict))
     text = with_translation(algorithm.c)
-    assert staleness(text) is None and not update_translation(Source("M.tla", text))
+    assert staleness(text) is None and not update_translation(Source("M.tla", text))[0]
     body = max(text.rfind("process", 0, end := text.index("*)")), text.rfind("\n{\n", 0, end))
     first_statement = re.compile(r"\{\n(?:\w+:\S? )?\w+ := ").match(text, text.index("{\n", body))
     places = [text.index("x = 0,") + 4, *([first_statement.end()] if first_statement else [])]

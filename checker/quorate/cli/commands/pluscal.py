@@ -48,14 +48,13 @@ def _translate(file: str) -> str:
     from quorate.cli.output.spec_files import apply_changes, require_editable
     from quorate.tla.lexical import read_source
     from quorate.tla.loading import allow_deep_calls
-    from quorate.tla.pluscal.updating import describe_renamings, update_translation
+    from quorate.tla.pluscal.updating import update_translation
 
     if not os.path.exists(file) and os.path.isfile(f"{file}.tla"):  # as for `pcal`
         file += ".tla"
     source = read_source(file)
     with allow_deep_calls(file):
-        changes = update_translation(source)
-        renamings = describe_renamings(source) if changes else []
+        changes, renamings = update_translation(source)
     if not changes:
         return "the translation is current"
     require_editable(file)
@@ -67,7 +66,7 @@ def _translate(file: str) -> str:
         save_bytes(before, backup := _backup_name(file))
         outcome += f"; the earlier file is kept as {printable(backup)}"
     save_bytes(apply_changes(before, changes), os.path.realpath(file))
-    return outcome + "".join(f"; the {renaming}" for renaming in renamings)
+    return outcome + "".join(f"; the {renaming.description}" for renaming in renamings)
 
 
 def _backup_name(file: str) -> str:

@@ -125,9 +125,9 @@ def _normal_form(root: Node, definition: str = "") -> Form:
 def _children(node: Node) -> list[Node]:
     """Return the parts of a node. Those of a long junction are all its operands, with the operators between them."""
     children = [] if node.type == "string" else [x for x in node.named_children if x.type not in _BULLETS]
-    if node.type == "bound_infix_op" and len(children) == 3 and children[1].type in _JUNCTIONS:
-        if links := links_of_long_chain(node):
-            return [links[0].named_children[0], *(part for link in links for part in link.named_children[1:])]
+    is_junction = node.type == "bound_infix_op" and len(children) == 3 and children[1].type in _JUNCTIONS
+    if is_junction and (links := links_of_long_chain(node)):
+        return [links[0].named_children[0], *(part for link in links for part in link.named_children[1:])]
     return children
 
 

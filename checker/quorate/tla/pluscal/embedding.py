@@ -24,7 +24,7 @@ from quorate.tla.pluscal.parser import parse_algorithm
 from quorate.tla.pluscal.reading import DEFAULT_VALUE, AlgorithmNames, Reading, Renaming
 from quorate.tla.pluscal.syntax import Algorithm
 from quorate.tla.pluscal.tokens import Token, read_tokens
-from quorate.tla.pluscal.translator import has_done_step, list_renamings, never_terminates, translate
+from quorate.tla.pluscal.translator import has_done_step, never_terminates, translate
 from quorate.tla.precedence import misread_prefix, precedence_conflict
 
 _BEHAVIOUR_NAMES = frozenset({"Init", "Next", "Spec"})
@@ -102,7 +102,7 @@ class EmbeddedAlgorithm:
 
     def translate(self) -> Block:
         """Return a new translation with the options of the file. Raises a Refusal."""
-        return self._translate(read_options(self._text.source))
+        return self._translate(read_options(self._text.source)).block
 
     def replaced_rows(self) -> range:
         """Return the rows, from 0, that a new translation replaces. Raises BadAlgorithm if there is no place for it."""
@@ -124,6 +124,10 @@ class EmbeddedAlgorithm:
 
     def insert_translation(self) -> Reading:
         """Return the module's text with a new translation in place. The file does not change. Raises a Refusal."""
+        reading = self.insert_translation_without_names()
+        return replace(reading, names=self._describe_names(read_options(self._text.source), self.names))
+
+    def insert_translation_without_names(self) -> Reading:
         block, rows = self.translate(), self.replaced_rows()
         self._check_nesting(block)
         if definitions := self._algorithm.definitions:  # an error at their end would be found in the next definition
@@ -139,13 +143,12 @@ class EmbeddedAlgorithm:
         origins = {(rows.start + row + 1, column + 1): span for row, column, span in block.origins()}
         inserted = range(rows.start + 1, rows.start + 1 + len(new_lines))
         located = Origins(tuple(origins), tuple(origins.values()), self.header, inserted, extra_lines)
-        names = self._describe_names(read_options(self._text.source), self.names)
-        return Reading(Text(self._text.source, code, tuple(comments)), located, names=names)
+        return Reading(Text(self._text.source, code, tuple(comments)), located)
 
     @property
     def renamings(self) -> list[Renaming]:
         """The names that a new translation changes. Raises a Refusal."""
-        return list_renamings(self._algorithm, read_options(self._text.source))
+        return self._translate(read_options(self._text.source)).renamings
 
     def _describe_names(self, options: Options, translated: Iterable[str]) -> AlgorithmNames:
         """Return the renamings, and those names of the translation that the user has not defined."""
@@ -154,7 +157,7 @@ class EmbeddedAlgorithm:
             generated -= declared_names(_parse_block(definitions.lay_out(), definitions.items[-1].span))
         words = {token.text: token.span for token in reversed(self.tokens)}
         words |= {f'"{key.text}"': key.span for key, after in pairwise(self.tokens) if after.text == "|->"}
-        return AlgorithmNames(tuple(list_renamings(self._algorithm, options)), generated, words)
+        return AlgorithmNames(tuple(self._translate(options).renamings), generated, words)
 
     def _check_nesting(self, block: Block) -> None:
         try:
@@ -210,7 +213,7 @@ class EmbeddedAlgorithm:
         )
 
     def _parse_translation(self, options: Options) -> tuple[Block, Node]:
-        block = self._translate(options)
+        block = self._translate(options).block
         self._check_nesting(block)
         return block, _parse_block(block, self.header)
 

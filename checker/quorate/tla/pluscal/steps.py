@@ -21,7 +21,8 @@ class Step:
 def split_steps(body: s.Body, successor: str) -> Iterator[Step]:
     """Yield the steps of all labels in a body, after which control goes to the label `successor`."""
     for position, statement in enumerate(body):
-        rest = body[position + 1 :]
+        next_label = next((index for index in range(position + 1, len(body)) if body[index].label), len(body))
+        rest = body[position + 1 : next_label + 1]
         if statement.label:
             label = statement.label.name
             yield Step(label, _statements_until_label((replace(statement, label=None), *rest), successor, label))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
 from quorate.tla.errors import BadAlgorithm
 from quorate.tla.pluscal import syntax as s
@@ -19,20 +20,19 @@ from quorate.tla.pluscal.steps import split_steps
 from quorate.tla.pluscal.tokens import Token
 
 
-def translate(algorithm: s.Algorithm, options: Options) -> Block:
-    """Return the declarations and definitions. Raises a Refusal."""
+class Translation(NamedTuple):
+    block: Block
+    renamings: list[Renaming]
+
+
+def translate(algorithm: s.Algorithm, options: Options) -> Translation:
+    """Return the declarations and definitions, and the names that they change. Raises a Refusal."""
     algorithm = add_labels(expand_macros(algorithm), options)
     refuse_lost_parameters(algorithm)
     algorithm, renamings = make_names_unique(algorithm)
     units = _Translator(algorithm, options).write_units()
-    return above(
-        *(f"\\* The {each.description}." for each in renamings), *(part for unit in units for part in (unit, ""))
-    )
-
-
-def list_renamings(algorithm: s.Algorithm, options: Options) -> list[Renaming]:
-    """Return the names that the translation changes. Raises a Refusal."""
-    return make_names_unique(add_labels(expand_macros(algorithm), options))[1]
+    notes = (f"\\* The {each.description}." for each in renamings)
+    return Translation(above(*notes, *(part for unit in units for part in (unit, ""))), renamings)
 
 
 def has_done_step(algorithm: s.Algorithm, options: Options) -> bool:

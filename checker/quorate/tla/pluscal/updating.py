@@ -14,7 +14,7 @@ from quorate.tla.nesting import check_nesting
 from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
 from quorate.tla.pluscal.finding import find_algorithm, marker_comments
 from quorate.tla.pluscal.options import Options, read_options
-from quorate.tla.pluscal.reading import Reading
+from quorate.tla.pluscal.reading import Reading, Renaming
 from quorate.verdict.repair import TextChange
 
 _CHECKSUMS = re.compile(
@@ -22,31 +22,27 @@ _CHECKSUMS = re.compile(
 )
 
 
-def update_translation(source: Source) -> list[TextChange]:
-    """Return the changes in order, or none if the translation is current. Raises a Refusal."""
+def update_translation(source: Source) -> tuple[list[TextChange], list[Renaming]]:
+    """Return the changes in order, and the names that the new translation changes. Raises a Refusal.
+
+    A current translation has neither.
+    """
     for start in module_starts(source):
         check_nesting(text := separate_comments(source, start))
         if algorithm := find_algorithm(text):
             if algorithm.has_translation and algorithm.is_current:
-                return []
+                return [], []
             _check_markers(text)
+            intended = parse_reading(algorithm.insert_translation_without_names()).text
             changes = _replace_translation(source, algorithm)
-            if not _changes_only_translation(text, algorithm, _apply_changes(source, changes), start):
+            if not _changes_only_translation(text, algorithm, intended, _apply_changes(source, changes), start):
                 raise _unsafe_markers_error(algorithm)
-            return changes
+            return changes, algorithm.renamings
     hint = "begin one in a comment of the module, with `(* --algorithm Name`"
     raise BadAlgorithm(f"`{source.name}` has no algorithm of PlusCal", Span(source, 1, 1, 1, 1), hint)
 
 
-def describe_renamings(source: Source) -> list[str]:
-    """Return a phrase for each name that a new translation changes. Raises a Refusal."""
-    algorithms = (find_algorithm(separate_comments(source, start)) for start in module_starts(source))
-    algorithm = next(filter(None, algorithms), None)
-    return [each.description for each in algorithm.renamings] if algorithm else []
-
-
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:
-    parse_reading(algorithm.insert_translation())
     rows = algorithm.replaced_rows()
     translation = algorithm.translate().text + "\n"
     if not algorithm.markers:
@@ -77,19 +73,31 @@ def _apply_changes(source: Source, changes: list[TextChange]) -> Source:
     return Source(source.name, text)
 
 
-def _changes_only_translation(text: Text, algorithm: EmbeddedAlgorithm, new_source: Source, start: int) -> bool:
-    """Whether the new module parses, has a current translation of the same algorithm, and is otherwise the same."""
+def _changes_only_translation(
+    text: Text, algorithm: EmbeddedAlgorithm, intended: Text, new_source: Source, start: int
+) -> bool:
+    """Whether the new module parses, has a current translation of the same algorithm, and is otherwise the same.
+
+    The `intended` text is known to parse and to be current. After tabs and wide characters, the new columns can differ.
+    """
     try:
-        check_nesting(new_text := separate_comments(new_source, start))
-        parse_reading(Reading(new_text))
-        new = find_algorithm(new_text)
-        if new is None or new.markers is None or new.words != algorithm.words or not new.is_current:
+        new = find_algorithm(new_text := separate_comments(new_source, start))
+        if new is None or new.markers is None or new.words != algorithm.words:
             return False
+        if _code_lines(new_text) != _code_lines(intended):
+            check_nesting(new_text)
+            parse_reading(Reading(new_text))
+            if not new.is_current:
+                return False
         new_rows = new.replaced_rows() if algorithm.markers else range(new.markers[0] - 1, new.markers[1])
         is_rest_same = _text_outside(text, algorithm.replaced_rows()) == _text_outside(new_text, new_rows)
         return is_rest_same and _options_without_places(new_source) == _options_without_places(text.source)
     except Refusal:
         return False
+
+
+def _code_lines(text: Text) -> list[str]:
+    return [line.rstrip() for line in text.code.split("\n") if line.strip()]
 
 
 def _options_without_places(source: Source) -> tuple[Options, bool]:
