@@ -184,3 +184,25 @@ def test_modules_that_extend_many_of_each_other_are_visited_once(tmp_path: Path)
     """There are more than 10^12 paths of `EXTENDS` to the first of them."""
     ladder = "".join(f"++ M{i}\nEXTENDS M{i - 1}, M{i - 2}\n" for i in range(2, 61))
     check(tmp_path, f"EXTENDS Integers, M60\nI == INSTANCE K\nV == I!F\n++ K\nF == 2\n++ M0\n++ M1\n{ladder}", 2)
+
+
+@pytest.mark.parametrize(
+    ("lines", "expected"),
+    [
+        ("EXTENDS M\nCONSTANT c\nV == F + c\n-- CONSTANT c = 2", 5),
+        ("EXTENDS Integers\nCONSTANTS c, c\nV == c\n-- CONSTANT c = 2", 2),
+        ("EXTENDS Integers\nCONSTANTS G(_), G(_)\nH(a) == a + 1\nV == G(1)\n-- CONSTANT G <- H", 2),
+        ("I == INSTANCE Again WITH c <- 3\nV == I!G", 7),
+        ("EXTENDS M\nVARIABLE c\nV == 1\n-- CONSTANT c = 2", "`c` is declared twice"),
+        ("EXTENDS M\nCONSTANT c(_)\nV == 1\n-- CONSTANT c = 2", "is declared twice"),
+        ("EXTENDS M\nCONSTANT F\nV == 1\n-- CONSTANT c = 2", "`F` is declared twice"),
+    ],
+)
+def test_an_equal_declaration_is_ignored_and_any_other_is_refused(lines, expected, tmp_path: Path) -> None:
+    modules = "++ M\nEXTENDS Integers\nCONSTANT c\nF == c + 1\n++ Again\nEXTENDS M\nCONSTANT c\nG == F + c\n"
+    check(tmp_path, f"{lines}\n{modules}", expected)
+
+
+def test_a_variable_that_is_declared_again_is_one_variable(tmp_path: Path) -> None:
+    modules = "++ M\nEXTENDS Integers\nVARIABLE x\nStart == x = 0\n"
+    check(tmp_path, f"EXTENDS M\nVARIABLES x, x\nInit == Start\nNext == x' = (x + 1) % 3\n{modules}", 2)

@@ -40,6 +40,8 @@ _NOT_ASSOCIATIVE = frozenset({
 
 def precedence_conflict(node: Node) -> tuple[Node, Node] | None:
     """Return the symbols of an operation and of an adjacent one that needs parentheses, in the text's order."""
+    if node.type not in ("bound_infix_op", "bound_prefix_op", "bound_postfix_op"):
+        return None
     for side, unary in (("lhs", "bound_prefix_op"), ("rhs", "bound_postfix_op")):
         operand = node.child_by_field_name(side)
         while operand and operand.type in ("bound_infix_op", unary):

@@ -12,7 +12,7 @@ from quorate.tla.errors import BadModule
 from quorate.tla.long_forms import distinct_parts
 from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.missing_operators import omitted_operators
-from quorate.tla.resolve.scopes import child, children, name_of
+from quorate.tla.resolve.scopes import bounds_among, child, children, name_of
 
 _Names: TypeAlias = dict[str, str]
 """Each name with the words for its origin."""
@@ -99,7 +99,7 @@ def _check_names(module: Module, node: Node, visible: ChainMap[str, str]) -> Non
             visible = _declare_names(module, (each for each in names if name_of(each) not in announced), visible)
             announced.update(map(name_of, names if part.type == "recursive_declaration" else ()))
         return _check_names(module, parts[-1], visible)
-    bounds = [each for each in parts if each.type == "quantifier_bound"] or [node]
+    bounds = bounds_among(node, parts)
     sets = [among for each in bounds for among in children(each, "set")]
     names = [name for each in bounds for intro in children(each, "intro") for name in children(intro) or [intro]]
     names += parts[:-1] if node.type == "lambda" else children(node, "parameter") if node.type in _DEFINITIONS else ()

@@ -149,7 +149,8 @@ class _ModuleCheck:
                     others |= _parameters_as_operators(exports.parameters)
                 case "constant_declaration" | "variable_declaration":
                     level = _STATE if unit.type == "variable_declaration" else Level.CONSTANT
-                    exports.parameters |= {name_of(name): _Parameter(level) for name in children(unit)}
+                    for name in children(unit):
+                        exports.parameters.setdefault(name_of(name), _Parameter(level))
                     others |= _parameters_as_operators(exports.parameters)
                 case "local_definition":
                     others |= self._read_unit(children(unit)[0], visible)

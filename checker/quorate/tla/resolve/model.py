@@ -32,6 +32,7 @@ from quorate.tla.resolve.scopes import (
     Alias,
     Instance,
     Meaning,
+    Parameter,
     Scope,
     child,
     children,
@@ -343,8 +344,11 @@ class Model(Reader):
                         scope.include(inner)
                 case "constant_declaration" | "variable_declaration":
                     for item in children(unit):
-                        _add_name(scope, item, declare(item, scope, unit.type == "variable_declaration"))
-                        scope.parameters.add(name_of(item))
+                        arity = sum(part.type == "placeholder" for part in children(item))
+                        parameter = Parameter(unit.type == "variable_declaration", arity)
+                        if scope.parameters.get(name_of(item)) != parameter:  # SANY ignores an equal declaration
+                            _add_name(scope, item, declare(item, scope, parameter.is_variable))
+                            scope.parameters[name_of(item)] = parameter
                 case "recursive_declaration" if not module.in_library:
                     recursive.update(map(name_of, children(unit)))
                 case "local_definition":

@@ -18,7 +18,7 @@ from quorate.support.plurals import count
 from quorate.tla.long_forms import distinct_parts
 from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.missing_operators import omitted_operators
-from quorate.tla.resolve.scopes import child, children, name_of, symbol_name
+from quorate.tla.resolve.scopes import bounds_among, child, children, name_of, symbol_name
 
 
 @dataclass(frozen=True)
@@ -281,7 +281,7 @@ class _ModuleCheck:
         The names that it binds or has `defined` are visible in its parts, but not in the sets of its bounds.
         """
         parts = distinct_parts(node)
-        bounds = [part for part in parts if part.type == "quantifier_bound"] or [node]
+        bounds = bounds_among(node, parts)
         patterns = [pattern for bound in bounds for pattern in children(bound, "intro")]
         sets = [among for bound in bounds for among in children(bound, "set")] if patterns else []
         names = [*defined, *(name for pattern in patterns for name in children(pattern) or [pattern])]

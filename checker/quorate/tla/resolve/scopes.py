@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from tree_sitter import Node
 
@@ -39,6 +39,13 @@ Meaning: TypeAlias = Definition | Binder | Expr | Alias | Instance | str
 """A built-in or unknown operator is its name."""
 
 
+class Parameter(NamedTuple):
+    """The form of a constant or a variable of a module."""
+
+    is_variable: bool
+    arity: int
+
+
 @dataclass(eq=False)
 class Scope:
     """The names of a module, or those that an expression adds.
@@ -54,7 +61,7 @@ class Scope:
     parent: Scope | None = None
     names: dict[str, Meaning] = field(default_factory=dict)
     private: set[str] = field(default_factory=set)
-    parameters: set[str] = field(default_factory=set)
+    parameters: dict[str, Parameter] = field(default_factory=dict)
     copies: dict[str, Span | None] = field(default_factory=dict)
     mixed: dict[str, Span | None] = field(default_factory=dict)
     contested: set[str] = field(default_factory=set)
@@ -95,7 +102,7 @@ class Scope:
                     is_copy = private or (other.parameters and not is_of_library(meaning))
                     self.copies[name] = self.span(instance) if instance and is_copy else other.copies.get(name)
         self.contested |= other.contested
-        self.parameters |= other.parameters if instance is None else set()
+        self.parameters |= {**other.parameters, **self.parameters} if instance is None else {}
 
 
 def definition_key(meaning: Meaning, name: str) -> Span | str:
@@ -117,6 +124,13 @@ def children(node: Node, role: str | None = None) -> list[Node]:
     """Return the children of a syntax tree without punctuation, or those with a role."""
     nodes = node.children_by_field_name(role) if role else node.named_children
     return [each for each in nodes if each.is_named and each.type not in _PUNCTUATION]
+
+
+def bounds_among(node: Node, parts: Sequence[Node]) -> list[Node]:
+    """Return the nodes that have the `intro` and the `set` of each name that a node binds."""
+    if node.type in ("choose", "unbounded_quantification"):
+        return [node]
+    return [part for part in parts if part.type == "quantifier_bound"]
 
 
 def child(node: Node, role: str) -> Node:
