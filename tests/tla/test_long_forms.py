@@ -4,6 +4,8 @@ import json
 
 import pytest
 from quorate.cli import run
+from quorate.tla import parsing
+from quorate.tla.direct.model import actions
 from quorate.tla.pluscal import macros
 from quorate.tla.reference import temporal
 
@@ -90,3 +92,53 @@ def test_no_scenario_of_a_module_is_a_prefix_of_another(quorate, tmp_path):
     scenarios = json.loads((tmp_path / "s.json").read_text())["instances"][0]["scenarios"]
     assert [[step["action"] for step in each["steps"]] for each in scenarios] == [["A", "Twin"], ["A", "B", "Back"]]
     assert [each["covers"] for each in scenarios] == [["action Twin"], ["action A", "action B", "action Back"]]
+
+
+def shape(node):
+    return node.type, node.byte_range, [*map(shape, node.children)]
+
+
+@pytest.mark.every_commit
+def test_a_line_in_several_rows_has_the_same_syntax_tree(monkeypatch):
+    text = r"""---- MODULE M ----
+A == /\ x = <<"éééééé", 1, 2>> \/ (/\ y ∈ {1, 2, 3} \/ z) \/ "a /\ b" = [u |-> 1, v |-> 2]
+     /\ "ééééé" = b => \/ c /\ d /\ "∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈∈" = e /\ f
+                       \/ g
+                          /\ h /\ i /\ j /\ k /\ l /\ m /\ n /\ o /\ p /\ q /\ r /\ s
+     /\ a (+) /\ b \/ c \/ d \/ e \/ f
+ASSUME /\ first \/ second \/ third \/ fourth
+       /\ last
+===="""
+    whole = parsing.parse_code(text)
+    assert not whole.has_error
+    for length in range(1, 40):
+        monkeypatch.setattr(parsing, "_ROW_LENGTH", length)
+        split = parsing.parse_code(text)
+        assert shape(split) == shape(whole) and split.end_point[0] > whole.end_point[0]
+
+
+@pytest.mark.compiler
+@pytest.mark.every_commit
+def test_a_list_goes_on_after_the_last_column_that_the_parser_can_count(quorate):
+    items = "\n  /\\ x = 1\n  /\\ x = 2" + " " * 33_000 + r"\/ x < 2"
+    assert quorate("check", toggle(items, "T"), "--jobs", "1")[0] == 1
+
+
+def test_an_error_in_or_after_a_long_line_has_its_place(quorate):
+    line = "<<" + '"é", ' * 8000
+    assert f"M.tla:4:{len(line) + 6}" in quorate("lint", toggle(f"{line}Lost>>", "T = T"))[1]
+    assert "M.tla:7:8" in quorate("lint", toggle(f"{line}1>>", "Gone"))[1]
+
+
+@pytest.mark.parametrize(("start", "what"), [("", "list"), ("\n", "line")])
+def test_a_list_or_a_line_cannot_begin_very_far_right(quorate, start, what):
+    code, output = quorate("lint", toggle(start + " " * 30_001 + ("TRUE" if start else r"/\ TRUE"), "T"))
+    assert code == 2 and f"this {what} begins after column 30,000" in output
+
+
+def test_too_many_actions_are_refused_until_some_are_joined(quorate, monkeypatch):
+    monkeypatch.setattr(actions, "_MAX_LABELS", 2)
+    body = "VARIABLE x\nInit == x = 0\nInv == TRUE\nA == x' = 1\nB == x' = 2\nC == x' = 3\n"
+    code, output = quorate("lint", body + r"Next == A \/ B \/ C")
+    assert code == 2 and "more than 2 actions" in output
+    assert quorate("lint", body + "Step == TRUE /\\ (A \\/ B)\nNext == Step \\/ C")[0] == 0

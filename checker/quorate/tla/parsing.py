@@ -32,7 +32,7 @@ def parse_code(code: str) -> Node:
 
 
 def _split_long_lines(code: str) -> Iterator[Range]:
-    """Yield adjacent ranges that cover the code. Each further one continues a line in a new row, right of all bullets."""
+    """Yield adjacent ranges that cover the code. Each further one goes on in a new row, right of all bullets."""
     start_point, start_byte = (0, 0), 0
     row = byte = 0
     for line in code.split("\n"):
