@@ -12,6 +12,8 @@ _SPLIT = "[node |-> 1..3, edge |-> {{1, 2}, {3}}]"
 _LESS, _AT_MOST = "[a, b \\in 1..3 |-> a < b], 1..3", "[a, b \\in 1..3 |-> a <= b], 1..3"
 _NEXT, _OTHER = "[a, b \\in 1..3 |-> a + 1 = b], 1..3", "[a, b \\in 1..3 |-> a # b], 1..3"
 _BAG, _DIGITS = "(5 :> 2 @@ 7 :> 1)", "LAMBDA a, b : 10 * a + b"
+_A1, _B1, _A2 = '<<"a", [a |-> 1]>>', '<<"b", [a |-> 1, b |-> 1]>>', '<<"a", [a |-> 2, b |-> 1]>>'
+_FIELDS = "LAMBDA line : line[2], LAMBDA line : line[1], LAMBDA clock : DOMAIN clock"
 
 # Each line is `expression ==> value`.
 _TABLES = {
@@ -248,6 +250,12 @@ _TABLES = {
         FlattenSeq(<<"node", "-", "1">>) ==> "node-1"
         FlattenSeq(<<>>) ==> <<>>
         FlattenSeq(<<<<4>>, <<>>, <<5, 6>>>>) ==> <<4, 5, 6>>
+    """,
+    "VectorClocks": rf"""
+        CausalOrder(<<>>, {_FIELDS}) ==> <<>>
+        CausalOrder(<<{_A1}, {_B1}, {_A2}>>, {_FIELDS}) ==> <<{_A1}, {_B1}, {_A2}>>
+        CausalOrder(<<{_A2}, {_B1}, {_A1}>>, {_FIELDS}) ==> <<{_A1}, {_B1}, {_A2}>>
+        CausalOrder(<<{_A2}, {_A1}, {_B1}>>, {_FIELDS}) ==> <<{_A1}, {_B1}, {_A2}>>
     """,
 }
 

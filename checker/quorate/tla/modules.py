@@ -34,7 +34,7 @@ OF_APALACHE = frozenset({"Apalache", "Variants"})
 """TLC has neither a copy of these modules of the library nor Java code for them, so a user's copy is used as it is."""
 _ONLY_IN_JAVA = frozenset({
     "AnySet", "CSV", "Combinatorics", "GraphViz", "Json", "Randomization", "SVG", "Statistics", "TLCEval", "TLCGetSet",
-    "TransitiveClosure", "VectorClocks", "_JsonTrace", "_Possible", "_TLCTrace",
+    "TransitiveClosure", "_JsonTrace", "_Possible", "_TLCTrace",
 })  # fmt: skip
 """The modules without a file in `library/` for which TLC has Java code. It uses that code in any module of the name."""
 
@@ -48,7 +48,6 @@ _WITHOUT_OPERATORS = {
     **{f"{base}Theorems": base for base in ("FiniteSetsExt", "SequencesExt", "Bags")},
     "FoldsTheorems": "Folds, FiniteSets",
     "SequenceTheorems": "Sequences, Functions, FiniteSets",
-    "VectorClocks": "Sequences, Functions",
 }
 """Modules whose operators are built in, only for proofs, or not supported; and the modules that each extends."""
 
