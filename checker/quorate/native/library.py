@@ -259,6 +259,11 @@ class Search:
         """Run the search until it ends, and call `poll` every `every` seconds."""
         return SearchEnd(self.call(lambda: self._c.search_run(self._search), poll, every))
 
+    def set_break(self, states: int, depth: int | None) -> None:
+        """Let `run` return `STEPS` before a level that is deeper, or that follows more stored states."""
+        most_depth = 0xFFFFFFFF if depth is None else min(depth, 0xFFFFFFFF)
+        self._c.search_set_break(self._search, ctypes.c_uint64(states), ctypes.c_uint32(most_depth))
+
     def call(self, function: Callable[[], _T], poll: Callable[[], None] = lambda: None, every: float = 0.1) -> _T:
         """The result of a function of the library, which runs in its own thread. Each of `STOPS` stops the search."""
         return run_in_thread(function, poll, every, self._stop)

@@ -11,7 +11,7 @@ typedef enum {
     STOPPED_INTERRUPTED, /* its caller has stopped it */
     STOPPED_CAPACITY,    /* a list of a state was full: generate the model with longer lists */
     STOPPED_STATES,      /* more than `max_states` states are stored */
-    STOPPED_STEPS,       /* a walk has taken all its steps */
+    STOPPED_STEPS,       /* a walk has taken all its steps, or a search has come to its break */
     STOPPED_CAREFUL,     /* a reduced search must begin again, with `Task.careful` */
     RUNNING,             /* it has not ended */
 } Ending;

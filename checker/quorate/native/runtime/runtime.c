@@ -148,6 +148,8 @@ static void stop_helpers(Search *search)
     pthread_cond_broadcast(&search->changed);
     pthread_mutex_unlock(&search->mutex);
     for (uint32_t i = 1; i <= search->helpers; i++) pthread_join(search->workers[i].thread, NULL);
+    search->helpers = search->opened = 0;
+    search->ended = false;
 }
 
 static void expand_level(Search *search)
@@ -185,8 +187,8 @@ static bool note_level(Search *search)
     return levels != NULL;
 }
 
-/* Make the new states the level to expand. Returns false if there are none or the search must end. */
-static bool advance(Search *search)
+/* Make the new states the level to expand. */
+static void advance(Search *search)
 {
     bool stop = merge_findings(search);
     close_gaps(search);
@@ -205,20 +207,34 @@ static bool advance(Search *search)
         search->filling = search->expanding;
         search->expanding = expanding;
     }
-    return search->level_end > search->level_start && !__atomic_load_n(&search->stopped, __ATOMIC_RELAXED);
+}
+
+static bool may_go_on(const Search *search)
+{
+    return search->level_end > search->level_start && !__atomic_load_n(&search->stopped, __ATOMIC_ACQUIRE);
 }
 
 Ending search_run(Search *search)
 {
-    search->active = 1;
-    search->kernel.begin(&search->workers[0]);
-    search->kernel.flush(&search->workers[0]);
-    while (advance(search)) {
+    if (search->depth == BEFORE_INITIAL) {
+        search->active = 1;
+        search->kernel.begin(&search->workers[0]);
+        search->kernel.flush(&search->workers[0]);
+        advance(search);
+    }
+    while (may_go_on(search) && search->used <= search->break_states && search->depth <= search->break_depth) {
         if (search->before_level) search->before_level();
         expand_level(search);
+        advance(search);
     }
     stop_helpers(search);
-    return __atomic_load_n(&search->outcome, __ATOMIC_RELAXED);
+    return may_go_on(search) ? STOPPED_STEPS : __atomic_load_n(&search->outcome, __ATOMIC_RELAXED);
+}
+
+void search_set_break(Search *search, uint64_t states, uint32_t depth)
+{
+    search->break_states = states;
+    search->break_depth = depth;
 }
 
 static void visit_records(const Search *search, char *records, void (*visit)(const uint64_t *state))
@@ -285,6 +301,7 @@ static bool new_search(Search *search, const Kernel *kernel, const Options *opti
     search->start = now();
     search->depth = BEFORE_INITIAL;
     search->sought = UINT64_MAX;
+    search_set_break(search, UINT64_MAX, UINT32_MAX);
     search->workers = own_memory(search->options.threads * sizeof *search->workers);
     search->levels = calloc(2, sizeof *search->levels);
     search->stop_on = calloc(kernel->shape.findings, 1);

@@ -57,7 +57,7 @@ typedef struct {
 
 /* All functions are exported. Other threads can call `search_stop`, `search_progress` and `search_levels`. */
 Search *search_new(const Kernel *kernel, const Options *options); /* NULL: out of memory */
-Ending search_run(Search *search);                                /* once; blocks until the search ends */
+Ending search_run(Search *search);                                /* blocks until its end or its break */
 void search_stop(Search *search);                                 /* from any thread or signal handler */
 void search_pause(Search *search, bool paused);                   /* from any thread; it cannot end in a pause */
 void search_progress(const Search *search, Progress *progress);
@@ -88,6 +88,9 @@ bool search_state(const Search *search, uint64_t number, uint64_t *state);
 void search_states(const Search *search, uint64_t first, uint64_t end, uint64_t *states);
 /* Write the state that shows a finding, and the one after its step. Its level must be complete. */
 void search_witness(const Search *search, uint32_t finding, uint64_t *states);
+/* Let `search_run` return STOPPED_STEPS before a level that is deeper, or that follows more stored states. It can then
+ * be called again. */
+void search_set_break(Search *search, uint64_t states, uint32_t depth);
 /* Call a function before each level is expanded, in the thread of `search_run`. No worker runs meanwhile. */
 void search_observe(Search *search, void (*before_level)(void));
 /* After a search: set each bit of `used` that a state before its last level has. `state` is room for one state. */

@@ -174,6 +174,8 @@ struct Search {
     /* NULL, or called while all workers are between states and have empty batches: on request,
      * and after each step of a trace */
     void (*at_rest)(void);
+    uint64_t break_states; /* see `search_set_break` */
+    uint32_t break_depth;
     Range arena_range, table_range, frontier_ranges[2], segment_range, segment_table_range;
     double start;
     uint64_t bytes;

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from copy import copy
@@ -14,6 +15,7 @@ from quorate.native.build import compiler_notes
 from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress, stage_progress
+from quorate.search.walks import Walks
 from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
 from quorate.support.resource_limits import strict_guard
@@ -25,7 +27,7 @@ from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.ordered import OrderedSearch
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
-from quorate.tla.direct.results.verdicts import as_random_sample, mark_if_violated
+from quorate.tla.direct.results.verdicts import COVERED, as_random_sample, as_timed_sample, mark_if_violated
 from quorate.tla.direct.search.views import with_tested_view
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.walks.stepping import ModuleStepper
@@ -38,11 +40,11 @@ from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, Item, Topic
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
     from quorate.native.disk.storage import Storage
-    from quorate.search.walks import Walks
     from quorate.tla.direct.search.stored_states import StoredStates
 
 _ENGINE = "native"
 _WITHOUT_SYMMETRY = "the `SYMMETRY` is not used, because the module uses registers, random values or writes"
+_WALKS_AFTER_SEARCH = 1000
 _USE_CHECK = "search all states, as `quorate check` does"
 
 
@@ -163,6 +165,8 @@ class DirectCheck:
             with host.restoring_registers():
                 if ordered:
                     verdict = OrderedSearch(system, reference, host, options).decide(undecided, progress, post)
+                    if liveness and system.liveness_claims and verdict.assurance in COVERED:
+                        verdict = self._add_walks_to_search(undecided, verdict, options, progress)
                 else:
                     verdict = searches.decide(undecided, options, progress, post)
             if self._effects.volatile and not ordered and self._model.config.symmetry:
@@ -172,6 +176,26 @@ class DirectCheck:
             return with_tested_view(verdict, system, reference, options, search_without_view)
 
         return self._run_search(options, liveness, search, storage, keep, post)
+
+    def _add_walks_to_search(
+        self, undecided: Verdict, of_safety: Verdict, options: Options, progress: OnProgress
+    ) -> Verdict:
+        """Test liveness on random walks. A graph of fair runs needs steps that can be taken again."""
+        from quorate.tla.direct.walks.ordered import LIVENESS_WORK, with_sampled_liveness
+
+        length = max(Walks().length, 2 * of_safety.census.depth) if options.depth is None else options.depth
+        walks = Walks(_WALKS_AFTER_SEARCH, length, self._host.seed)
+        stage = stage_progress(progress, "fair runs")
+        return with_sampled_liveness(of_safety, self._walk_in_order(undecided, walks, options, stage, LIVENESS_WORK))
+
+    def _walk_in_order(
+        self, undecided: Verdict, walks: Walks, options: Options, progress: OnProgress, work: int = sys.maxsize
+    ) -> Verdict:
+        from quorate.tla.direct.walks.ordered import OrderedWalks
+
+        assert self._system is not None
+        walker = OrderedWalks(self._system, self.module.reference, self._host, options, walks, work)
+        return walker.simulate(undecided, progress)
 
     def _needs_ordered_search(self, options: Options) -> bool:
         """Whether a model with registers, random values or writes must be searched by the reference evaluator.
@@ -203,11 +227,26 @@ class DirectCheck:
         return accept_as_sample(verdict, rounds, options.known)
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
-        """Check the module on random walks, which test each step that they generate. Raises as `check`."""
-        refuse_uses([*self._ordered, *self._effects.exits], "in a simulation", _USE_CHECK)
-        return self._run_search(
-            options, True, lambda searches, open_: searches.simulate(open_, walks, options, progress)
-        )
+        """Check the module on random walks, which test each step that they generate. Raises as `check`.
+
+        In TLC's place, the first levels and some slower walks are also tested for liveness. Both come first, because
+        the other walks may never end.
+        """
+        from quorate.tla.direct.walks.ordered import LIVENESS_WORK, with_sampled_liveness
+
+        def search(searches: Searches, undecided: Verdict) -> Verdict:
+            if self._ordered or self._effects.exits:
+                return self._walk_in_order(undecided, walks, options, progress)
+            if not (self._request.replaces_tlc and self._system and self._system.liveness_claims):
+                return searches.simulate(undecided, walks, options, progress)
+            first = self._walk_in_order(undecided, walks, options, stage_progress(progress, "fair runs"), LIVENESS_WORK)
+            if first.assurance is Assurance.SAMPLED:
+                first = searches.test_first_levels(first, replace(options, depth=walks.length), progress)
+            if first.cut or (first.assurance is not Assurance.SAMPLED and options.stop_at_first):
+                return first
+            return with_sampled_liveness(searches.simulate(undecided, walks, options, progress), first)
+
+        return self._run_search(options, True, search)
 
     @contextmanager
     def open_stepper(self, options: Options) -> Iterator[ModuleStepper]:
@@ -260,6 +299,7 @@ class DirectCheck:
             replace(verdict, properties=(*verdict.properties, *(post or self._postconditions).results))
         )
         verdict = as_random_sample(verdict, self._host.seed) if self._host.has_drawn else verdict
+        verdict = as_timed_sample(verdict) if self._host.has_read_clock else verdict
         return replace(verdict, seconds=clock.seconds)
 
     def _draw_initial_states(self, system: System, options: Options) -> None:

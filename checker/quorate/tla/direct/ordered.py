@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from quorate.bounds import Constraint
 from quorate.search.answer import Answer, End
-from quorate.search.extent import search_extent
+from quorate.search.extent import Extent, search_extent
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import STOPS, Stopwatch
@@ -40,13 +40,21 @@ ENGINE = "interpreter"
 _NOTE = "the module uses registers, random values or files, so the search is slow: it has one thread and no symmetry"
 
 
-class _Visit(NamedTuple):
+class Visit(NamedTuple):
     """A state, and the step by which the search has come to it."""
 
     row: Row
     depth: int = 0
-    parent: _Visit | None = None
+    parent: Visit | None = None
     choice: Choice | None = None
+
+    @property
+    def run(self) -> list[Visit]:
+        """The visits from an initial state to this one."""
+        run = [self]
+        while parent := run[-1].parent:
+            run.append(parent)
+        return run[::-1]
 
 
 class OrderedSearch:
@@ -61,12 +69,12 @@ class OrderedSearch:
         self._order = system.model.order
         self._wording = TraceFormatter(system)
         self._claims = ClaimEvaluator(system, reference, self._wording)
-        self._visits: list[_Visit] = []
+        self._visits: list[Visit] = []
         self._views: set[str] = set()  # as texts, because Python takes 1 and TRUE to be equal
         self._results: dict[str, PropertyResult] = {}
         self._taken, self._discovered, self._cuts = Counter[str](), Counter[str](), Counter[str]()
         self._expanded, self._clock = 0, Stopwatch()
-        self._current: _Visit | None = None
+        self._current: Visit | None = None
 
     def decide(self, verdict: Verdict, progress: OnProgress, post: Postconditions | None = None) -> Verdict:
         """Search the model and return the verdict, as `Searches` does.
@@ -87,7 +95,7 @@ class OrderedSearch:
         results = [*self._results.values(), *errors]
         answer = self._current_answer(end)
         has_exited = end is End.DEPTH and self._host.has_exited
-        reach = extent_after_errors(search_extent(answer, replace(self._options, depth=None)), results)
+        reach = extent_after_errors(self._extent_of(answer), results)
         verdict = with_safety_results(verdict, results, reach, self._statistics(answer))
         verdict = with_view(verdict, self._system) if self._uses_view else verdict
         verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
@@ -95,14 +103,23 @@ class OrderedSearch:
             post.evaluate(verdict.census, self._find_deepest_run, may_exit=has_exited)
         return mark_if_violated(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
 
-    def _search(self, progress: OnProgress, *, has_deadlock: bool) -> End:
+    def _extent_of(self, answer: Answer) -> Extent:
+        return search_extent(answer, replace(self._options, depth=None))
+
+    def _store_initial_states(self, progress: OnProgress) -> bool:
+        """Store and check the initial states. Return whether a violation ends the search."""
         for state in self._reference.initial_states():
             self._report_progress(progress)
-            self._store_and_check(_Visit((*state.values(), *[1] * self._system.has_level)))
+            self._store_and_check(Visit((*state.values(), *[1] * self._system.has_level)))
             if self._should_stop():
-                return End.FOUND
+                return True
         if not self._visits and not self._results:
             raise no_initial_state_error(self._system.model)
+        return False
+
+    def _search(self, progress: OnProgress, *, has_deadlock: bool) -> End:
+        if self._store_initial_states(progress):
+            return End.FOUND
         depth = -1
         for visit in self._visits:  # the list grows
             if visit.depth > depth and (self._host.has_exited or visit.depth == self._options.depth):
@@ -110,28 +127,28 @@ class OrderedSearch:
             if self._options.states is not None and len(self._visits) > self._options.states:
                 return End.STATES
             depth = visit.depth
-            if not self._expand(visit, progress) and has_deadlock:
-                deadlock = replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self._trace_to(visit))
-                self._results.setdefault(deadlock.name, deadlock)
+            self._expand(visit, progress, has_deadlock=has_deadlock)
             if self._should_stop():
                 return End.FOUND
             self._expanded += 1
         return End.COMPLETE
 
-    def _expand(self, visit: _Visit, progress: OnProgress) -> bool:
-        """Take the steps from a state. Return whether there is one."""
+    def _expand(self, visit: Visit, progress: OnProgress, *, has_deadlock: bool) -> None:
+        """Take the steps from a state."""
         self._current, has_step = visit, False
         level = [visit.depth + 2] * self._system.has_level
         for choice, state in self._reference.named_successors(self._claims.state_of(visit.row)):
             self._report_progress(progress)
-            self._current = after = _Visit((*state.values(), *level), visit.depth + 1, visit, choice)
+            self._current = after = Visit((*state.values(), *level), visit.depth + 1, visit, choice)
             self._store_and_check(after)
             self._current, has_step = visit, True
             if self._should_stop():
                 break
-        return has_step
+        if has_deadlock and not has_step:
+            deadlock = replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self._trace_to(visit))
+            self._results.setdefault(deadlock.name, deadlock)
 
-    def _store_and_check(self, visit: _Visit) -> None:
+    def _store_and_check(self, visit: Visit) -> None:
         """Store a state if it is new and within the constraints, and check what TLC checks for it."""
         run = [each.row for each in (visit.parent, visit) if each]
         cut = self._claims.cutting_constraint(visit.row, visit.parent and visit.parent.row)
@@ -151,7 +168,7 @@ class OrderedSearch:
             if is_open and (result := self._claims.violation_at_end(claim, run)):
                 self._results[claim.name] = replace(result, trace=self._trace_to(visit))
 
-    def _store_if_new(self, visit: _Visit) -> bool:
+    def _store_if_new(self, visit: Visit) -> bool:
         values = visit.row[: len(self._system.model.variables)]
         if not self._uses_view:
             values = visit.row
@@ -190,15 +207,13 @@ class OrderedSearch:
             self._trace_to(last), [self._claims.state_of(visit.row) for visit in (last.parent, last) if visit]
         )
 
-    def _trace_to(self, last: _Visit) -> Trace:
-        run = [last]
-        while parent := run[-1].parent:
-            run.append(parent)
-        choices = (visit.choice for visit in reversed(run) if visit.choice)
+    def _trace_to(self, last: Visit) -> Trace:
+        run = last.run
+        choices = (visit.choice for visit in run if visit.choice)
         steps = (
             Step(
                 choice.action, "action", tuple((name, to_shown(value, self._order)) for name, value in choice.arguments)
             )
             for choice in choices
         )
-        return self._wording.build_trace([visit.row for visit in reversed(run)], [*steps])
+        return self._wording.build_trace([visit.row for visit in run], [*steps])

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from quorate.files import STANDARD_INPUT, read_text
 from quorate.source import Span, SpecError
+from quorate.support.budget import Stopwatch
 from quorate.tla.configuration import Configuration
 from quorate.tla.effects.access import AccessPolicy
 from quorate.tla.effects.json_values import parse_json
@@ -49,7 +50,9 @@ class Host:
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
         self.statistics: Function | None = None
         self.registers: dict[int, Value] = {}
-        self.has_exited = self.has_drawn = self.is_deciding = False
+        self.has_exited = self.is_deciding = self.has_read_clock = False
+        self.draws = 0
+        self._clock = Stopwatch()
         self.incomparable: dict[Span, None] = {}
         self.lines_read: set[LogLine] | None = None
         self.printer: Printer | None = None
@@ -60,6 +63,10 @@ class Host:
     @property
     def seed(self) -> int:
         return self._request.seed
+
+    @property
+    def has_drawn(self) -> bool:
+        return self.draws > 0
 
     @contextmanager
     def deciding_by_reference(self) -> Iterator[None]:
@@ -84,7 +91,7 @@ class Host:
 
     def use_random(self) -> Random:
         """Return the random generator, and record that a value was drawn."""
-        self.has_drawn = True
+        self.draws += 1
         return self._random
 
     # --- files and variables ------------------------------------------------------------------------
@@ -138,6 +145,9 @@ class Host:
                 return self.registers[key]
             case "all":  # each has the value of the only worker
                 return make_function({number: (value,) for number, value in self.registers.items()})
+            case "duration":
+                self.has_read_clock = True
+                return int(self._clock.seconds)
             case str() if key in RECORD_KEYS:
                 raise whole_record_error(key, None)
             case "diameter" | "distinct" | "queue" if key in statistics:
@@ -168,12 +178,14 @@ def _users_code(modules: Modules, config: Configuration) -> str:
 
 
 def may_read_inputs(modules: Modules, config: Configuration) -> bool:
-    """Whether a model can depend on a file or a variable. Only its evaluation shows on which."""
+    """Whether a model can depend on a file, a variable or the clock. Only its evaluation shows on which."""
     return _mentions_inputs(_users_code(modules, config))
 
 
 def _mentions_inputs(code: str) -> bool:
-    return any(effect.value in code for effect in (Effect.ENVIRONMENT, Effect.READ_JSON, Effect.READ_LOG))
+    return '"duration"' in code or any(
+        effect.value in code for effect in (Effect.ENVIRONMENT, Effect.READ_JSON, Effect.READ_LOG)
+    )
 
 
 def _parse(text: str, subject: str) -> Value:

@@ -122,6 +122,7 @@ static void add_edges(Worker *w)
         if (edge->target != NONE) {
             edge->target = stored_at(w->search, &part->batch[i]);
             if (edge->target == NONE || step->group & UNDEFINED_GROUP) fail(g, FAIR_UNSUPPORTED);
+            if (edge->target >= g->states) edge->target = NONE;
         }
         if (step->group) edge->label |= group_number(g, step->group << 12 | step->leader); /* drops that bit */
         g->first[step->source + 1]++;
@@ -229,7 +230,8 @@ void fair_free(FairGraph *g)
     free(g);
 }
 
-/* The graph of a complete search, which must outlive it. NULL: out of memory. */
+/* The graph of a search that is complete or in a break, and must outlive it. It has only the expanded states, so a step
+ * to any other one is like a step that a bound disables. NULL: out of memory. */
 FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *strong)
 {
     FairGraph *g = calloc(1, sizeof *g);
@@ -238,8 +240,8 @@ FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *s
     g->search = search;
     g->observed = observed;
     g->strong = strong;
-    g->states = (uint32_t)search->used;
-    g->initial = (uint32_t)search->levels[1];
+    g->states = (uint32_t)search->level_start;
+    g->initial = g->states ? (uint32_t)search->levels[1] : 0;
     if (search->used >= OUTSIDE) fail(g, FAIR_UNSUPPORTED);
     g->groups = new_array(g, GROUPS, sizeof *g->groups);
     new_arrays(g);

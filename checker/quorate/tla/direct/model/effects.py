@@ -82,6 +82,8 @@ class EffectLowering:
                 return g.node(Code.UNDEFINED)
             case Effect.GET if first in RECORD_KEYS:
                 raise whole_record_error(str(first), e.span)
+            case Effect.GET if first == "duration":
+                pass  # like a random value
             case Effect.GET if isinstance(first, str) and first != ALL_REGISTERS_KEY:
                 raise unknown_statistic(f'TLCGet("{first}")', e.span)
             case Effect.SET if first == "exit":

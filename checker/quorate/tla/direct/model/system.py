@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from copy import copy
 from enum import Enum
 from typing import NamedTuple
 
@@ -17,6 +18,7 @@ from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.direct.model.registers import RegisterRules, RegisterUpdates
 from quorate.tla.direct.model.statements import Mode
 from quorate.tla.direct.model.temporal import constant_set, stuttering_value
+from quorate.tla.effects.operators import RANDOM
 from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level
@@ -128,15 +130,34 @@ class System:
             self._check_registers()
         self.has_level = lowering.uses_level
         self.names = [*model.variables, *[LEVEL] * self.has_level]
-        if self.has_level and (self.liveness_claims or lowering.uses_composition):
-            message = '`TLCGet("level")` is not supported together with liveness or `\\cdot`'
+        if self.has_level and lowering.uses_composition:
+            message = '`TLCGet("level")` is not supported together with `\\cdot`'
             raise Unsupported(message, behaviour.next.expr.span, "count the steps in a variable")
-        if self.liveness_claims:
-            refuse_uses(
-                [*effects.volatile, *effects.exits], "together with liveness", "leave out the property with `--without`"
-            )
         if self.has_level:
             self.variables.append(lowering.level_variable())
+        if self.liveness_claims:
+            self._refuse_obstacles_to_liveness()
+
+    def _refuse_obstacles_to_liveness(self) -> None:
+        """Raise Unsupported unless a run can repeat a loop. Its steps may draw random values."""
+        effects, formulas = self.effects, [each.formula for each in self.liveness_claims]
+        in_claims = {*walk_nodes(formulas)} if effects.unrepeatable else set()
+        uses = [use for node, use in effects.unrepeatable.items() if use.effect not in RANDOM or node in in_claims]
+        hint = "check the liveness property in a configuration without it"
+        refuse_uses([*effects.registers.values(), *uses, *effects.exits], "together with liveness", hint)
+        parts = [*self._initial, self.actions.statement, *(x.formula for x in self.constraints), *self.assumed]
+        if self.has_level and any(map(LevelBounds(self.graph, self.variables[-1]).reads_level, [*parts, *formulas])):
+            message = 'with liveness, only an invariant or an action property can read `TLCGet("level")`'
+            raise Unsupported(message, self.model.behaviour().next.expr.span, "count the steps in a variable")
+
+    def without_level(self) -> System:
+        """Return the system for fair runs. It shares its nodes with this one."""
+        if not self.has_level:
+            return self
+        system = copy(self)
+        system.has_level, system.claims = False, self.liveness_claims
+        system.variables, system.names = self.variables[:-1], self.names[:-1]
+        return system
 
     def _tests_of_search(self) -> list[Node]:
         return [*self.view, *(each.formula for each in self.claims), *(each.formula for each in self.constraints)]
@@ -145,7 +166,8 @@ class System:
         """Return the random values and writes outside of the initial predicate."""
         if not (calls := self.effects.unrepeatable):
             return []
-        evaluated = {*walk_nodes([self.lowering.lower_closure(self.model.behaviour().next), *self._tests_of_search()])}
+        step = self.lowering.lower_closure(self.model.behaviour().next)
+        evaluated = {*walk_nodes([step, *self.assumed, *self._tests_of_search()])}
         return [use for node, use in calls.items() if node in evaluated]
 
     def _check_registers(self) -> None:

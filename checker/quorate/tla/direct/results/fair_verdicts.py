@@ -9,40 +9,49 @@ from typing import NamedTuple
 
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress, stage_progress
-from quorate.support.budget import STOPS, cause_of
+from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.plurals import count
-from quorate.tla.direct.evaluator.interface import Runtime
+from quorate.tla.direct.evaluator.interface import FlaggedPlaces, Kernel, NodeFlag, Runtime, open_runtime
 from quorate.tla.direct.model.system import Claim, System
 from quorate.tla.direct.results.replay import Replay, undecided_result
 from quorate.tla.direct.results.sampling import Sampler
+from quorate.tla.direct.results.traces import TraceBuilder
 from quorate.tla.direct.results.verdicts import with_results
 from quorate.tla.direct.search.liveness import AllStates, FairRunSearch
-from quorate.tla.direct.search.safety import FIRST_GOAL
+from quorate.tla.direct.search.safety import FIRST_GOAL, Breaks
 from quorate.tla.doubts import NO_BEHAVIOUR
+from quorate.tla.reference import Evaluator
 from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict, cut_text
 
 
 class LivenessCheck(NamedTuple):
     """Decides the liveness properties of a module.
 
-    It uses no view and no declared symmetry, which can hide fair runs. `replay` and `sampler` make those of a runtime.
+    It uses no view and no declared symmetry, which can hide fair runs.
     """
 
     system: System
+    reference: Evaluator
+    flagged: FlaggedPlaces
     options: Options
     progress: OnProgress
-    replay: Callable[[Runtime], Replay]
-    sampler: Callable[[Runtime], Sampler]
+
+    def open_runtime(self, budget: Budget) -> AbstractContextManager[Runtime]:
+        return open_runtime(Kernel.FAIR, self.system.lowering, self.system.model.order, budget, self.flagged)
 
     def undecided_claims(self, verdict: Verdict) -> list[Claim]:
         return [each for each in self.system.liveness_claims if undecided_result(each) in verdict.properties]
 
     def decide(
-        self, verdict: Verdict, opened: AbstractContextManager[Runtime], stored: AllStates | None = None
+        self,
+        verdict: Verdict,
+        opened: AbstractContextManager[Runtime],
+        breaks: Callable[[], Breaks],
+        stored: AllStates | None = None,
     ) -> Verdict:
         """Adds the results for the open claims to those for safety. Raises UndefinedInGraph.
 
-        The runtime has `Kernel.FAIR`. `stored` is a complete search in it.
+        The runtime has `Kernel.FAIR`. `stored` is a complete search in it. Any other search takes the `breaks`.
         """
         system = self.system
         claims = self.undecided_claims(verdict)
@@ -51,7 +60,7 @@ class LivenessCheck(NamedTuple):
         progress = stage_progress(self.progress, f"fair runs without {ignored}" if ignored else "fair runs")
         try:
             with opened as runtime:
-                runs = FairRunSearch(system, runtime, claims, stored)
+                runs = FairRunSearch(system, runtime, claims, stored, breaks)
                 try:
                     runs.search(self.options, progress)
                 except STOPS as stop:
@@ -63,14 +72,12 @@ class LivenessCheck(NamedTuple):
                 elif stored and stored.orbits and runs.extra_states:
                     note = f"the search for fair runs took {count(runs.extra_states, 'state')} of its own"
                     verdict = replace(verdict, notes=(*verdict.notes, note))
-                runtime.load_model(system.root_node(system.roots()), system.variables, FIRST_GOAL)
-                replay = self.replay(runtime)
-                results |= {
-                    claim: replay.confirm_liveness_violation(claim, lasso) for claim, lasso in runs.violations.items()
-                }
+                results |= self.confirm_violations(runtime, runs)
                 if not verdict.cut:
                     held = [each for each in claims if each not in runs.violations]
-                    self.sampler(runtime).check_fair_runs(runs.behaviour, held)
+                    may_clash = bool(self.flagged.places[NodeFlag.INCOMPARABLE])
+                    sampler = Sampler(system, self.reference, self._make_replay(runtime), may_clash=may_clash)
+                    sampler.check_fair_runs(runs.behaviour, held)
                     met = self._cutting_constraints_text(verdict.census)
                     results |= {each: _unviolated_result(each, runs, met) for each in held}
         except STOPS as stop:
@@ -85,6 +92,16 @@ class LivenessCheck(NamedTuple):
             reason = "; ".join(f"{each.name} is not decided: {each.message}" for each in undecided)
             verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, error_free=None)
         return with_results(verdict, final)
+
+    def confirm_violations(self, runtime: Runtime, runs: FairRunSearch) -> dict[Claim, PropertyResult]:
+        """Replay the runs that a search has found. This replaces the loaded model."""
+        system = self.system
+        runtime.load_model(system.root_node(system.roots()), system.variables, FIRST_GOAL)
+        replay = self._make_replay(runtime)
+        return {claim: replay.confirm_liveness_violation(claim, lasso) for claim, lasso in runs.violations.items()}
+
+    def _make_replay(self, runtime: Runtime) -> Replay:
+        return Replay(self.system, self.reference, TraceBuilder(self.system, runtime))
 
     def _cutting_constraints_text(self, census: Census) -> str:
         """Return the constraints that have cut a step, as the configuration names them."""

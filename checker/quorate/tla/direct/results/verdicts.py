@@ -14,7 +14,6 @@ from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict
 COVERED = Assurance.EXHAUSTIVE, Assurance.BOUNDED
 EXIT = 'TLCSet("exit", TRUE)'
 """The `depth_limit` of a verdict whose search the module has ended."""
-_IN_SAMPLE = "not violated with these random values"
 _DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration"
 
 
@@ -89,18 +88,29 @@ def with_exit(verdict: Verdict) -> Verdict:
 
 def as_random_sample(verdict: Verdict, seed: int) -> Verdict:
     """Return the verdict for a module that has drawn random values. Nothing holds, because others can be drawn."""
+    note = f"the module draws random values with the seed {seed}, so this is only a sample; try other seeds too"
+    return _as_sample(verdict, "random values", note)
+
+
+def as_timed_sample(verdict: Verdict) -> Verdict:
+    """Return the verdict for a module that has read the clock. Nothing holds, because other times can occur."""
+    return _as_sample(verdict, "times", 'the module reads `TLCGet("duration")`, so this is only a sample')
+
+
+def _as_sample(verdict: Verdict, values: str, note: str) -> Verdict:
     is_decided = all(each.status is not Status.UNKNOWN for each in verdict.properties)
     results = (
-        replace(each, status=Status.UNKNOWN, message=_IN_SAMPLE) if each.status is Status.HOLDS else each
+        replace(each, status=Status.UNKNOWN, message=f"not violated with these {values}")
+        if each.status is Status.HOLDS
+        else each
         for each in verdict.properties
     )
-    note = f"the module draws random values with the seed {seed}, so this is only a sample; try other seeds too"
     verdict = replace(verdict, properties=(*results,), error_free=None, notes=(*verdict.notes, note))
     if verdict.assurance not in COVERED:
         return verdict
     if is_decided:
         return replace(verdict, assurance=Assurance.SAMPLED, agenda=())
-    return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="a property is not decided for the random values")
+    return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=f"a property is not decided for the {values}")
 
 
 def mark_if_violated(verdict: Verdict) -> Verdict:

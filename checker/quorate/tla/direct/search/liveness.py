@@ -36,7 +36,15 @@ from quorate.tla.direct.model.temporal import (
     dnf_cases,
 )
 from quorate.tla.direct.search.orbits import Orbits, SymmetryBroken
-from quorate.tla.direct.search.safety import ERROR, FIRST_GOAL, Goal, compare_generated_code, run_search, with_goals
+from quorate.tla.direct.search.safety import (
+    ERROR,
+    FIRST_GOAL,
+    Breaks,
+    Goal,
+    compare_generated_code,
+    run_search,
+    with_goals,
+)
 from quorate.tla.direct.search.unfolding import Unfolding, require_small_table, unbound_terms
 from quorate.tla.values import Value, is_same
 
@@ -135,9 +143,22 @@ class FairRunSearch:
     The results so far are `violations`, and a `behaviour` of the specification, if there is one. The claims that are
     `vacuous` have a premise that is never true. All graphs without an automaton have the same states, which are
     `stored` if the search for safety has them. `extra_states` is the largest count of another search.
+
+    Each such search takes the `breaks`. If it ends in one, it is superseded, unless this `is_test` of its first levels.
+    After a test, only the `violations` have a meaning.
     """
 
-    def __init__(self, system: System, runtime: Runtime, claims: Sequence[Claim], stored: AllStates | None) -> None:
+    def __init__(
+        self,
+        system: System,
+        runtime: Runtime,
+        claims: Sequence[Claim],
+        stored: AllStates | None,
+        breaks: Callable[[], Breaks],
+        *,
+        is_test: bool = False,
+    ) -> None:
+        self._breaks, self._is_test = breaks, is_test
         self._system = system
         self._runtime = runtime
         self._graph = system.graph
@@ -150,7 +171,7 @@ class FairRunSearch:
         self._bindings = forms.bindings
         assumed = [forms.convert(each, is_positive=True) for each in system.assumed]
         self._batches: list[_Batch] = []
-        for claim in (None, *claims):
+        for claim in claims if is_test else (None, *claims):
             negated = [forms.convert(claim.formula, is_positive=False)] if claim else []
             for each in dnf_cases(AllOf((*assumed, *negated))):
                 self._add_case(claim, _case_of(self._graph, each))
@@ -266,11 +287,14 @@ class FairRunSearch:
         stops = [Stop.ALONE if each == ERROR else Stop.IGNORED for each in range(FIRST_GOAL + len(batch.goals))]
         steps = [part for name, part in self._loaded_lists().items() if name not in _TESTS]
         orbits = None if options.symmetry is False else Orbits(self._runtime, terms=[*steps, *self._terms_of_tests()])
-        with run_search(self._runtime, stops, replace(options, depth=None), progress, orbits=orbits) as (search, end):
+        options = replace(options, depth=None)
+        with run_search(self._runtime, stops, options, progress, orbits=orbits, breaks=self._breaks()) as (search, end):
             self.extra_states = max(self.extra_states, search.counts().states)
             if search.finding(ERROR):
                 raise UndefinedInGraph([*self._definedness_goals(batch)])
-            if end is not End.COMPLETE:
+            if end is End.FOUND and not self._is_test:
+                raise stop_for("superseded")
+            if end not in (End.COMPLETE, End.FOUND):
                 raise stop_for("interrupted" if end is End.INTERRUPTED else "time" if end is End.TIME else "memory")
             yield AllStates.of_search(search, orbits)
 

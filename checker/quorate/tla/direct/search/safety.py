@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import replace
@@ -9,12 +10,12 @@ from functools import partial
 from typing import NamedTuple
 
 from quorate.native.build import Optimiser
-from quorate.native.library import OutOfMemory, Search, Stop
+from quorate.native.library import OutOfMemory, Search, SearchEnd, Stop
 from quorate.native.monitoring import SearchMonitor, SearchResults, settings_from_options
 from quorate.search.answer import End
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress, Progress
-from quorate.support.budget import Stopped, Stopwatch
+from quorate.support.budget import STOPS, Stopped, Stopwatch, cause_of
 from quorate.support.frozen import frozen
 from quorate.tla.direct.evaluator.interface import Row, Runtime
 from quorate.tla.direct.model.graph import Code, Node
@@ -30,6 +31,20 @@ class Goal(NamedTuple):
     level: ClaimLevel
     test: Node
     stop: Stop = Stop.NEVER
+
+
+class Breaks(NamedTuple):
+    """A search takes a break before a level that follows more stored `states`, or that is beyond the `depth`.
+
+    `on_break` gets the number of those states, and returns the next breaks. Without it, the search ends as `FOUND`.
+    """
+
+    states: int = sys.maxsize
+    depth: int | None = None
+    on_break: Callable[[int], Breaks] | None = None
+
+
+NO_BREAKS = Breaks()
 
 
 def with_goals(system: System, roots: Roots, goals: Sequence[Goal]) -> Roots:
@@ -52,6 +67,7 @@ def run_search(
     starts: Sequence[bytes] = (),
     on_start: Callable[[Search], None] = lambda _: None,
     orbits: Orbits | None = None,
+    breaks: Breaks = NO_BREAKS,
 ) -> Iterator[tuple[Search, End]]:
     """Search the loaded model, and yield the finished search with its end.
 
@@ -78,7 +94,7 @@ def run_search(
             orbits.attach(search)
         monitor = SearchMonitor(report, Stopwatch(), Optimiser(None))
         with runtime.attached_to(search):
-            ending = monitor.run(search)
+            ending = _run_with_breaks(runtime, search, monitor, breaks)
         monitor.report_limit(search, ending)
         if ending.end is End.COMPLETE and not search.stopped:
             compare_generated_code(runtime, search)
@@ -86,6 +102,20 @@ def run_search(
         if orbits:
             orbits.require_symmetry(end, memory, has_error=search.finding(ERROR) is not None)
         yield search, end
+
+
+def _run_with_breaks(runtime: Runtime, search: Search, monitor: SearchMonitor, breaks: Breaks) -> SearchEnd:
+    while True:
+        search.set_break(breaks.states, breaks.depth)
+        if (ending := monitor.run(search)) is not SearchEnd.STEPS:
+            return ending
+        if breaks.on_break is None:
+            return SearchEnd.FOUND
+        try:
+            breaks = breaks.on_break(runtime.evaluator.count_stored(search))
+        except STOPS as stop:
+            search.stopped = cause_of(stop)
+            return SearchEnd.INTERRUPTED
 
 
 def compare_generated_code(runtime: Runtime, search: Search) -> None:
