@@ -275,6 +275,7 @@ class DirectCheck:
     ) -> Verdict:
         """Return the verdict of a `search`, with the postconditions. They stay open unless it decides `post`."""
         clock = Stopwatch()
+        self._host.clock = clock if self._effects.reads_clock else None
         verdict = self._start_verdict(options, liveness)
         try:
             with allow_deep_calls(self._request.path):
@@ -299,7 +300,7 @@ class DirectCheck:
             replace(verdict, properties=(*verdict.properties, *(post or self._postconditions).results))
         )
         verdict = as_random_sample(verdict, self._host.seed) if self._host.has_drawn else verdict
-        verdict = as_timed_sample(verdict) if self._host.has_read_clock else verdict
+        verdict = as_timed_sample(verdict) if self._host.clock else verdict
         return replace(verdict, seconds=clock.seconds)
 
     def _draw_initial_states(self, system: System, options: Options) -> None:

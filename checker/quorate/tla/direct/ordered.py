@@ -98,7 +98,7 @@ class OrderedSearch:
         reach = extent_after_errors(self._extent_of(answer), results)
         verdict = with_safety_results(verdict, results, reach, self._statistics(answer))
         verdict = with_view(verdict, self._system) if self._uses_view else verdict
-        verdict = replace(verdict, notes=(*verdict.notes, _NOTE))
+        verdict = replace(verdict, notes=(*verdict.notes, *[_NOTE] * bool(self._system.effects.volatile)))
         if post and self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
             post.evaluate(verdict.census, self._find_deepest_run, may_exit=has_exited)
         return mark_if_violated(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))

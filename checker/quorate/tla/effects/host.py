@@ -50,9 +50,9 @@ class Host:
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
         self.statistics: Function | None = None
         self.registers: dict[int, Value] = {}
-        self.has_exited = self.is_deciding = self.has_read_clock = False
+        self.has_exited = self.is_deciding = False
         self.draws = 0
-        self._clock = Stopwatch()
+        self.clock: Stopwatch | None = None  # only if a search reads it, so that a printed time makes no sample
         self.incomparable: dict[Span, None] = {}
         self.lines_read: set[LogLine] | None = None
         self.printer: Printer | None = None
@@ -145,9 +145,8 @@ class Host:
                 return self.registers[key]
             case "all":  # each has the value of the only worker
                 return make_function({number: (value,) for number, value in self.registers.items()})
-            case "duration":
-                self.has_read_clock = True
-                return int(self._clock.seconds)
+            case "duration" if self.clock:
+                return int(self.clock.seconds)
             case str() if key in RECORD_KEYS:
                 raise whole_record_error(key, None)
             case "diameter" | "distinct" | "queue" if key in statistics:

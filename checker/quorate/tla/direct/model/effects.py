@@ -1,8 +1,8 @@
 """The nodes for the operators that use the host.
 
-The files, variables and `registers` that a module reads are constant, so they become data. A random value or a write
-gets no operation, because its evaluation cannot be repeated. The reference evaluator lists the initial states of such
-a model. If the steps or the properties have one, it also searches the model, in `ordered`.
+The files, variables and `registers` that a module reads are constant, so they become data. A random value, a time or a
+write gets no operation, because its evaluation cannot be repeated. The reference evaluator lists the initial states of
+such a model. If the steps or the properties have one, it also searches the model, in `ordered`.
 """
 
 from __future__ import annotations
@@ -83,7 +83,7 @@ class EffectLowering:
             case Effect.GET if first in RECORD_KEYS:
                 raise whole_record_error(str(first), e.span)
             case Effect.GET if first == "duration":
-                pass  # like a random value
+                parts += map(g.variable, self._model.variables)  # so that no definition with it is a constant
             case Effect.GET if isinstance(first, str) and first != ALL_REGISTERS_KEY:
                 raise unknown_statistic(f'TLCGet("{first}")', e.span)
             case Effect.SET if first == "exit":
@@ -122,6 +122,10 @@ class EffectLowering:
     def volatile(self) -> list[EffectUse]:
         """The uses of registers, random values and writes."""
         return [*self.registers.values(), *self.unrepeatable.values()]
+
+    @property
+    def reads_clock(self) -> bool:
+        return any(use.effect is Effect.GET for use in self.unrepeatable.values())
 
     def lower_settings(self, g: Graph, record: Expr) -> Node | None:
         """Return the node for `TLCGet("config")` or a name for it, or None. Only a selection of a field may use it."""

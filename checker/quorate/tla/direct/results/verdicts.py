@@ -74,7 +74,7 @@ def with_view(verdict: Verdict, system: System) -> Verdict:
             'as in TLC, states that differ only in `TLCGet("level")` are merged; '
             "to check them all, count the steps in a variable"
         )
-    if any(use.effect is Effect.GET for use in system.effects.volatile) and not config.view:
+    if any(use.effect is Effect.GET for use in system.effects.registers.values()) and not config.view:
         notes.append("as in TLC, states that differ only in registers are merged; to check them all, use a variable")
     whole = f"<<{', '.join(system.model.variables)}>>"
     view = f"VIEW {config.view.text if config.view else whole}" if config.view or notes else ""
@@ -93,7 +93,7 @@ def as_random_sample(verdict: Verdict, seed: int) -> Verdict:
 
 
 def as_timed_sample(verdict: Verdict) -> Verdict:
-    """Return the verdict for a module that has read the clock. Nothing holds, because other times can occur."""
+    """Return the verdict for a module that reads the clock. Nothing holds, because other times can occur."""
     return _as_sample(verdict, "times", 'the module reads `TLCGet("duration")`, so this is only a sample')
 
 

@@ -15,7 +15,6 @@ from quorate.search.extent import Extent
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.search.walks import ENGINE, Walks, extent_of_walks
-from quorate.support.plurals import count
 from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.ordered import OrderedSearch, Visit
 from quorate.tla.direct.results.replay import undecided_result
@@ -43,7 +42,7 @@ class OrderedWalks(OrderedSearch):
     def simulate(self, verdict: Verdict, progress: OnProgress) -> Verdict:
         """Return the verdict of the walks. Raises as `decide`."""
         verdict = self.decide(verdict, progress)
-        unseen = f"not violated in {count(self._walks_taken, 'random walk')}"
+        unseen = self._extent_of(self._current_answer(End.COMPLETE)).open_message
         of_runs = (each for each in verdict.properties if each.kind == ClaimLevel.IN_RUNS.kind)
         verdict = with_results(verdict, [replace(x, message=unseen) for x in of_runs if x.status is Status.UNKNOWN])
         return replace(verdict, engine=ENGINE, seed=self._walks.seed, agenda=())
@@ -67,7 +66,7 @@ class OrderedWalks(OrderedSearch):
         for _ in range(self._walks.length):
             if self._should_stop() or self._host.has_exited:
                 return
-            self._visits = []
+            self._visits, draws = [], self._host.draws
             self._expand(visit, progress, has_deadlock=has_deadlock)
             by_action = dict[str, list[Visit]]()
             for after in self._visits:
@@ -76,7 +75,7 @@ class OrderedWalks(OrderedSearch):
             if by_action:
                 visit = self._chance.choice(self._chance.choice([*by_action.values()]))
                 self._test_runs(visit, depths)
-            elif not (self._visits and self._system.ordered):  # or else the next draw may change the state
+            elif self._host.draws == draws:  # or else the next draw may change the state
                 return
 
     def _key_of(self, visit: Visit) -> ExactKey:
