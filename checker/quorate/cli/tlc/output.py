@@ -119,7 +119,8 @@ def _describe_success(verdict: Verdict, seed: int) -> str:
     if verdict.assurance is Assurance.SAMPLED and tlc.is_simulation(verdict):
         text = "the random walks have ended; they cover only some runs"
     elif verdict.assurance is Assurance.SAMPLED:
-        text = f"the search has ended, but is only a sample: the module draws random values; `-seed {seed}` repeats it"
+        why = f"the module reads the clock or draws random values; `-seed {seed}` draws the same"
+        text = f"the search has ended, but is only a sample: {why}"
     elif verdict.outcome is Outcome.NOTHING:
         text = "the search has ended; the configuration has no properties"
     else:

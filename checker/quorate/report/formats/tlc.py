@@ -66,7 +66,7 @@ def tlc_result(verdict: Verdict, warnings: Sequence[Diagnostic] = (), predicates
         return TlcResult(TlcExit.SUCCESS, (Message(Code.SUCCESS, SUCCESS),))
     if not _has_ended(verdict, Assurance.SAMPLED):
         return tlc_error(TlcExit.OTHER, "The result is unknown.")
-    if skipped := [each.name for each in verdict.properties if each.kind in ("liveness", "postcondition")]:
+    if skipped := [each.name for each in verdict.properties if each.kind == "postcondition"]:
         return tlc_error(TlcExit.OTHER, f"The result is unknown: `-simulate` does not check {', '.join(skipped)}.")
     return TlcResult(TlcExit.SUCCESS, ())
 

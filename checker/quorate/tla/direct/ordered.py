@@ -1,4 +1,4 @@
-"""The search of a model whose steps draw random values, write files, or need the current value of a register.
+"""The search of a model whose steps draw random values, read the clock, write files, or read a changed register.
 
 Such steps cannot be taken twice, or in several threads. So the reference evaluator takes each once, in the order of
 TLC with one worker. A run that it finds is one of the module, for the values that were drawn.
@@ -37,7 +37,9 @@ from quorate.tla.shown import to_shown
 from quorate.verdict import ActionCount, Census, PropertyResult, Status, Step, Trace, Verdict
 
 ENGINE = "interpreter"
-_NOTE = "the module uses registers, random values or files, so the search is slow: it has one thread and no symmetry"
+_NOTE = (
+    "the module uses registers, random values, times or files, so the search is slow: it has one thread and no symmetry"
+)
 
 
 class Visit(NamedTuple):
@@ -47,14 +49,6 @@ class Visit(NamedTuple):
     depth: int = 0
     parent: Visit | None = None
     choice: Choice | None = None
-
-    @property
-    def run(self) -> list[Visit]:
-        """The visits from an initial state to this one."""
-        run = [self]
-        while parent := run[-1].parent:
-            run.append(parent)
-        return run[::-1]
 
 
 class OrderedSearch:
@@ -208,12 +202,14 @@ class OrderedSearch:
         )
 
     def _trace_to(self, last: Visit) -> Trace:
-        run = last.run
-        choices = (visit.choice for visit in run if visit.choice)
+        run = [last]
+        while parent := run[-1].parent:
+            run.append(parent)
+        choices = (visit.choice for visit in reversed(run) if visit.choice)
         steps = (
             Step(
                 choice.action, "action", tuple((name, to_shown(value, self._order)) for name, value in choice.arguments)
             )
             for choice in choices
         )
-        return self._wording.build_trace([visit.row for visit in run], [*steps])
+        return self._wording.build_trace([visit.row for visit in reversed(run)], [*steps])

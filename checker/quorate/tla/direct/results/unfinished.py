@@ -19,7 +19,7 @@ from quorate.tla.direct.results.verdicts import mark_if_violated, with_results
 from quorate.tla.direct.search.liveness import FairRunSearch, UndefinedInGraph
 from quorate.tla.direct.search.safety import NO_BREAKS, Breaks
 from quorate.tla.errors import Refusal
-from quorate.verdict import Assurance, PropertyResult, Verdict
+from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 
 FIRST_TEST_STATES = 1 << 10
 GROWTH = 4
@@ -55,12 +55,11 @@ class UnfinishedTests:
         return mark_if_violated(with_results(verdict, missed))
 
     def test_at_limit(self, verdict: Verdict) -> Verdict:
-        """Test as many states as a search had when it reached a limit, if it did. Return its verdict."""
+        """Test as many states as a search had when it reached a limit, if it did. Return the verdict."""
         if verdict.assurance is not Assurance.BOUNDED and verdict.cut not in ("time", "memory", "states", "disk"):
             return verdict
         if self._options.stop_at_first and any(each.name not in self._options.known for each in verdict.violations):
             return verdict
-        self._claims = [claim for claim in self._claims if claim in self._liveness.undecided_claims(verdict)]
         budget = self._options.budget
         if verdict.cut == "time" and budget.seconds is not None:
             budget = Budget(max(_MIN_EXTRA_SECONDS, _EXTRA_TIME * budget.seconds), budget.memory)
@@ -68,6 +67,8 @@ class UnfinishedTests:
 
     def test_up_to(self, states: int, verdict: Verdict, budget: Budget) -> Verdict:
         """Go on until a test has so many states or reaches a limit. Return the verdict with the violations."""
+        undecided = {each.name for each in verdict.properties if each.status is Status.UNKNOWN}
+        self._claims = [claim for claim in self._claims if claim.name in undecided]
         try:
             while self._claims and not self.ends_check and self._tested_states < states:
                 self._test(self._next_states, budget)

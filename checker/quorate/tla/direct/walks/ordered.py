@@ -7,6 +7,7 @@ The reference evaluates the fairness and the properties on each such run, so non
 from __future__ import annotations
 
 import sys
+from collections.abc import Sequence
 from dataclasses import replace
 from random import Random
 
@@ -15,18 +16,18 @@ from quorate.search.extent import Extent
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.search.walks import ENGINE, Walks, extent_of_walks
-from quorate.tla.direct.model.system import ClaimLevel, System
+from quorate.tla.direct.model.system import Claim, ClaimLevel, System
 from quorate.tla.direct.ordered import OrderedSearch, Visit
 from quorate.tla.direct.results.replay import undecided_result
 from quorate.tla.direct.results.verdicts import COVERED, mark_if_violated, with_results, with_violations_of
 from quorate.tla.effects.host import Host
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
-from quorate.tla.values import ExactKey
+from quorate.tla.values import ExactKey, State
 from quorate.verdict import Assurance, Status, Verdict
 
 LIVENESS_WORK = 2_000_000
-"""Walks that only add liveness to another search end after the walk that passes this work, which takes some seconds."""
+"""Walks that only add liveness to another search end after this work, which takes some seconds."""
 
 
 class OrderedWalks(OrderedSearch):
@@ -38,6 +39,8 @@ class OrderedWalks(OrderedSearch):
         super().__init__(system, reference, host, options, uses_view=False)
         self._walks, self._chance, self._max_work = walks, Random(walks.seed), reference.work + work
         self._walks_taken = self._states = self._depth = 0
+        self._run: list[State] = []  # of the current walk
+        self._depths: dict[ExactKey, list[int]] = {}  # at which it was in each state
 
     def simulate(self, verdict: Verdict, progress: OnProgress) -> Verdict:
         """Return the verdict of the walks. Raises as `decide`."""
@@ -51,20 +54,19 @@ class OrderedWalks(OrderedSearch):
         if self._store_initial_states(progress):
             return End.FOUND
         starts = self._visits
-        while starts and self._walks_taken < self._walks.number and not self._host.has_exited:
+        while starts and self._walks_taken < self._walks.number and not self._is_over():
             self._walk(self._chance.choice(starts), progress, has_deadlock=has_deadlock)
             self._walks_taken += 1
-            if self._should_stop():
-                return End.FOUND
-            if self._reference.work > self._max_work:
-                break
-        return End.COMPLETE
+        return End.FOUND if self._should_stop() else End.COMPLETE
+
+    def _is_over(self) -> bool:
+        return self._should_stop() or self._host.has_exited or self._reference.work > self._max_work
 
     def _walk(self, visit: Visit, progress: OnProgress, *, has_deadlock: bool) -> None:
-        depths = dict[ExactKey, list[int]]()  # at which the walk was in each state
-        self._test_runs(visit, depths)
+        self._run, self._depths = [], {}
+        self._go_to(visit)
         for _ in range(self._walks.length):
-            if self._should_stop() or self._host.has_exited:
+            if self._is_over():
                 return
             self._visits, draws = [], self._host.draws
             self._expand(visit, progress, has_deadlock=has_deadlock)
@@ -74,25 +76,26 @@ class OrderedWalks(OrderedSearch):
                     by_action.setdefault(after.choice.action, []).append(after)
             if by_action:
                 visit = self._chance.choice(self._chance.choice([*by_action.values()]))
-                self._test_runs(visit, depths)
+                self._go_to(visit)
             elif self._host.draws == draws:  # or else the next draw may change the state
                 return
 
     def _key_of(self, visit: Visit) -> ExactKey:
         return ExactKey(visit.row[: len(self._system.model.variables)])
 
-    def _test_runs(self, visit: Visit, depths: dict[ExactKey, list[int]]) -> None:
-        """Test the run that stops with a new visit, and the longest and the shortest loop that it closes."""
+    def _go_to(self, visit: Visit) -> None:
         self._current = visit
         self._states += 1
         self._depth = max(self._depth, visit.depth)
-        claims = self._system.liveness_claims
-        if not claims:
-            return
-        earlier = depths.setdefault(self._key_of(visit), [])
-        states = [self._claims.state_of(each.row) for each in visit.run]
+        if claims := self._system.liveness_claims:
+            self._run.append(self._claims.state_of(visit.row))
+            self._test_liveness(visit, claims)
+
+    def _test_liveness(self, visit: Visit, claims: Sequence[Claim]) -> None:
+        """Test the run that stops with the last visit, and the shortest and the longest loop that this closes."""
+        earlier = self._depths.setdefault(self._key_of(visit), [])
         for loop_from in dict.fromkeys([visit.depth, *earlier[-1:], *earlier[:1]]):
-            lasso = states[: max(loop_from + 1, visit.depth)]
+            lasso = self._run[: max(loop_from + 1, visit.depth)]
             if self._reference.violated_fairness(lasso, loop_from):
                 continue
             for claim in (each for each in claims if each.name not in self._results):
@@ -118,7 +121,8 @@ class OrderedWalks(OrderedSearch):
 
 def with_sampled_liveness(verdict: Verdict, of_walks: Verdict) -> Verdict:
     """Return the verdict of a search for safety with the results of some walks. It is at best a sample."""
-    results = [each for each in of_walks.properties if each.kind == ClaimLevel.IN_RUNS.kind or each.is_error]
+    held = {each.name for each in verdict.properties if each.status is Status.HOLDS}
+    results = [x for x in of_walks.properties if x.kind == ClaimLevel.IN_RUNS.kind or x.is_error or x.name in held]
     verdict = with_violations_of(with_results(verdict, results), of_walks)
     if verdict.assurance in (*COVERED, Assurance.SAMPLED):
         assurance = Assurance.SAMPLED if of_walks.assurance is Assurance.SAMPLED else Assurance.INCONCLUSIVE
