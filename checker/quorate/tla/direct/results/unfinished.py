@@ -99,7 +99,9 @@ class UnfinishedTests:
     def _next_states(self) -> int:
         return max(FIRST_TEST_STATES, GROWTH * self._tested_states)
 
-    def _test_in_break(self, stored: int) -> Breaks:
+    def _test_in_break(self, stored: int, initial: int) -> Breaks:
+        if stored < SHARE * initial:  # the test would only list the initial states
+            return Breaks(SHARE * initial, on_break=self._test_in_break)
         try:
             self._test(stored // SHARE, self._options.budget)
         except STOPS as stop:

@@ -36,12 +36,13 @@ class Goal(NamedTuple):
 class Breaks(NamedTuple):
     """A search takes a break before a level that follows more stored `states`, or that is beyond the `depth`.
 
-    `on_break` gets the number of those states, and returns the next breaks. Without it, the search ends as `FOUND`.
+    `on_break` gets the numbers of the stored and of the initial states, and returns the next breaks. Without it, the
+    search ends as `FOUND`.
     """
 
     states: int = sys.maxsize
     depth: int | None = None
-    on_break: Callable[[int], Breaks] | None = None
+    on_break: Callable[[int, int], Breaks] | None = None
 
 
 NO_BREAKS = Breaks()
@@ -111,8 +112,9 @@ def _run_with_breaks(runtime: Runtime, search: Search, monitor: SearchMonitor, b
             return ending
         if breaks.on_break is None:
             return SearchEnd.FOUND
+        initial = search.level_sizes(search.counts().depth + 1)[0]
         try:
-            breaks = breaks.on_break(runtime.evaluator.count_stored(search))
+            breaks = breaks.on_break(runtime.evaluator.count_stored(search), initial)
         except STOPS as stop:
             search.stopped = cause_of(stop)
             return SearchEnd.INTERRUPTED
