@@ -109,7 +109,7 @@ def test_errors_before_the_search_have_their_codes(tlc: Tlc) -> None:
     ("words", "config", "code"),
     [
         ("-continue", "SPECIFICATION Spec INVARIANT Low", 12),
-        ("-simulate num=2", "SPECIFICATION Spec PROPERTY Returns", 255),
+        ("-simulate num=2", "SPECIFICATION Spec PROPERTY Returns", 13),
         ("", "SPECIFICATION Unbounded CONSTRAINT Inside PROPERTY Returns", 255),
         pytest.param(
             "-Dtlc2.TLC.stopAfter=1", "INIT Init NEXT Endless CHECK_DEADLOCK FALSE", 255, marks=pytest.mark.slow

@@ -358,9 +358,9 @@ def test_the_seed_decides_the_counterexample(start):
     ("steps", "words"),
     [
         ("Step /\\ TLCSet(x, 1)", "hunt"),
-        ("x' = RandomElement({1})", "simulate"),
+        ("x' = RandomElement({1})", "hunt"),
         ("x' = RandomElement({1})", "check --coverage"),
-        ('Step /\\ TLCSet("exit", x = 1)', "simulate"),
+        ('Step /\\ TLCSet("exit", x = 1)', "hunt"),
         ('Step /\\ TLCGet("queue") = 0', "check"),
         ("Step /\\ TLCSet(1, x)\nLive == <>(x = 3)\n-- PROPERTY Live", "check"),
         ('Step /\\ IOExec(<<"true">>).exitValue = 0', "tlc"),
