@@ -119,7 +119,7 @@ class Lasso(NamedTuple):
 
 
 class AllStates(NamedTuple):
-    """A complete search in memory. With `orbits`, it has stored one state of each."""
+    """A complete search in memory, or the first levels of a test. With `orbits`, it has stored one state of each."""
 
     search: Search
     orbits: Orbits | None = None
@@ -216,7 +216,7 @@ class FairRunSearch:
                 states = self._stored or shared.enter_context(self._explore_states(batch, options, progress))
                 self._stored = states
             tests = [*batch.goals], [*batch.allowed], fairness
-            unfolding = states.orbits and Unfolding(self._graph, self._bindings, states.orbits.images, *tests)
+            unfolding = Unfolding(self._graph, self._bindings, states.orbits.images, *tests) if states.orbits else None
             graph = own.enter_context(self._build_graph(batch, states, unfolding, progress))
             without_run = set[tuple[object, ...]]()
             for claim, case in batch.cases:
