@@ -7,6 +7,7 @@ from quorate.cli import run
 from quorate.tla import parsing
 from quorate.tla.direct.model import actions
 from quorate.tla.pluscal import macros
+from quorate.tla.pluscal.comparison import module_at, normal_units
 from quorate.tla.reference import temporal
 
 from tests.tla.evaluating import write_module
@@ -142,3 +143,14 @@ def test_too_many_actions_are_refused_until_some_are_joined(quorate, monkeypatch
     code, output = quorate("lint", body + r"Next == A \/ B \/ C")
     assert code == 2 and "more than 2 actions" in output
     assert quorate("lint", body + "Step == TRUE /\\ (A \\/ B)\nNext == Step \\/ C")[0] == 0
+
+
+def test_a_long_junction_of_a_translation_has_the_normal_form_of_its_list():
+    def normal_text(body):
+        tree = parsing.parse_code(f"---- MODULE M ----\nA ==\n{body}\n====")
+        return normal_units(module_at(tree))["A"].text
+
+    for symbol in ("/\\", "\\/"):
+        names = [f"a{n}" for n in range(LENGTH)]
+        listed = normal_text("".join(f" {symbol} {name}\n" for name in names))
+        assert normal_text(f" {symbol} ".join(names)) == listed != normal_text(f" {symbol} ".join(names[1:]))
