@@ -37,7 +37,7 @@ def write_dumps(
     if arguments.trace_file and traces:
         _save([trace_json(traces[0])], arguments.trace_file)
     if arguments.states_file:
-        _save(dump_entries(kept[-1].model.variables, kept[-1].states()) if kept else (), arguments.states_file)
+        _save(dump_entries([*kept[-1].model.variables], kept[-1].states()) if kept else (), arguments.states_file)
     if arguments.graph_file and not verdict.cut:
         styles = arguments.graph_styles
         graph = _explore_graph(model, verdict, budget, progress)

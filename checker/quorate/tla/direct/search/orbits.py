@@ -23,7 +23,7 @@ from quorate.native.library import Search
 from quorate.search.answer import End
 from quorate.support.budget import Stopped, stop_for
 from quorate.tla.direct.encoding.image import Asymmetry
-from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Row, Runtime
+from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Row, Runtime, Successor
 from quorate.tla.direct.evaluator.permutations import Permutation, extend_group, permute_value
 from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, walk_nodes
 from quorate.tla.direct.search.symmetry import is_commutative
@@ -168,18 +168,22 @@ class Orbits:
         If the run `ends_with_step` that shows a finding, the search has not renamed its last state.
         `is_allowed` gets the states after and before a step, and says whether the constraints allow it.
         """
-        run = [*stored]
-        for number in reversed(range(len(run) - 1 - ends_with_step)) if self.are_merged else ():
-            run[number] = self._image_leading_to(run[number], run[number + 1], is_allowed)
+        run, runtime = [*stored], self._runtime
+        renamed = run[: -1 - ends_with_step] if self.are_merged else []
+        steps = runtime.run_queries(lambda: [*map(runtime.successors, renamed)])
+        for number in reversed(range(len(renamed))):
+            run[number] = self._image_leading_to(run[number], steps[number], run[number + 1], is_allowed)
         return run
 
     def _count_stored(self) -> int:
         return self._runtime.evaluator.count_stored(self._search)
 
-    def _image_leading_to(self, state: Row, target: Row, is_allowed: Callable[[Row, Row], bool]) -> Row:
-        """Return an image of a state that has a step to the target."""
+    def _image_leading_to(
+        self, state: Row, steps: Sequence[Successor], target: Row, is_allowed: Callable[[Row, Row], bool]
+    ) -> Row:
+        """Return an image of a state with these steps, from which a step leads to the target."""
         runtime, orbit = self._runtime, self._runtime.pack(target)
-        for successor in (each.values for each in runtime.successors(state)):
+        for successor in (each.values for each in steps):
             if runtime.pack(successor) == orbit and is_allowed(successor, state):
                 for images in self.images:
                     if all(is_same(permute_value(x, images), y) for x, y in zip(successor, target, strict=True)):
