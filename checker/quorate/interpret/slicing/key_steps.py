@@ -2,9 +2,10 @@
 
 A step depends on those that wrote what it has read, in a value or in a guard, and on the one that sent its message.
 The slice has all steps on which the end of the run depends. What is stuck also depends on the messages that were
-ignored. Nearly all steps of a shortest run are in its slice, but many do the same, such as the votes of a quorum. So
-the sorts of steps take turns, and within a turn, the steps that are nearer to the end come first. A sort is one turn
-ahead if it changes a variable of the clause, and one more if it is not a handler, which only answers another step.
+ignored or lost. Nearly all steps of a shortest run are in its slice, but many do the same, such as the votes of a
+quorum. So the sorts of steps take turns, and within a turn, the steps that are nearer to the end come first. A sort is
+one turn ahead if it changes a variable of the clause, and one more if it is not a handler, which only answers another
+step.
 """
 
 from __future__ import annotations
@@ -30,12 +31,14 @@ _MAX_FOLLOWED = 300  # steps of a slice
 class Reads:
     """The parts of a state and the messages that something depends on.
 
-    `skipped` has the variables that a step assigns in the branches that it did not take.
+    `skipped` has the variables that a step assigns in the branches that it did not take. `losses` has the steps
+    that have lost a message that a stuck run waits for.
     """
 
     parts: tuple[ReadPart, ...] = ()
     messages: tuple[RecordValue, ...] = ()
     skipped: frozenset[str] = frozenset()
+    losses: tuple[int, ...] = ()
 
 
 class RunReader(Protocol):
@@ -98,6 +101,7 @@ class _Slicer:
         if is_stuck:
             obstacles = self._reader.read_obstacles()
             level.update(self._steps_ignoring_messages({part.variable for part in (*clause.parts, *obstacles.parts)}))
+            level.update(obstacles.losses)
             waiting.update(self._source_steps(obstacles, self._last))
         found: dict[int, None] = {}
         while level:

@@ -13,6 +13,7 @@ from quorate.interpret.metered import MeteredInterpreter
 from quorate.interpret.replay import step_between
 from quorate.interpret.runs import Run
 from quorate.interpret.slicing.key_steps import Reads, with_key_steps
+from quorate.interpret.slicing.losses import find_harmful_losses
 from quorate.interpret.slicing.step_reads import StepReader
 from quorate.language import ir
 from quorate.support.work import PER_SECOND, Meter, TooCostly
@@ -20,6 +21,7 @@ from quorate.verdict import Clause, PropertyResult, Status, Trace
 
 _WORK = 2 * PER_SECOND
 _WORK_PER_STEP = _WORK // 20
+_WORK_FOR_LOSSES = _WORK // 4
 
 _Replayed: TypeAlias = Run | Sequence[State]
 
@@ -62,8 +64,15 @@ class SpecRunReader:
         def is_awaited(action: ir.ActionDecl) -> bool:
             return action.prevents_deadlock if self._result.kind == "deadlock" else action.fairness is not None
 
-        awaited = filter(is_awaited, self._original.spec.actions)
-        return self._collect_reads(-1, [partial(StepReader.follow_obstacles, action=each) for each in awaited])
+        awaited = {number: action for number, action in enumerate(self._original.spec.actions) if is_awaited(action)}
+        reads = self._collect_reads(
+            -1, [partial(StepReader.follow_obstacles, action=each) for each in awaited.values()]
+        )
+        assert self._result.trace is not None
+        watched = {part.variable for part in self._parts or reads.parts}
+        interpreter = MeteredInterpreter(self._original, Meter(_WORK_FOR_LOSSES))
+        losses = find_harmful_losses(interpreter, self._result.trace, self._states, self._step_at, awaited, watched)
+        return replace(reads, losses=losses)
 
     def read_step(self, n: int) -> Reads:
         return self._collect_reads(

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
+from functools import partial
+from itertools import islice
+
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
@@ -9,9 +13,10 @@ from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.language.passes.slow_steps import is_slow
+from quorate.search.liveness.assumptions import join_words
+from quorate.search.liveness.fairness_trials import FAULTS, FairnessTrials
 from quorate.search.liveness.ignored_messages import describe_ignored
 from quorate.search.liveness.replay import Loop, Violation
-from quorate.search.liveness.towards_goal import FAULTS, nearest_first
 from quorate.verdict import show
 from quorate.verdict.notes import Note, NoteKind, note_text
 
@@ -40,27 +45,76 @@ def fairness_advice(interpreter: Interpreter, loop: Loop, violation: Violation, 
         return note_text(Note(NoteKind.ASSUMPTION, fact, hint))
     if not stops and (starved := _starved_slow_step(interpreter.spec, loop)):
         return f"`{starved}` is slow, and is never enabled in the loop; other fair steps may keep it waiting"
-    if weak := [step for step, group in allowed if group is not None and group not in taken]:
-        names, verb, it = _step_names_phrase(interpreter, loop, nearest_first(interpreter, weak, violation))
-        hint = f"`strongly fair` would claim that the real system cannot miss all these chances to take {it}"
-        are_slow = all(is_slow(interpreter.spec.actions[step.action]) for step in weak)
-        waits = " (a slow step is disabled while another fair step is enabled)" * are_slow
-        fact = f"{names} {verb} enabled again and again, but not always{waits}"
-        return note_text(Note(NoteKind.FAIRNESS, fact, hint))
+    weak = [step for step, group in allowed if group is not None and group not in taken]
     unfair = [step for step, group in steps if group is None and step.state not in loop.states]
-    wanted = [step for step in unfair if interpreter.spec.actions[step.action].kind not in FAULTS]
-    if useful := [step for step in wanted if (step, None) in allowed]:
-        useful = nearest_first(interpreter, useful, violation)
-        names, verb, it = _step_names_phrase(interpreter, loop, useful)
-        where = "in the last state" if stops else "in the loop"
-        fix = _fairness_fix(
-            *(interpreter.spec.actions[n] for n in [*dict.fromkeys(step.action for step in useful)][:_MAX_NAMED_STEPS])
-        )
-        claim = f"the real system always takes {it} in the end, without an outside request or a fault"
-        fact = f"{names} {verb} enabled {where}, but not fair"
-        return note_text(Note(NoteKind.FAIRNESS, fact, f"only if {claim}, {fix}"))
+    wanted = [s for s in unfair if interpreter.spec.actions[s.action].kind not in FAULTS and (s, None) in allowed]
+    if weak or wanted:
+        trials = FairnessTrials(interpreter, loop, violation)
+        weak, wanted = (sorted(each, key=trials.distance_to_goal) for each in (weak, wanted))
+        if note := _advise_strength(interpreter, loop, trials, weak) or _advise_fair(interpreter, loop, trials, wanted):
+            return note_text(note)
+    if wanted:
+        names, verb, it = _step_names_phrase(interpreter, loop, wanted)
+        why = f"{names} {verb} enabled {_where(loop)}, but the property also fails if {it} is fair"
+    else:
+        why = _why_stuck(interpreter, loop, unfair, added)
     ignored = describe_ignored(interpreter, run) if run and _changes_only_messages(interpreter.spec, loop) else ""
-    return "; ".join(filter(None, (_why_stuck(interpreter, loop, unfair, added), ignored)))
+    return "; ".join(filter(None, (why, ignored)))
+
+
+def _advise_strength(
+    interpreter: Interpreter, loop: Loop, trials: FairnessTrials, weak: list[EnabledStep]
+) -> Note | None:
+    """Return the advice to make some of these weakly fair steps strongly fair, if that helps."""
+    actions = _actions_of(weak)
+    helpful, needs_all = _select_helpful(actions, partial(trials.prevents_violation, are_strong=True, weak=actions))
+    if not helpful:
+        return None
+    names, verb, it = _step_names_phrase(
+        interpreter, loop, [step for step in weak if step.action in helpful], needs_all
+    )
+    hint = f"`strongly fair` would claim that the real system cannot miss all these chances to take {it}"
+    are_slow = all(is_slow(interpreter.spec.actions[action]) for action in helpful)
+    waits = " (a slow step is disabled while another fair step is enabled)" * are_slow
+    return Note(NoteKind.FAIRNESS, f"{names} {verb} enabled again and again, but not always{waits}", hint)
+
+
+def _advise_fair(
+    interpreter: Interpreter, loop: Loop, trials: FairnessTrials, unfair: list[EnabledStep]
+) -> Note | None:
+    """Return the advice to make some of these steps fair, if that helps. It prefers weak fairness."""
+    for word, are_strong in (("fair", False), ("strongly fair", True)):
+        helps = partial(trials.prevents_violation, are_strong=are_strong)
+        helpful, needs_all = _select_helpful(_actions_of(unfair), helps)
+        if helpful:
+            steps = [step for step in unfair if step.action in helpful]
+            names, verb, it = _step_names_phrase(interpreter, loop, steps, needs_all)
+            fix = _fairness_fix([interpreter.spec.actions[action] for action in helpful], word, needs_all)
+            claim = f"the real system always takes {it} in the end, without an outside request or a fault"
+            fact = f"{names} {verb} enabled {_where(loop)}, but not fair"
+            return Note(NoteKind.FAIRNESS, fact, f"only if {claim}, {fix}")
+    return None
+
+
+def _select_helpful(actions: list[int], helps: Callable[[Sequence[int]], bool]) -> tuple[list[int], bool]:
+    """Return the first actions that help alone, or else some that help together, and whether all of them are needed."""
+    if not actions or not helps(actions):
+        return [], False
+    if alone := [*islice((action for action in actions if helps([action])), _MAX_NAMED_STEPS)]:
+        return alone, False
+    needed = actions
+    for action in reversed(actions):
+        if helps(others := [other for other in needed if other != action]):
+            needed = others
+    return needed, True
+
+
+def _actions_of(steps: list[EnabledStep]) -> list[int]:
+    return [*dict.fromkeys(step.action for step in steps)]
+
+
+def _where(loop: Loop) -> str:
+    return "in the last state" if len(loop.states) == 1 else "in the loop"
 
 
 def _why_stuck(interpreter: Interpreter, loop: Loop, unfair: list[EnabledStep], added: set[int]) -> str:
@@ -131,31 +185,34 @@ def _prolongs_round(spec: ir.Spec, loop: Loop) -> bool:
     )
 
 
-def _fairness_fix(action: ir.ActionDecl, *others: ir.ActionDecl) -> str:
-    """Return advice on how to make an action fair.
+def _fairness_fix(actions: Sequence[ir.ActionDecl], word: str, needs_all: bool) -> str:
+    """Return advice on how to make one or all of these actions fair, with this `word`.
 
     It suggests a line outside of the step, since that also works for a step of a base, and for `heal`.
     """
+    action = actions[0]
     if action.fairness is not None and action.fairness.choice is not None:
         span = action.fairness.span
         return f"widen its arguments or its condition in the `fair any` at {span.source.name}:{span.line}"
     if action.fairness is not None:
         return f"weaken the condition after `fair where` for `{action.qualified}`"
-    lines = dict.fromkeys(
-        f"`fair {candidate.qualified}`" for candidate in (action, *others) if candidate.fairness is None
-    )
+    lines = dict.fromkeys(f"`{word} {each.qualified}`" for each in actions if each.fairness is None)
+    if needs_all and len(lines) > 1:
+        return f"add the lines {join_words(lines)} at the end of the spec"
     return f"add the line {' or '.join(lines)} at the end of the spec"
 
 
-def _step_names_phrase(interpreter: Interpreter, loop: Loop, steps: list[EnabledStep]) -> tuple[str, str, str]:
+def _step_names_phrase(
+    interpreter: Interpreter, loop: Loop, steps: list[EnabledStep], needs_all: bool = False
+) -> tuple[str, str, str]:
     """Return a phrase that names the first step of each action, with the verb and the pronoun that agree with it."""
     first: dict[int, str] = {}
     for step in steps:
         first.setdefault(step.action, step_name(interpreter, loop.states[0], step))
-    *others, last = list(first.values())[:_MAX_NAMED_STEPS]
+    *others, last = list(first.values())[: None if needs_all else _MAX_NAMED_STEPS]
     if not others:
         return last, "is", "it"
-    return f"{', '.join(others)} and {last}", "are", "one of them"
+    return f"{', '.join(others)} and {last}", "are", "each of them" if needs_all else "one of them"
 
 
 def step_name(interpreter: Interpreter, state: State, step: EnabledStep) -> str:

@@ -76,7 +76,7 @@ class FairSteps:
 
     def is_in_groups(self, state: State, step: CutStep, groups: Container[Group]) -> bool:
         """Whether a step that a bound disables belongs to one of these groups."""
-        return self._group_of_step(state, step) in groups
+        return self.group_of_step(state, step) in groups
 
     def _with_groups(self, state: State, outcomes: Iterable[EnabledStep | CutStep | FailedStep]) -> Enabled:
         steps, cut, bounded = [], set(), False
@@ -84,23 +84,23 @@ class FairSteps:
             match step:
                 case EnabledStep():
                     if step.state != state:
-                        group = self._group_of_step(state, step) if self._is_change(state, step.state) else None
+                        group = self.group_of_step(state, step) if self.is_change(state, step.state) else None
                         steps.append(FairStep(step, group))
                 case CutStep():
                     bounded = True
-                    if step.bound not in self._real_ends and (group := self._group_of_step(state, step)) is not None:
+                    if step.bound not in self._real_ends and (group := self.group_of_step(state, step)) is not None:
                         cut.add(group)
                 case FailedStep():
                     raise step.error
         return Enabled(tuple(steps), frozenset(cut), bounded)
 
-    def _is_change(self, before: State, after: State) -> bool:
+    def is_change(self, before: State, after: State) -> bool:
         """Return whether a step changes more than ghost state and counters of limits, which other instances lack."""
         if not self._ignored:
             return True
         return any(a != b for i, (a, b) in enumerate(zip(before, after, strict=True)) if i not in self._ignored)
 
-    def _group_of_step(self, state: State, step: EnabledStep | CutStep) -> Group | None:
+    def group_of_step(self, state: State, step: EnabledStep | CutStep) -> Group | None:
         """Return the fairness group of a step, or None if it need not be taken."""
         action = self.interpreter.spec.actions[step.action]
         if action.fairness is None:

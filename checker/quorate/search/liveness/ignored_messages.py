@@ -23,12 +23,13 @@ _MAX_KINDS = 3  # that a text names
 
 
 class _Arrival(NamedTuple):
-    """A message of some kind at a node."""
+    """A message of some kind at a node. Equal messages differ in their `copy`, unless they may be duplicates."""
 
     role: str
     node: Value
     kind: str
     message: Value
+    copy: int
 
 
 def describe_ignored(interpreter: Interpreter, run: Run) -> str:
@@ -39,10 +40,11 @@ def describe_ignored(interpreter: Interpreter, run: Run) -> str:
     actions, last = interpreter.spec.actions, run.states[-1]
     steps = [*zip(run.states, run.steps, strict=False), *((last, step) for step in interpreter.enabled_steps(last))]
     is_ignored: dict[_Arrival, bool] = {}
-    for before, step in reversed(steps):
+    for number, (before, step) in reversed([*enumerate(steps)]):
         action = actions[step.action]
         if action.kind == "on" and action.role and (message := consumed_message(action, step)):
-            arrival = _Arrival(action.role, step.choices[0][1], *message)
+            copy = 0 if _may_repeat_messages(interpreter.spec.network_of(message[0])) else number
+            arrival = _Arrival(action.role, step.choices[0][1], *message, copy)
             is_ignored[arrival] = is_ignored.get(arrival, True) and _has_no_effect(interpreter, run.start, before, step)
     ignored = dict.fromkeys((arrival.role, arrival.kind) for arrival in is_ignored if is_ignored[arrival])
     facts = [*_describe_kinds([*ignored][:_MAX_KINDS])]
@@ -50,6 +52,11 @@ def describe_ignored(interpreter: Interpreter, run: Run) -> str:
     for handler in islice(_refusing_handlers(interpreter, last, received), _MAX_KINDS):
         facts.append(f"`{handler.message}` was sent, but `{handler.qualified}` is not enabled for it")
     return "; ".join(facts)
+
+
+def _may_repeat_messages(network: ir.Network) -> bool:
+    """Whether the network duplicates messages, or loses them so that they are sent again."""
+    return network.kind == "set" or network.lossy
 
 
 def _describe_kinds(kinds: list[tuple[str, str]]) -> Iterator[str]:
