@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from functools import reduce
 from itertools import takewhile
 from typing import assert_never
 
@@ -20,7 +21,7 @@ from quorate.native.compiler.lower.choices import all_choice_loops, choice_loops
 from quorate.native.compiler.lower.encoding import Encoding
 from quorate.native.compiler.lower.escape import Escape
 from quorate.native.compiler.lower.expressions import ExpressionLowering
-from quorate.native.compiler.lower.functions.gates import Gates
+from quorate.native.compiler.lower.functions.gates import Gates, mix_choice
 from quorate.native.compiler.lower.functions.guards import Fork, eliminate_parameters, fork_tree, schedule_items
 from quorate.native.compiler.lower.functions.reports import BEYOND, Reports
 from quorate.native.compiler.lower.functions.statements import Execution
@@ -100,6 +101,17 @@ def fairness_group_number(parameters: Iterable[LoweredValue]) -> c.Term:
     return group
 
 
+def _group_number_in_walks(parameters: Sequence[LoweredValue]) -> c.Term:
+    """The number of a fairness group, or a hash if there are too many, as with a log in a message.
+
+    Two groups can then be taken for one. Only walks may risk this: they clear nothing, and their runs are replayed.
+    """
+    try:
+        return fairness_group_number(parameters)
+    except UnsupportedError:
+        return reduce(mix_choice, parameters, c.ZERO) % MAX_GROUPS + 1
+
+
 def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
     """The shapes that the parameters of a fair action have in `fairness_group_number`."""
     lower = ExpressionLowering(encoding, Escape((), lambda bound: ()), STATE_BEFORE)
@@ -159,7 +171,8 @@ class ActionSteps:
             admission = () if gates is None else gates.admission_tests()
             rest = replace(self, gates=gates).code_with_fairness(left[1:], action, leader, tree)
             return nest_body(openings, (c.Attempt((*admission, *rest)),))
-        group = fairness_group_number(self.lower.names[binder.uid] for binder in action.fair_parameters)
+        values = [self.lower.names[binder.uid] for binder in action.fair_parameters]
+        group = fairness_group_number(values) if self.gates is None else _group_number_in_walks(values)
         steps, fairness = self.function_body((), (), tree), action.fairness
         if fairness is None or fairness.where is None:
             return (_set_fairness_group(leader, group), *steps)

@@ -23,6 +23,12 @@ def is_disruptive(action: ir.ActionDecl) -> bool:
     return any(action.kind in kinds for kinds in ACTION_KINDS_BY_LIMIT.values())
 
 
+def mix_choice(key: c.Term, choice: LoweredValue) -> c.Term:
+    """The hash of the earlier choices in `key`, and one more."""
+    code = c.operation("hash_row", choice.term, sh.bits(choice.shape)) if choice.is_wide else choice.code
+    return c.operation("mix", key, code)
+
+
 @frozen
 class Gates:
     """The gates of an action. `counters` are the variables that count faults.
@@ -41,11 +47,10 @@ class Gates:
 
     def with_choice(self, choice: LoweredValue) -> Gates:
         """The gates within the loop of another choice."""
-        code = c.operation("hash_row", choice.term, sh.bits(choice.shape)) if choice.is_wide else choice.code
         party, nodes = self.party, tuple(self._involved_nodes(choice))
         for node in nodes:
             party = party * (self.nodes.count + 1) + node + 1
-        return replace(self, key=c.operation("mix", self.key, code), party=party, last=nodes)
+        return replace(self, key=mix_choice(self.key, choice), party=party, last=nodes)
 
     def admission_tests(self) -> c.Body:
         """Statements that skip the last choice if it involves a node that does not take part."""
