@@ -77,6 +77,39 @@ def test_finding_no_fair_run_proves_nothing():
     assert "the hunt found no fair run that violates Spreads, which proves nothing" in verdict.notes
 
 
+REPLICATED = """
+type Entry = 0..255
+order Index from zero
+message Append(log: Seq[Index, Entry]) from Leader to Follower
+network fifo
+single role Leader
+    durable log: Seq[Index, Entry] = []
+    action write
+        fair
+        require length(log) < zero.next.next
+        log := append(log, 200)
+        send Append(log) to Follower
+single role Follower
+    durable log: Seq[Index, Entry] = []
+    on Append(m)
+        fair
+        if {accepts}
+            log := m.log
+liveness CatchesUp
+    eventually always Follower.log == Leader.log
+instance i
+    Index = 10
+    allow deadlock
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("accepts", "violations"), [("log == []", {"CatchesUp"}), ("true", set())])
+def test_a_fair_step_may_have_more_choices_than_a_number_can_count(accepts, violations):
+    verdict = hunted(REPLICATED.format(accepts=accepts))
+    assert violated(verdict) == violations and "not checked" not in result(verdict, "CatchesUp").message
+
+
 LOCK = """
 sort Process
 state holder: Process? = none

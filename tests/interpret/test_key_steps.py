@@ -128,6 +128,65 @@ def test_the_slice_of_many_rounds_reads_only_the_first_and_the_last(monkeypatch,
     assert (result.kind, sorted(result.trace.key_steps), set(read)) == (kind, [1, 2, 201], {1, 2, 201})
 
 
+ORDER = """spec Order
+message Log from Client to Server
+message Buy from Client to Server
+network lossy, reordering
+single role Client
+    durable next: 0..2 = 0
+    action tell
+        fair
+        require next < 2
+        if next == 0
+            send Buy to Server
+        else
+            send Log to Server
+        next := next + 1
+single role Server
+    durable sold: Bool = false
+    durable logged: Bool = false
+    on Log
+        logged := true
+    on Buy
+        sold := true
+fair handlers
+liveness Sells
+    eventually Server.sold
+instance one
+    allow deadlock
+"""
+AS_DEADLOCK = [("    allow deadlock\n", ""), ("liveness Sells\n    eventually", "terminal\n   ")]
+UNREAD_LOG = [
+    ("logged := true", "require false"),
+    ("eventually Server.sold", "always eventually Server.sold or flying Log"),
+]
+
+
+@pytest.mark.parametrize(
+    ("edits", "faults"),
+    [
+        ([], {"lose Buy": True}),
+        ([("lossy, reordering", "fair lossy, duplicating, reordering"), ("fair handlers\n", "")], {"lose Buy": True}),
+        ([("lossy, reordering", "lossy, fifo")], {"lose Buy": True}),
+        (
+            [("lossy, reordering", "fifo, breaking"), ("role Client\n", "role Client\n    fault crash\n")],
+            {"Client.crash": True},
+        ),
+        (AS_DEADLOCK, {"lose Buy": True}),
+        (UNREAD_LOG, {"lose Buy": True, "lose Log": False}),
+    ],
+    ids=["bag", "fair-lossy", "queue", "crash", "deadlock", "another message"],
+)
+def test_a_loss_is_a_key_step_if_its_message_would_have_helped(any_length, monkeypatch, edits, faults):
+    """The last step of a run is always a key step, so this also looks at the losses that were found."""
+    losses, find = [], results.find_harmful_losses
+    monkeypatch.setattr(results, "find_harmful_losses", lambda *arguments: losses.extend(find(*arguments)) or losses)
+    trace = first_violation(replaced(ORDER, *edits)).trace
+    steps = enumerate(trace.steps, start=1)
+    assert {step.action: n in losses for n, step in steps if step.kind in ("lose", "crash")} == faults
+    assert set(losses) <= set(trace.key_steps)
+
+
 @pytest.mark.parametrize("failure", ["no work", "a fault"])
 def test_a_slice_that_fails_leaves_the_violation(monkeypatch, failure):
     if failure == "no work":

@@ -128,7 +128,8 @@ def test_the_page_connects_the_steps_that_repeat(example: tuple[Verdict, str]) -
 
 
 def test_the_page_lists_enabled_steps_that_are_not_fair() -> None:
-    text = page([verdict_of(STOPPED)])
+    received = replaced(STOPPED, ("always eventually not started", "eventually exists n in Node: n.seen == 1"))
+    text = page([verdict_of(received)])
     assert "<code>n1 on Token</code> is enabled in the last state, but not fair" in text
     assert "add the line <code>fair Node.on Token</code>" in text
 

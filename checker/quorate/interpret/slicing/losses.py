@@ -35,7 +35,9 @@ def find_harmful_losses(
     """
     variables = interpreter.spec.variables
     messages = [i for i, variable in enumerate(variables) if variable.holds_messages]
-    positions = [i for i, variable in enumerate(variables) if variable.name in watched and i not in messages]
+    positions = [
+        i for i, variable in enumerate(variables) if variable.name in watched and not variable.is_network_state
+    ]
     last_states = states[len(trace.steps) - len(trace.loop) :]
     stuck_values = {tuple(state[i] for i in positions) for state in last_states}
 

@@ -68,10 +68,11 @@ class SpecRunReader:
         reads = self._collect_reads(
             -1, [partial(StepReader.follow_obstacles, action=each) for each in awaited.values()]
         )
-        assert self._result.trace is not None
-        watched = {part.variable for part in self._parts or reads.parts}
+        trace = self._result.trace
+        assert trace is not None
+        watched = {part.variable for part in self._parts} or {variable.name for variable in trace.variables}
         interpreter = MeteredInterpreter(self._original, Meter(_WORK_FOR_LOSSES))
-        losses = find_harmful_losses(interpreter, self._result.trace, self._states, self._step_at, awaited, watched)
+        losses = find_harmful_losses(interpreter, trace, self._states, self._step_at, awaited, watched)
         return replace(reads, losses=losses)
 
     def read_step(self, n: int) -> Reads:

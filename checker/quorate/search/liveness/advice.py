@@ -54,8 +54,9 @@ def fairness_advice(interpreter: Interpreter, loop: Loop, violation: Violation, 
         if note := _advise_strength(interpreter, loop, trials, weak) or _advise_fair(interpreter, loop, trials, wanted):
             return note_text(note)
     if wanted:
-        names, verb, it = _step_names_phrase(interpreter, loop, wanted)
-        why = f"{names} {verb} enabled {_where(loop)}, but the property also fails if {it} is fair"
+        names, verb, _ = _step_names_phrase(interpreter, loop, wanted)
+        they = "it" if verb == "is" else "they"
+        why = f"{names} {verb} enabled {_where(loop)}, but a run can still miss the goal if {they} {verb} fair"
     else:
         why = _why_stuck(interpreter, loop, unfair, added)
     ignored = describe_ignored(interpreter, run) if run and _changes_only_messages(interpreter.spec, loop) else ""
@@ -98,10 +99,10 @@ def _advise_fair(
 
 def _select_helpful(actions: list[int], helps: Callable[[Sequence[int]], bool]) -> tuple[list[int], bool]:
     """Return the first actions that help alone, or else some that help together, and whether all of them are needed."""
-    if not actions or not helps(actions):
-        return [], False
     if alone := [*islice((action for action in actions if helps([action])), _MAX_NAMED_STEPS)]:
         return alone, False
+    if len(actions) < 2 or not helps(actions):
+        return [], False
     needed = actions
     for action in reversed(actions):
         if helps(others := [other for other in needed if other != action]):

@@ -4,11 +4,12 @@ One search explores the states after the loop in which the goal is still pending
 trial then looks there for a run that is fair with the added fairness too, and fails in the same way: it takes only fair
 steps and those of the loop, and no other advice would apply to it. So a step that only leads to the next missing
 `fair` passes. A fair run cannot stay in a state that was not explored, so a step also passes if the work is used up.
+A step that is repeated up to a bound of the instance passes only if it brings the goal nearer.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from math import inf
 from typing import NamedTuple
@@ -59,15 +60,23 @@ class FairnessTrials:
         self._states = BreadthFirst(loop.states)
         self._starts = range(len(self._states))
         self._explored: dict[int, _Explored] = {}
+        self._reached: list[int] = []
         with suppress(TooCostly):
             for number, (state, _) in enumerate(self._states):
                 with suppress(EvaluationError):  # the check may have ended before it came to this state
-                    if not violation.goal(state):
+                    if violation.goal(state):
+                        self._reached.append(number)
+                    else:
                         self._explored[number] = self._explore(state)
-        self._distances = self._measure_distances()
+        goals = [n for n, explored in self._explored.items() if not explored.misses_goal]
+        unexplored = [n for n in range(len(self._states)) if n not in self._explored]
+        self._distances = self._measure_distances([*goals, *self._reached])
+        self._hopeful = self._measure_distances([None, *goals, *unexplored])
+        first_steps = ((n, step) for n in self._starts if n in self._explored for step in self._explored[n].steps)
+        self._approaching = {step.action for n, step in first_steps if self._approaches_goal(n, step)}
 
     def distance_to_goal(self, step: EnabledStep) -> float:
-        """Return the number of further steps to the goal, or to a state that was not explored. It can be infinite."""
+        """Return the number of further steps to the goal, or infinity if the search has found no way."""
         return self._distances.get(self._states.numbers.get(step.state), inf)
 
     def prevents_violation(self, actions: Collection[int], *, are_strong: bool, weak: Collection[int] = ()) -> bool:
@@ -90,11 +99,13 @@ class FairnessTrials:
             groups = set[int]()
             delays_slow = any(step.action in actions and step.group is None for step in explored.steps)
             for step in explored.steps:
+                if step.target is None and step.action in actions and step.action not in self._approaching:
+                    continue
                 group = step.group or (step.new_group if step.action in actions else None)
                 number = None if group is None else numbers.setdefault(group, len(numbers))
                 if number is not None:
                     groups.add(number)
-                elif step.action not in self._unfair and step.target in self._distances:
+                elif step.action not in self._unfair and self._approaches_goal(state, step):
                     groups.add(_OTHER_ADVICE)
                 may_take = group is not None or step.action in self._repeated
                 if may_take and step.target is not None and not (delays_slow and step.action in self._slow):
@@ -102,6 +113,12 @@ class FairnessTrials:
             enabled[state] = frozenset(groups)
         strong = (number for (action, _), number in numbers.items() if is_strong[action])
         return FairGraph(steps, enabled, frozenset((_OTHER_ADVICE, *strong)))
+
+    def _approaches_goal(self, state: int, step: _Step) -> bool:
+        """Return whether a step begins a shortest way to the goal. If no way is known, whether it may begin one."""
+        if state not in self._distances:
+            return step.target in self._hopeful
+        return self._distances.get(step.target, inf) < self._distances[state]
 
     def _explore(self, state: State) -> _Explored:
         steps = [*self._steps_from(state)]
@@ -126,14 +143,13 @@ class FairnessTrials:
             values = tuple(value for _, value in step.choices[: len(action.parameters)])
             yield _Step(step.action, target, self._fair_steps.group_of_step(state, step), (step.action, values))
 
-    def _measure_distances(self) -> dict[int | None, int]:
-        """Return the distances of the states from which the goal may be reachable. None is beyond a bound."""
+    def _measure_distances(self, ends: Iterable[int | None]) -> dict[int | None, int]:
+        """Return the distance from each state with a way to one of the `ends`. None is whatever is beyond a bound."""
         sources: dict[int | None, list[int]] = {}
         for state, explored in self._explored.items():
             for step in explored.steps:
                 sources.setdefault(step.target, []).append(state)
-        missing = {state for state, explored in self._explored.items() if explored.misses_goal}
-        backwards = BreadthFirst[int | None]([None, *(n for n in range(len(self._states)) if n not in missing)])
+        backwards = BreadthFirst(ends)
         for target, _ in backwards:
             for source in sources.get(target, ()):
                 backwards.add(source, target)
