@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from functools import reduce
 from itertools import takewhile
 from typing import assert_never
 
@@ -109,7 +108,10 @@ def _group_number_in_walks(parameters: Sequence[LoweredValue]) -> c.Term:
     try:
         return fairness_group_number(parameters)
     except UnsupportedError:
-        return reduce(mix_choice, parameters, c.ZERO) % MAX_GROUPS + 1
+        key: c.Term = c.ZERO
+        for value in parameters:
+            key = mix_choice(key, value)
+        return key % MAX_GROUPS + 1
 
 
 def parameter_shapes(encoding: Encoding, action: ir.ActionDecl) -> list[Shape]:
