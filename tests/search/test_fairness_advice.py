@@ -8,6 +8,7 @@ import pytest
 from quorate.report.text.style import wrap
 from quorate.verdict import Status
 
+from tests.edits import replaced
 from tests.search.exploring import result, verdict_of
 
 TEXT = """
@@ -36,7 +37,7 @@ def test_pasting_the_first_suggestions_makes_the_property_hold() -> None:
     for line in ("fair Relay.publish", "fair Consumer.on Publish"):
         note = result(verdict_of(text), "Delivered").message
         for width in range(40, 80):
-            assert re.findall(r"`(fair .*?)`", "\n".join(wrap(note, width))) == [line, "fair distract"]
+            assert re.findall(r"`(fair .*?)`", "\n".join(wrap(note, width))) == [line]
         text += f"{line}\n"
     assert result(verdict_of(text), "Delivered").status is Status.HOLDS
 
@@ -64,7 +65,8 @@ liveness L
 @pytest.mark.parametrize(("line", "is_advised"), [("", True), ("assuming no drop", False), ("assuming up", False)])
 @pytest.mark.every_commit
 def test_no_advice_contradicts_an_assumption(line, is_advised):
-    found = result(verdict_of(LINK.format(line)), "L")
+    second_drop_helps = ("    pending := false", "    seen := seen or not pending\n    pending := false")
+    found = result(verdict_of(replaced(LINK.format(line), second_drop_helps)), "L")
     assert found.status is Status.VIOLATED and ("fair drop" in found.message) == is_advised
 
 
