@@ -1,7 +1,7 @@
 """The operators of TLC's library that reach outside of a state: files, variables, statistics, registers and chance.
 
-`operators` lists them. A `host` serves them to both evaluators, within the limits of `access`. `json_values` converts
-what they read and write, and `printing` has the output of `Print`. No translation has any of them.
+`operators` lists them. A `host` serves them to both evaluators, within the limits of `access`. `json_values` and
+`binary_values` convert what they read and write, and `printing` has the output of `Print`. No translation has any.
 
 **What a module reads is constant data,** from a host that both evaluators share. A number that TLC would cut is a value
 of its own, which can be stored and sorted, but is undefined as an operand. A step that draws values or writes files

@@ -8,10 +8,10 @@ from pathlib import Path
 
 from quorate.support import checkout
 from quorate.support.checkout import ALLOW_VARIABLE
+from quorate.tla.effects.operators import OUTPUT_SUFFIXES, Effect
 from quorate.tla.errors import Forbidden, Undefined, Unsupported
 from quorate.tla.request import Request
 
-_JSON_SUFFIXES = (".json", ".ndjson", ".jsonl")
 _USE_OF_ENVIRONMENT = re.compile(
     r"""
       \bIOEnv \s* (?: \. \s* (\w+) | \[ \s* "([^"\\]+)" \s* \] | ==(?!=) | <- )
@@ -64,14 +64,14 @@ class AccessPolicy:
             raise Undefined(f"`{name}` is not a regular file", None, "save the log in a file")
         return path
 
-    def find_output(self, name: str) -> Path:
+    def find_output(self, effect: Effect, name: str) -> Path:
         """Return the real path of a file to write. Raises Unsupported and Forbidden."""
         if not self._is_tlc:
             raise Unsupported(f"only `quorate tlc` lets a module write `{name}`", None, "use that command")
-        if not self._is_in_project(Path(name)) or not os.path.realpath(name).endswith(_JSON_SUFFIXES):
-            hint = (
-                f"write a `.json` or `.ndjson` file in the project, or allow its directory with `{ALLOW_VARIABLE}=DIR/`"
-            )
+        suffixes = OUTPUT_SUFFIXES[effect]
+        if not self._is_in_project(Path(name)) or not os.path.realpath(name).endswith(suffixes):
+            kinds = " or ".join(f"`{suffix}`" for suffix in suffixes)
+            hint = f"write a {kinds} file in the project, or allow its directory with `{ALLOW_VARIABLE}=DIR/`"
             raise Forbidden(f"a module may not write `{name}`", None, hint)
         return Path(os.path.realpath(name))
 

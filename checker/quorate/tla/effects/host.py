@@ -9,15 +9,16 @@ from functools import cached_property
 from random import Random
 from typing import NamedTuple
 
-from quorate.files import STANDARD_INPUT, read_text
+from quorate.files import STANDARD_INPUT, open_stored, read_text
 from quorate.source import Span, SpecError
 from quorate.support.budget import Stopwatch
 from quorate.tla.configuration import Configuration
 from quorate.tla.effects.access import AccessPolicy
+from quorate.tla.effects.binary_values import MAX_BYTES, parse_binary
 from quorate.tla.effects.json_values import parse_json
-from quorate.tla.effects.operators import RECORD_KEYS, SETTINGS_KEY, Effect
+from quorate.tla.effects.operators import READS, RECORD_KEYS, SETTINGS_KEY, Effect
 from quorate.tla.effects.printing import Printer, on_print
-from quorate.tla.errors import Undefined, Unsupported, unknown_statistic, whole_record_error
+from quorate.tla.errors import Refusal, Undefined, Unsupported, unknown_statistic, whole_record_error
 from quorate.tla.modules import Modules
 from quorate.tla.request import Request
 from quorate.tla.values import Function, Value, make_function
@@ -101,16 +102,24 @@ class Host:
         return make_function(self._access.read_environment())
 
     def read_file(self, effect: Effect, name: str) -> Value:
-        """Return the value of a JSON file or of a log. Each is read once."""
+        """Return the value of a JSON file, a log or a binary file. Each is read once."""
         if (effect, name) not in self._files:
             path = self._access.find_input(name)
             try:
-                text = read_text(os.path.abspath(path) if str(path) == STANDARD_INPUT else str(path))
+                self._files[effect, name] = self._parse_file(effect, str(path))
+            except Refusal:
+                raise
             except SpecError as error:
                 raise Undefined(error.diagnostics[0].message, None, error.diagnostics[0].hint) from None
-            is_log = effect is Effect.READ_LOG
-            self._files[effect, name] = self._parse_log(str(path), text) if is_log else _parse(text, f"`{path}`")
         return self._files[effect, name]
+
+    def _parse_file(self, effect: Effect, file: str) -> Value:
+        path = os.path.abspath(file) if file == STANDARD_INPUT else file
+        if effect is Effect.READ_BINARY:
+            with open_stored(path) as stream, _naming_faults(f"`{file}`"):
+                return parse_binary(stream.read(MAX_BYTES + 1))
+        text = read_text(path)
+        return self._parse_log(file, text) if effect is Effect.READ_LOG else _parse(text, f"`{file}`")
 
     def _parse_log(self, file: str, text: str) -> Value:
         numbered = enumerate(map(str.strip, text.split("\n")), 1)
@@ -126,13 +135,14 @@ class Host:
         if self.lines_read is not None and (line := self._lines.get(id(table))):
             self.lines_read.add(line)
 
-    def write_file(self, name: str, text: str) -> None:
-        path = self._access.find_output(name)
+    def write_file(self, effect: Effect, name: str, content: str | bytes) -> None:
+        path = self._access.find_output(effect, name)
         if any(os.path.realpath(read) == os.path.realpath(name) for _, read in self._files):
             raise Unsupported(f"the module writes `{name}` after it has read it", None, "write another file")
         try:
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(text, encoding="utf-8", errors="replace")
+            with path.open("ab" if effect is Effect.APPEND_CSV else "wb") as file:
+                file.write(content.encode(errors="replace") if isinstance(content, str) else content)
         except OSError as error:
             raise Undefined(f"`{name}` cannot be written: {error.strerror}", None, "check the path") from None
 
@@ -182,13 +192,18 @@ def may_read_inputs(modules: Modules, config: Configuration) -> bool:
 
 
 def _mentions_inputs(code: str) -> bool:
-    return '"duration"' in code or any(
-        effect.value in code for effect in (Effect.ENVIRONMENT, Effect.READ_JSON, Effect.READ_LOG)
-    )
+    return '"duration"' in code or any(effect.value in code for effect in (Effect.ENVIRONMENT, *READS))
 
 
 def _parse(text: str, subject: str) -> Value:
-    try:
+    with _naming_faults(subject):
         return parse_json(text, subject)
+
+
+@contextmanager
+def _naming_faults(subject: str) -> Iterator[None]:
+    """A block in which a ValueError says what is wrong with the subject. Raises Undefined for it."""
+    try:
+        yield
     except ValueError as error:
         raise Undefined(f"{subject} {error}", None, "correct the file") from None

@@ -15,6 +15,9 @@ class Effect(Enum):
     READ_LOG = "ndJsonDeserialize"
     WRITE_JSON = "JsonSerialize"
     WRITE_LOG = "ndJsonSerialize"
+    READ_BINARY = "IODeserialize"
+    WRITE_BINARY = "IOSerialize"
+    APPEND_CSV = "CSVWrite"
     TO_JSON = "ToJson"
     TO_JSON_ARRAY = "ToJsonArray"
     TO_JSON_OBJECT = "ToJsonObject"
@@ -31,12 +34,20 @@ class Effect(Enum):
 
 _ARITIES = {
     Effect.ENVIRONMENT: 0, Effect.WRITE_JSON: 2, Effect.WRITE_LOG: 2, Effect.SET: 2, Effect.RANDOM_SUBSET: 2,
-    Effect.RANDOM_SUBSETS: 3,
+    Effect.RANDOM_SUBSETS: 3, Effect.READ_BINARY: 2, Effect.WRITE_BINARY: 3, Effect.APPEND_CSV: 3,
 }  # fmt: skip
 
 EFFECTS = {effect.value: effect for effect in Effect}
 RANDOM = frozenset({Effect.RANDOM_ELEMENT, Effect.RANDOM_SUBSET, Effect.RANDOM_SUBSETS})
-WRITES = frozenset({Effect.SET, Effect.WRITE_JSON, Effect.WRITE_LOG})
+READS = frozenset({Effect.READ_JSON, Effect.READ_LOG, Effect.READ_BINARY})
+"""The first argument of each is the name of a file, on which alone the value depends."""
+OUTPUT_SUFFIXES = {
+    **dict.fromkeys((Effect.WRITE_JSON, Effect.WRITE_LOG), (".json", ".ndjson", ".jsonl")),
+    Effect.WRITE_BINARY: (".bin", ".ser", ".vos"),
+    Effect.APPEND_CSV: (".csv", ".tsv"),
+}
+"""The files that each operator may write."""
+WRITES = frozenset({Effect.SET, *OUTPUT_SUFFIXES})
 CONVERSIONS = (Effect.TO_JSON, Effect.TO_JSON_ARRAY, Effect.TO_JSON_OBJECT)
 """In the order of `JsonForm` in effects.h."""
 

@@ -1,13 +1,15 @@
-"""The output of `Print` and `PrintT`, for a command that wants to show it."""
+"""The output of `Print` and `PrintT`, for a command that wants to show it, and the lines of `CSVWrite`."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextvars import ContextVar
+from itertools import count
 from typing import TypeAlias
 
 from quorate.source import Span
+from quorate.tla.errors import Undefined, Unsupported
 from quorate.tla.values import Function, Order, Value
 
 Printer: TypeAlias = Callable[[Span | None, str], bool]
@@ -40,6 +42,22 @@ def format_value(value: Value, order: Order) -> str:
         case Function():
             return "(" + " @@ ".join(f"{join([key])} :> {join([value[key]])}" for key in order.sorted(value)) + ")"
     return order.text(value)
+
+
+def fill_template(template: str, values: Sequence[Value], order: Order) -> str:
+    """Return a format string of Java with these values. Raises Undefined and Unsupported."""
+    positions = count(1)
+
+    def fill(field: re.Match[str]) -> str:
+        if field[0] in ("%%", "%n"):
+            return "%" if field[0] == "%%" else "\n"
+        if field[0] == "%":
+            raise Unsupported(f"the template `{template}` is not supported", None, "use only `%s`, `%1$s` and `%%`")
+        if (position := int(field[1] or next(positions))) > len(values):
+            raise Undefined(f"the template `{template}` needs {position} values", None, "add one to the sequence")
+        return format_value(values[position - 1], order)
+
+    return re.sub(r"%(?:[%n]|(?:([1-9][0-9]{0,8})\$)?s)?", fill, template)
 
 
 def describe_unprinted(reason: str) -> str:

@@ -7,9 +7,11 @@ from functools import partial
 from itertools import compress
 from typing import Any
 
+from quorate.tla.effects.binary_values import write_binary
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.json_values import write_json
 from quorate.tla.effects.operators import CONVERSIONS, RECORD_KEYS, SETTINGS_KEY, Effect
+from quorate.tla.effects.printing import fill_template
 from quorate.tla.errors import Refusal, Undefined, Unsupported
 from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import LazySet, check_size, enumerate_set, wrong_kind_error
@@ -58,7 +60,7 @@ def _write_json(m: Machine, host: Host, name: Value, value: Value) -> bool:
     if not isinstance(value, tuple | Function):
         raise wrong_kind_error("a sequence or a record", value)
     m.reads |= VOLATILE
-    host.write_file(_file_name(name), write_json(value, m.order))
+    host.write_file(Effect.WRITE_JSON, _file_name(name), write_json(value, m.order))
     return True
 
 
@@ -66,7 +68,35 @@ def _write_log(m: Machine, host: Host, name: Value, lines: Value) -> bool:
     if not isinstance(lines, tuple):
         raise wrong_kind_error("a sequence", lines)
     m.reads |= VOLATILE
-    host.write_file(_file_name(name), "".join(write_json(line, m.order) + "\n" for line in lines))
+    host.write_file(Effect.WRITE_LOG, _file_name(name), "".join(write_json(line, m.order) + "\n" for line in lines))
+    return True
+
+
+def _flag(value: Value) -> bool:
+    if not isinstance(value, bool):
+        raise wrong_kind_error("a Boolean", value)
+    return value
+
+
+def _read_binary(m: Machine, host: Host, name: Value, is_compressed: Value) -> Value:
+    _flag(is_compressed)  # the file shows it too
+    return host.read_file(Effect.READ_BINARY, _file_name(name))
+
+
+def _write_binary(m: Machine, host: Host, value: Value, name: Value, is_compressed: Value) -> bool:
+    m.reads |= VOLATILE
+    content = write_binary(value, m.order, is_compressed=_flag(is_compressed))
+    host.write_file(Effect.WRITE_BINARY, _file_name(name), content)
+    return True
+
+
+def _append_csv(m: Machine, host: Host, template: Value, values: Value, name: Value) -> bool:
+    if not isinstance(template, str):
+        raise wrong_kind_error("a string", template)
+    if not isinstance(values, tuple):
+        raise wrong_kind_error("a sequence", values)
+    m.reads |= VOLATILE
+    host.write_file(Effect.APPEND_CSV, _file_name(name), fill_template(template, values, m.order) + "\n")
     return True
 
 
@@ -178,6 +208,9 @@ _RULES: dict[Effect, Rule] = {
     **{effect: _with_host(partial(_read_file, effect)) for effect in (Effect.READ_JSON, Effect.READ_LOG)},
     Effect.WRITE_JSON: _with_host(_write_json),
     Effect.WRITE_LOG: _with_host(_write_log),
+    Effect.READ_BINARY: _with_host(_read_binary),
+    Effect.WRITE_BINARY: _with_host(_write_binary),
+    Effect.APPEND_CSV: _with_host(_append_csv),
     **{form: _with_host(partial(_convert_to_json, form)) for form in CONVERSIONS},
     Effect.GET: _get_rule,
     Effect.SET: _set_rule,

@@ -373,7 +373,7 @@ def _unknown_name_expr(name: str, scope: Scope, span: Span | None) -> Expr:
         visible = [*visible, *outer.names]
         outer = outer.parent
     hint = did_you_mean(name, [*visible, *outer.names]) or "define it in the module"
-    for module in ("Json", "IOUtils", "Randomization"):
+    for module in ("Json", "IOUtils", "CSV", "Randomization"):
         if name in EFFECTS and name in omitted_operators(module):
             hint = f"add `{module}` to `EXTENDS`"
     error = UnknownName(f"{what} is not defined, or is an unsupported operator of a library", span, hint)

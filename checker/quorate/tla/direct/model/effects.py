@@ -15,7 +15,7 @@ from quorate.source import Span
 from quorate.tla.direct.model.graph import Code, Data, Graph, Node
 from quorate.tla.direct.model.registers import ALL_REGISTERS_KEY, RegisterCall
 from quorate.tla.effects.host import Host
-from quorate.tla.effects.operators import CONVERSIONS, RANDOM, RECORD_KEYS, SETTINGS_KEY, WRITES, Effect
+from quorate.tla.effects.operators import CONVERSIONS, RANDOM, READS, RECORD_KEYS, SETTINGS_KEY, WRITES, Effect
 from quorate.tla.errors import (
     Forbidden,
     Refusal,
@@ -35,7 +35,6 @@ from quorate.tla.values import Order, Value, make_function
 
 _EXIT_TESTS = frozenset({Op.LITERAL, Op.EQUAL, Op.COMPARE, Op.IN, Op.NOT})
 """TLC exits only for its own `TRUE`, which these give, and not for one that was read from JSON."""
-_READS = frozenset({Effect.READ_JSON, Effect.READ_LOG})
 
 
 class EffectUse(NamedTuple):
@@ -76,9 +75,9 @@ class EffectLowering:
                 return g.node(Code.TO_JSON, parts[0], names, detail=CONVERSIONS.index(form))
             case Effect.ENVIRONMENT:
                 return self._input_node(g, use, lambda: self._host.environment)
-            case effect if effect in _READS and isinstance(first, str):
+            case effect if effect in READS and isinstance(first, str):
                 return self._input_node(g, use, lambda: self._host.read_file(effect, first))
-            case effect if effect in _READS and closure and self._constants.lacks_variable(closure):
+            case effect if effect in READS and closure and self._constants.lacks_variable(closure):
                 return g.node(Code.UNDEFINED)
             case Effect.GET if first in RECORD_KEYS:
                 raise whole_record_error(str(first), e.span)
@@ -149,7 +148,7 @@ class EffectLowering:
         try:
             if call.data.effect is Effect.ENVIRONMENT:
                 _ = self._host.environment
-            elif call.data.effect in _READS and not call.args[0].facts.free:
+            elif call.data.effect in READS and not call.args[0].facts.free:
                 name = self._constants.value(Closure(call.args[0], {}))
                 if isinstance(name, str):
                     self._host.read_file(call.data.effect, name)
@@ -167,7 +166,7 @@ class EffectLowering:
             return None
         needed = [part.data for part in _unsupported_parts([definition])]
         effects = {error.effect if isinstance(error, UntranslatedEffect) else None for error in needed}
-        if effects & RANDOM and effects <= {*RANDOM, *_READS, *CONVERSIONS, Effect.ENVIRONMENT}:
+        if effects & RANDOM and effects <= {*RANDOM, *READS, *CONVERSIONS, Effect.ENVIRONMENT}:
             with suppress(Undefined, Unsupported, TooLarge), self._host.deciding_by_reference():
                 return self._reference.value(definition.name, {})
         return None
@@ -256,6 +255,6 @@ class _ConstantsWithInputs(ConstantEvaluator):
         except Forbidden as reason:
             raise Forbidden(reason.message, closure.expr.span, reason.hint) from None
         with suppress(Refusal):
-            if error.effect in _READS and isinstance(name := self._value(parts[0]), str):
+            if error.effect in READS and isinstance(name := self._value(parts[0]), str):
                 return self._host.read_file(error.effect, name)
         raise ValueError
