@@ -1,6 +1,7 @@
 """Registers whose value must not depend on the evaluations, and printed values that cannot be evaluated."""
 
 import pytest
+import quorate
 from quorate.cli import run
 
 from tests.tla.direct.random_modules import random_comparison
@@ -297,3 +298,33 @@ def test_a_printed_field_of_the_settings_is_evaluated(tlc):
 def test_a_step_from_one_to_true_is_a_change(tmp_path):
     text = "VARIABLE x\nInit == x = 1\nNext == RandomElement({TRUE}) /\\ x' = TRUE\nP == [][FALSE]_x\n-- PROPERTY P"
     assert run(["check", str(written(tmp_path, text))]) == 1
+
+
+@pytest.mark.parametrize(
+    ("costs", "draw", "status"),
+    [
+        ("1..3", "TRUE", "UNKNOWN"),
+        ("{3}", "TRUE", "HOLDS"),
+        ("{2}", "TRUE", "VIOLATED"),
+        ("1..2", "RandomElement({TRUE})", "UNKNOWN"),
+        ("{2}", "RandomElement({TRUE})", "VIOLATED"),
+    ],
+)
+def test_an_exit_from_the_last_level_decides_a_register_only_after_a_single_run(costs, draw, status, tmp_path):
+    finish = 'x > 0 /\\ TLCSet(1, Max(TLCGet(1), x)) /\\ TLCSet("exit", TRUE) /\\ UNCHANGED x'
+    text = f"{HEAD}Next == (x = 0 /\\ {draw} /\\ x' \\in {costs}) \\/ ({finish})\nPost == TLCGet(1) = 3\n"
+    verdict = quorate.load(written(tmp_path, text + "-- POSTCONDITION Post")).check()
+    assert verdict.properties[-1].status.name == status
+
+
+def test_the_level_does_not_make_init_evaluate_a_skipped_disjunct(tlc):
+    more = 'Start == x = 0 /\\ (x < 5 \\/ TLCSet(1, 7))\nBound == TLCGet("level") < 9\n'
+    assert tlc("TRUE", "TLCGet(1) = 0", more + "-- CONSTRAINT Bound CONSTANT Init <- Start")[0] == 0
+
+
+@pytest.mark.parametrize("draw", ["TRUE", "RandomElement({TRUE})"])
+def test_a_register_is_not_read_after_a_violation(draw, tmp_path):
+    text = f"{HEAD}Next == {draw} /\\ x' = (x + 1) % 6\nI == TLCSet(1, Max(TLCGet(1), x)) /\\ x # 2\n"
+    path = written(tmp_path, text + "Post == TLCGet(1) < 4\nJ == x < 9\n-- INVARIANT I J POSTCONDITION Post")
+    post = quorate.load(path).check(stop_at_first=False).properties[-1]
+    assert post.status.name == "UNKNOWN" and "no longer evaluated" in post.message

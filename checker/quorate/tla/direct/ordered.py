@@ -93,8 +93,10 @@ class OrderedSearch:
         verdict = with_safety_results(verdict, results, reach, self._statistics(answer))
         verdict = with_view(verdict, self._system) if self._uses_view else verdict
         verdict = replace(verdict, notes=(*verdict.notes, *[_NOTE] * bool(self._system.effects.volatile)))
-        if post and self._visits and (has_exited or (end is End.COMPLETE and not self._host.has_exited)):
-            post.evaluate(verdict.census, self._find_deepest_run, may_exit=has_exited)
+        if post and self._visits and (has_exited or end is End.COMPLETE):
+            post.evaluate(
+                verdict, self._find_deepest_run, may_exit=self._host.has_exited, has_exited=self._host.has_exited
+            )
         return mark_if_violated(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
 
     def _extent_of(self, answer: Answer) -> Extent:

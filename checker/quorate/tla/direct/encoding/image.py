@@ -76,6 +76,7 @@ class Evaluator:
         self._generated: tuple[Image, ctypes.CDLL] | None = None
         self._lock = threading.RLock()  # another thread calls `install`
         library.module_open.restype = library.module_load.restype = library.module_is_too_large.restype = c_bool
+        library.module_has_exited.restype = c_bool
         library.module_header.restype, library.module_bytes.restype = ctypes.POINTER(c_uint32), c_uint64
 
     def open(self, memory: int) -> None:

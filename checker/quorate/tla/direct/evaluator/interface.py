@@ -330,6 +330,11 @@ class Runtime:
         """Let `TLCSet("exit", TRUE)` end the searches of the loaded model, as a limit on their depth does."""
         self._c.module_obey_exit()
 
+    @property
+    def has_exited(self) -> bool:
+        """Whether a search has obeyed an exit, even if no states were left."""
+        return bool(self._c.module_has_exited())
+
     def move_finding_to_last_state(self, search: Search, finding: int) -> None:
         """Let an unused finding of a search without orbits be in its last state, which is a deepest one."""
         counts = search.counts()

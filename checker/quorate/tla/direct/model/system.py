@@ -249,8 +249,8 @@ class System:
     def roots(self) -> Roots:
         """Return the parts of the model, without goals, view and fairness."""
         g, initial = self.graph, [*self._initial]
-        if self.has_level:
-            initial.append(g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
+        if self.has_level:  # first, because disjuncts are skipped only when all variables have a value
+            initial.insert(0, g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
         of_states = [each.formula for each in self.constraints if not each.is_of_steps]
         of_steps = [each.formula if each.is_of_steps else g.primed(each.formula) for each in self.constraints]
         step = self._with_level_increment(self.actions.statement)

@@ -15,12 +15,13 @@ from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, U
 from quorate.tla.loading import LoadedModule
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.values import LEVEL, Function, State
-from quorate.verdict import Census, PropertyResult, Status, Trace
+from quorate.verdict import PropertyResult, Status, Trace, Verdict
 
 POSTCONDITION_KIND = "postcondition"
 _NOT_CHECKED = "not checked: it needs a search of all states"
 _AFTER_EXIT = 'not checked: TLC may stop in another state; remove `TLCSet("exit", …)` to search all states'
 _WITH_SYMMETRY = "not checked: TLC takes other steps with a `SYMMETRY`, so its registers can differ; remove it"
+_AFTER_VIOLATION = "not checked: a violated property is no longer evaluated, so the registers can differ from TLC's"
 _MAX_CHARACTERS = 400
 _WORK_OF_EXPLANATION = 5_000_000
 
@@ -62,18 +63,27 @@ class Postconditions:
         )
 
     def evaluate(
-        self, census: Census, find_deepest: Callable[[], DeepestRun], *, may_exit: bool, has_final_depth: bool = False
+        self,
+        verdict: Verdict,
+        find_deepest: Callable[[], DeepestRun],
+        *,
+        may_exit: bool,
+        has_exited: bool,
+        has_final_depth: bool = False,
     ) -> None:
-        """Decide them after a search of all states, or one that the module has ended, if it `may_exit`.
+        """Decide them after a search of all states, or one that the module has ended, if it `has_exited`.
 
         TLC then stops after the steps from one state, but this search after those from all states of its depth.
         So TLC may get less far, unless there is only one such state, or a stored state that `has_final_depth` exits.
+        Even if these steps lead to no new state, they can change a register.
         """
-        if self._is_volatile and self._model.config.symmetry:
-            self._leave_open(_WITH_SYMMETRY)
+        census = verdict.census
+        if self._is_volatile and (self._model.config.symmetry or verdict.violations):
+            self._leave_open(_AFTER_VIOLATION if verdict.violations else _WITH_SYMMETRY)
             return
-        is_single_run = census.states - census.frontier == census.depth and not self._model.config.symmetry
-        if census.frontier and not (is_single_run or has_final_depth):
+        expanded_levels = census.depth if census.frontier else census.depth + 1
+        is_single_run = census.states - census.frontier == expanded_levels and not self._model.config.symmetry
+        if (census.frontier or (has_exited and self._is_volatile)) and not (is_single_run or has_final_depth):
             self._leave_open(_AFTER_EXIT)
             return
         statistics = Function(worker=0)  # only those that are known to have TLC's value

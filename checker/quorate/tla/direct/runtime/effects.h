@@ -33,8 +33,10 @@ OPERATION(exit)
 {
     if (evaluate(m, n->a) != TRUE_VALUE) return TRUE_VALUE;
 #ifndef WALKS
-    if (limits.search && program.obeys_exit)
+    if (limits.search && program.obeys_exit) {
         __atomic_store_n(&limits.search->options.max_depth, limits.search->depth + 1, __ATOMIC_RELAXED);
+        __atomic_store_n(&program.has_exited, true, __ATOMIC_RELAXED);
+    }
 #endif
     return TRUE_VALUE;
 }
