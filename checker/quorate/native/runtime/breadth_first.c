@@ -8,9 +8,7 @@
 /* While the graph of fair runs is built, a report of the model only has this effect on it. */
 #ifdef FAIRNESS
 #include "liveness/stored_graph.h"
-#ifdef TWINS
 #include "liveness/unfolding.h"
-#endif
 #define IN_GRAPH(w, effect) \
     if ((w)->part) { \
         effect; \

@@ -8,6 +8,8 @@
 
 #include "stored_graph.h"
 
+#ifdef TWINS
+
 #define ACTION_BITS (32 - GROUP_BITS)
 
 /* A group of permutations, by their numbers. 0 is the identity. */
@@ -107,4 +109,5 @@ FairGraph *fair_unfold(FairGraph *orbits, const uint16_t *quotients, const uint3
 /* The permutation that turns the result of `fair_state` into the state of the run. */
 uint32_t fair_permutation(const FairGraph *g, uint32_t place) { return image_at(g, g->path[place]).permutation; }
 
+#endif
 #endif
