@@ -104,7 +104,7 @@ def test_a_search_with_full_memory_uses_the_metadir(tlc, little_memory):
 
 @pytest.mark.parametrize(
     ("words", "checks", "obstacle"),
-    [("-coverage 1", "", "`-coverage`"), ("", "POSTCONDITION Positive", "a `POSTCONDITION`")],
+    [("-dump all", "", "`-dump`"), ("", "POSTCONDITION Positive", "a `POSTCONDITION`")],
 )
 def test_a_search_that_cannot_use_the_disk_fails_when_memory_is_full(words, checks, obstacle, tlc, little_memory):
     code, output = tlc(words, checks, top=15)
@@ -140,7 +140,7 @@ def test_another_search_is_not_recovered(tlc, interrupt):
         assert code == 255 and "--resume" not in output and files(directory) == saved
         return output
 
-    for words in ("-deadlock", "-continue", "-inv FALSE", "-coverage 1", "-dump all"):
+    for words in ("-deadlock", "-continue", "-inv FALSE", "-dump all"):
         assert "Q0762" in refusal(words)
     assert "Q0762" in refusal(top=3) and "Q0762" in refusal(checks="INVARIANT NotLast")
     running = SearchDirectory(directory)

@@ -163,12 +163,7 @@ def _search(
     from quorate.search.options import Options
     from quorate.search.walks import Walks
 
-    options = Options(
-        budget=budget,
-        stop_at_first=not arguments.continues,
-        threads=arguments.workers,
-        coverage=arguments.shows_coverage,
-    )
+    options = Options(budget=budget, stop_at_first=not arguments.continues, threads=arguments.workers)
     if not arguments.simulates:
         return check_with_metadir(model, options, progress, arguments, console)
     number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)

@@ -66,9 +66,7 @@ def check_with_metadir(
 
 def _find_obstacle(model: ModuleInstance, arguments: TlcArguments) -> str:
     """Return the option or the part of the module that needs all states in memory, or an empty text."""
-    if arguments.states_file or arguments.shows_coverage:
-        return "`-dump`" if arguments.states_file else "`-coverage`"
-    return model.find_obstacle_to_disk()
+    return "`-dump`" if arguments.states_file else model.find_obstacle_to_disk()
 
 
 def _describe_options(arguments: TlcArguments) -> str:
