@@ -70,7 +70,11 @@ class TraceBuilder(TraceFormatter):
             declared = {parameter.name for parameter in definition.parameters}
             if (inner := definition.body.span) and inner.source is span.source:
                 span = inner
-        return ActionBody((span.line, span.column, span.end_line, span.end_column - 1), len(declared & {*names}))
+        line, text = span.end_line, span.source.line(span.end_line)[: span.end_column - 1]
+        while line > span.line and not text.strip():  # a list of `/\` reaches up to the next token
+            line -= 1
+            text = span.source.line(line)
+        return ActionBody((span.line, span.column, line, len(text.rstrip())), len(declared & {*names}))
 
     def untaken_steps_note(self, lasso: Lasso) -> str:
         """Return a note on the actions that could leave the loop of a fair run."""
