@@ -32,7 +32,7 @@ def command(files: tuple[str, ...], console: Console) -> Exit:
     errors = list[Diagnostic]()
     for file in files:
         try:
-            outcome = _translate(file)
+            outcome = translate_file(file)
         except SpecError as error:
             console.diagnose(error.diagnostics)
             errors += error.diagnostics
@@ -43,8 +43,8 @@ def command(files: tuple[str, ...], console: Console) -> Exit:
     return Exit.USAGE if errors else Exit.OK
 
 
-def _translate(file: str) -> str:
-    """Update the translation in a file, and return what to say about it."""
+def translate_file(file: str) -> str:
+    """Update the translation in a file, and return what to say about it. Raises SpecError."""
     from quorate.cli.output.spec_files import apply_changes, require_editable
     from quorate.tla.lexical import read_source
     from quorate.tla.loading import allow_deep_calls

@@ -5,13 +5,14 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 
-from quorate.cli.commands.pluscal import _translate as translate_file
+from quorate.cli.commands.pluscal import translate_file
 from quorate.cli.tlc.arguments import TlcArguments, Tool, module_path
 from quorate.cli.tlc.output import TlcConsole
 from quorate.cli.tlc.warnings import select_sany_errors
 from quorate.report.formats.tlc import TlcExit
 from quorate.report.formats.tlc_parsers import NO_ALGORITHM, pcal_error_lines, sany_error_lines, sany_success_lines
 from quorate.source import Diagnostic, SpecError, printable
+from quorate.tla.errors import NoAlgorithm
 from quorate.tla.loading import check_syntax
 from quorate.tla.request import Request
 
@@ -39,11 +40,10 @@ def _find_errors(request: Request) -> Sequence[Diagnostic]:
 def _translate(file: str, console: TlcConsole) -> TlcExit:
     try:
         outcome = translate_file(file)
+    except NoAlgorithm:
+        console.print_result(NO_ALGORITHM)
     except SpecError as error:
-        if str(error).endswith("has no algorithm of PlusCal"):
-            console.print_result(f"\nUnrecoverable error:\n -- {NO_ALGORITHM}.")
-        else:
-            console.print_result("\n".join(pcal_error_lines(error.diagnostics[0])))
+        console.print_result("\n".join(pcal_error_lines(error.diagnostics[0])))
     else:
         console.print_result(f"Parsing completed.\nTranslation completed.\n{printable(file)}: {outcome}")
         return TlcExit.SUCCESS

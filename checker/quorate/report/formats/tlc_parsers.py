@@ -9,7 +9,8 @@ from pathlib import PurePath
 from quorate.report.formats.tlc_runs import location_text
 from quorate.source import Diagnostic, printable
 
-NO_ALGORITHM = "Beginning of algorithm string --algorithm not found"
+_PCAL_ERROR = "\nUnrecoverable error:\n -- "
+NO_ALGORITHM = f"{_PCAL_ERROR}Beginning of algorithm string --algorithm not found."
 """The VS Code extension gives each module to `pcal`, and ignores an error with these words."""
 
 
@@ -32,7 +33,7 @@ def sany_error_lines(root: str, errors: Sequence[Diagnostic]) -> Iterator[str]:
 
 
 def pcal_error_lines(error: Diagnostic) -> Iterator[str]:
-    yield f"\nUnrecoverable error:\n -- {_error_text(error)}"
+    yield _PCAL_ERROR + _error_text(error)
     if error.span:
         yield f"    at line {error.span.line}, column {error.span.column}."
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import accumulate
 
 from quorate.source import Source, Span
-from quorate.tla.errors import BadAlgorithm, Refusal
+from quorate.tla.errors import BadAlgorithm, NoAlgorithm, Refusal
 from quorate.tla.lexical import Text, module_starts, separate_comments
 from quorate.tla.modules import parse_reading
 from quorate.tla.nesting import check_nesting
@@ -39,7 +39,7 @@ def update_translation(source: Source) -> tuple[list[TextChange], list[Renaming]
                 raise _unsafe_markers_error(algorithm)
             return changes, algorithm.renamings
     hint = "begin one in a comment of the module, with `(* --algorithm Name`"
-    raise BadAlgorithm(f"`{source.name}` has no algorithm of PlusCal", Span(source, 1, 1, 1, 1), hint)
+    raise NoAlgorithm(f"`{source.name}` has no algorithm of PlusCal", Span(source, 1, 1, 1, 1), hint)
 
 
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:
