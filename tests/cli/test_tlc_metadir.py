@@ -150,6 +150,19 @@ def test_another_search_is_not_recovered(tlc, interrupt):
     assert "Q0762" in refusal()
 
 
+@pytest.mark.every_commit
+def test_a_check_without_a_search_on_disk_keeps_the_checkpoint(tlc, interrupt, monkeypatch):
+    directory = interrupt()
+    saved = files(directory)
+    Path("Facts.tla").write_text("---- MODULE Facts ----\nASSUME TRUE\n====\n")
+    Path("Facts.cfg").write_text("")
+    code, output = tlc(f"-recover {directory}", module="Facts")
+    assert code == 255 and "only assumptions" in output and files(directory) == saved
+    check = ModuleInstance.check
+    monkeypatch.setattr(ModuleInstance, "check", lambda *given: check(*given[:-1]))  # as after a change of evaluator
+    assert tlc(f"-recover {directory}")[0] == 0 and files(directory) == saved
+
+
 @pytest.mark.parametrize("directory", ["absent", "of_tlc", "Grid.tla"])
 def test_recover_needs_a_checkpoint_of_quorate(directory, tlc):
     Path("of_tlc").mkdir()

@@ -108,22 +108,27 @@ def _recover(
 
 
 def _search_in(directory: Path, check: _Check, arguments: TlcArguments, console: TlcConsole) -> Verdict:
-    """Check with a directory, which remains only if it has a checkpoint that can be of use."""
+    """Check with a directory, which remains only if it has a checkpoint that can be of use.
+
+    A check can end without a search on disk, and must then keep the checkpoint that it has not resumed.
+    """
     from quorate.native.disk.local.directory import CHECKPOINT
+    from quorate.tla.direct.disk.search import RESUMED
 
     minutes = arguments.checkpoint_minutes
-    has_passed = False
+    is_used_up = False
     try:
         verdict = check(
             Storage(directory, resume=bool(arguments.recovers), interval=60 * (minutes or _DEFAULT_MINUTES))
         )
-        has_passed = not (verdict.cut or verdict.failures)
+        is_own = not arguments.recovers or any(note.startswith(RESUMED) for note in verdict.notes)
+        is_used_up = is_own and not (verdict.cut or verdict.failures)
         return replace(verdict, notes=tuple(note for note in verdict.notes if "`--resume`" not in note))
     except SpecError as error:
         raise _with_options_of_tlc(error) from None
     finally:
         is_wanted = bool(arguments.recovers) or minutes != 0
-        if has_passed or not (is_wanted and os.path.exists(directory / CHECKPOINT)):
+        if is_used_up or not (is_wanted and os.path.exists(directory / CHECKPOINT)):
             _delete_search(directory)
         elif not arguments.recovers:
             console.print_messages([Message(Code.CHECKPOINT_START, f"Checkpointing of run {directory}")])
