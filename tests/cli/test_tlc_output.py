@@ -203,3 +203,30 @@ def test_pcal_translates_or_has_the_error_that_editors_read(java: Java) -> None:
     assert code == 255 and re.fullmatch(r"\nUnrecoverable error:\n -- .+\n +at line 4, column 15\.\n", output)
     code, output = java("pcal.trans Tank")
     assert code == 255 and " -- Beginning of algorithm string --algorithm not found." in output
+
+
+@pytest.mark.parametrize(
+    ("flags", "options", "variable", "expected"),
+    [
+        ("", "", "x = 0", "SPECIFICATION Spec\n"),
+        ("", "termination", "x", "SPECIFICATION Spec\nPROPERTY Termination\nCONSTANT {0} = {0}\n"),
+        ("-nocfg", "", "x = 0", None),
+        ("", "nocfg", "x = 0", None),
+    ],
+)
+def test_pcal_only_adds_to_a_configuration(
+    flags: str, options: str, variable: str, expected: str | None, java: Java
+) -> None:
+    algorithm = f"(* --algorithm New\nvariable {variable};\nbegin A: x := 1;\nend algorithm *)"
+    Path("New.tla").write_text(f"---- MODULE New ----\n\\* PlusCal options ({options})\n{algorithm}\n====\n")
+    config = Path("New.cfg")
+    assert java(f"pcal.trans {flags} New")[0] == 0
+    assert (config.read_text() if config.exists() else None) == (expected and expected.format("defaultInitValue"))
+    mine = "INVARIANT Inv \\* SPECIFICATION Old"
+    config.write_text(mine)
+    for _ in range(2):
+        assert java(f"pcal.trans {flags} New.tla")[0] == 0
+        assert config.read_text() == (f"{mine}\n{expected.format('defaultInitValue')}" if expected else mine)
+    for mine in ("not valid", "INIT Init NEXT Next PROPERTY Termination CONSTANT defaultInitValue = 0"):
+        config.write_text(mine)
+        assert java(f"pcal.trans {flags} New.tla")[0] == 0 and config.read_text() == mine

@@ -13,7 +13,7 @@ from quorate.tla.lexical import Places
 
 _STATEMENT = re.compile(r"(?<!\S)PlusCal(?![^\W\d])\S*\s+options\b(?:\s*\(([^()]*)\))?")
 """As in `pcal`, a blank must precede it, and only the first `PlusCal options` counts, even if no list follows."""
-_WITHOUT_EFFECT = ("nocfg", "unixEOL", "debug")
+_WITHOUT_EFFECT = ("unixEOL", "debug")
 _WITH_VALUE = ("labelRoot", "lineWidth", "version")
 _OTHER_OPTIONS = ("termination", "label", "reportLabels", "noDoneDisjunct")
 
@@ -39,6 +39,7 @@ class Options:
     label_root: str = "Lbl_"
     keeps_pc: bool = False
     has_done_step: bool | None = None
+    writes_config: bool = True
 
 
 def read_options(source: Source) -> Options:
@@ -66,6 +67,8 @@ def read_options(source: Source) -> Options:
             options = replace(options, termination=span)
         elif name in ("label", "reportLabels"):
             options = replace(options, adds_labels=True)
+        elif name == "nocfg":
+            options = replace(options, writes_config=False)
         elif name == "labelRoot":
             options = replace(options, label_root=value)
         elif name == "noDoneDisjunct":
