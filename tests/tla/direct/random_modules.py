@@ -121,7 +121,13 @@ def random_comparison(seed):
     return chance.choice([test, f"~({test})"])
 
 
-def random_temporal_module(seed):
+_DRAWS = [
+    "x' = {}", "x' = RandomElement(0..2)", "x' \\in RandomSubset({}, 0..2)", "RandomElement(BOOLEAN) /\\ x' = {}",
+    "\\E k \\in 0..{} : x' = RandomElement(k..2)",
+]  # fmt: skip
+
+
+def random_temporal_module(seed, *, has_draws=False):
     """A text with three states, random fairness, and a random temporal property `P`."""
     chance = Random(seed)
 
@@ -163,10 +169,13 @@ def random_temporal_module(seed):
         text = re.sub(r"\bi\b", f"i{depth}", text)
         return re.sub(r"\b[SWT]\b", lambda found: f"({parts[found[0]]()})", text)
 
+    def target():
+        if not has_draws:
+            return f"x' = {chance.randrange(3)}"
+        return chance.choice(_DRAWS).format(chance.randrange(3))
+
     def edges():
-        return " \\/ ".join(
-            f"(x = {chance.randrange(3)} /\\ x' = {chance.randrange(3)})" for _ in range(chance.randint(1, 3))
-        )
+        return " \\/ ".join(f"(x = {chance.randrange(3)} /\\ {target()})" for _ in range(chance.randint(1, 3)))
 
     assumed = [
         fairness() if chance.random() < 0.85 else f"(TRUE => {formula(0)} \\/ <>FALSE)"
@@ -175,4 +184,5 @@ def random_temporal_module(seed):
     actions = "".join(f"{name} == {edges()}\n" for name in "ABC")
     spec = " /\\ ".join(["x \\in {0, 1}" if chance.random() < 0.3 else "x = 0", "[][A \\/ B \\/ C]_x", *assumed])
     claim = f"<>FALSE \\/ {formula(chance.randint(0, 2))}"
-    return f"VARIABLE x\n{actions}Spec == {spec}\nP == {claim}\n-- SPECIFICATION Spec PROPERTY P"
+    head = "EXTENDS Integers, TLC, Randomization\n" * has_draws
+    return f"{head}VARIABLE x\n{actions}Spec == {spec}\nP == {claim}\n-- SPECIFICATION Spec PROPERTY P"

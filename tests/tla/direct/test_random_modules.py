@@ -2,9 +2,10 @@
 
 import pytest
 from quorate.search.options import Options
+from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration
 from quorate.tla.direct.evaluator.acceleration import CompileMode
-from quorate.tla.errors import TooLarge
+from quorate.tla.errors import TooLarge, Unsupported
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
@@ -77,3 +78,22 @@ def test_a_temporal_property_that_holds_has_no_short_counterexample(timing, seed
         for run, start in lassos_of(reference, 6) if status is Status.HOLDS else ():
             assert reference.violated_fairness(run, start) or reference.satisfies("P", run, start), (seed, run, start)
     assert {*statuses} == {Status.HOLDS, Status.VIOLATED} and len(statuses) > len(seeds) * 7 // 8
+
+
+@pytest.mark.parametrize(("timing", "seeds"), batches(30, 600, generated=8))
+def test_a_sample_with_draws_has_the_states_and_fair_runs_of_the_reference(timing, seeds, tmp_path, monkeypatch):
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
+    assurances = set()
+    for seed in seeds:
+        path = written(tmp_path, random_temporal_module(seed, has_draws=True))
+        try:
+            check = DirectCheck(Request(path, seed=seed))
+            verdict, reference = check.check(_ALL), check.module.reference
+        except (TooLarge, Unsupported):  # also if the property has an action with a draw
+            continue
+        assurances.add(verdict.assurance)
+        with check.module.host.repeating_draws(reference.variables):
+            assert verdict.census.states == sum(map(len, levels_of(reference))), seed
+            for run, start in () if verdict.violations else lassos_of(reference, 6):
+                assert reference.violated_fairness(run, start) or reference.satisfies("P", run, start), (seed, run)
+    assert assurances >= {Assurance.VIOLATED, Assurance.SAMPLED}

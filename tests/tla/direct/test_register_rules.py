@@ -247,7 +247,7 @@ def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
 @pytest.mark.parametrize(
     "text",
     [
-        'Init == x \\in (1..70) \\cup {"a"}\nNext == RandomElement({TRUE}) /\\ UNCHANGED x',
+        'Init == x \\in (1..70) \\cup {"a"}\nNext == RandomElement([{1} -> {TRUE}])[1] /\\ UNCHANGED x',
         "Drawn == IF <<1, 2>> # <<TRUE, 3>> THEN RandomElement({1}) ELSE 1\nInit == x = Drawn\nNext == UNCHANGED x",
     ],
 )
@@ -296,7 +296,8 @@ def test_a_printed_field_of_the_settings_is_evaluated(tlc):
 
 
 def test_a_step_from_one_to_true_is_a_change(tmp_path):
-    text = "VARIABLE x\nInit == x = 1\nNext == RandomElement({TRUE}) /\\ x' = TRUE\nP == [][FALSE]_x\n-- PROPERTY P"
+    text = "VARIABLE x\nInit == x = 1\nNext == RandomElement([{1} -> {TRUE}])[1] /\\ x' = TRUE\n"
+    text += "P == [][FALSE]_x\n-- PROPERTY P"
     assert run(["check", str(written(tmp_path, text))]) == 1
 
 
@@ -306,8 +307,8 @@ def test_a_step_from_one_to_true_is_a_change(tmp_path):
         ("1..3", "TRUE", "UNKNOWN"),
         ("{3}", "TRUE", "HOLDS"),
         ("{2}", "TRUE", "VIOLATED"),
-        ("1..2", "RandomElement({TRUE})", "UNKNOWN"),
-        ("{2}", "RandomElement({TRUE})", "VIOLATED"),
+        ("1..2", "RandomElement([{1} -> {TRUE}])[1]", "UNKNOWN"),
+        ("{2}", "RandomElement([{1} -> {TRUE}])[1]", "VIOLATED"),
     ],
 )
 def test_an_exit_from_the_last_level_decides_a_register_only_after_a_single_run(costs, draw, status, tmp_path):
@@ -322,7 +323,7 @@ def test_the_level_does_not_make_init_evaluate_a_skipped_disjunct(tlc):
     assert tlc("TRUE", "TLCGet(1) = 0", more + "-- CONSTRAINT Bound CONSTANT Init <- Start")[0] == 0
 
 
-@pytest.mark.parametrize("draw", ["TRUE", "RandomElement({TRUE})"])
+@pytest.mark.parametrize("draw", ["TRUE", "RandomElement([{1} -> {TRUE}])[1]"])
 def test_a_register_is_not_read_after_a_violation(draw, tmp_path):
     text = f"{HEAD}Next == {draw} /\\ x' = (x + 1) % 6\nI == TLCSet(1, Max(TLCGet(1), x)) /\\ x # 2\n"
     path = written(tmp_path, text + "Post == TLCGet(1) < 4\nJ == x < 9\n-- INVARIANT I J POSTCONDITION Post")

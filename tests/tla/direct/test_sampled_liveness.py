@@ -3,7 +3,6 @@
 import pytest
 from quorate.search.options import Options
 from quorate.search.walks import Walks
-from quorate.tla.direct import check as direct
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.errors import TooLarge, Unsupported
 from quorate.tla.request import Request
@@ -27,11 +26,6 @@ _UNFAIR = r" /\ WF_x(Next)", ""
 _LOOP = "[]<>(x = 3)", "<>[](x = 3)"
 _DRAW = "(x + 1) % 4", "IF x = 0 THEN RandomElement({1, 2}) ELSE (x + 1) % 4"
 _LEVEL = "x < 4", 'TLCGet("level") > x'
-
-
-@pytest.fixture(autouse=True)
-def _few_walks(monkeypatch):
-    monkeypatch.setattr(direct, "_WALKS_AFTER_SEARCH", 3)
 
 
 def simulated(path, walks=3, length=20):
@@ -60,6 +54,12 @@ def test_an_invariant_about_the_level_leaves_liveness_exact(edits, status, tmp_p
         [("WF_x(Next)", r'WF_x(TLCGet("level") < 9 /\ Next)')],
         [("x = 3", "x = RandomElement({2, 3})")],
         [("x < 4", 'TLCGet("duration") < 9')],
+        [("x < 4", "x < RandomElement({4})")],
+        [("Next == x' = (x + 1) % 4", "Pick(S) == RandomElement(S)\nNext == x' = Pick(0..3)")],
+        [("Next == x' = (x + 1) % 4", "Next == LET Pick(S) == RandomElement(S) IN x' = Pick(0..3)")],
+        [("Next == x' = (x + 1) % 4", "Set(v) == v' = RandomElement(0..3)\nNext == Set(x)")],
+        [("(x + 1) % 4", "RandomElement([1..40 -> 0..3])[1]")],
+        [("WF_x(Next)", "WF_x(Copy)"), ("Next == ", "Copy == x' = RandomElement(0..3)\nNext == ")],
     ],
 )
 def test_a_loop_that_cannot_be_repeated_is_refused(edits, tmp_path):
@@ -71,7 +71,7 @@ def test_a_loop_that_cannot_be_repeated_is_refused(edits, tmp_path):
     ("verdict_of", "draws"),
     [
         (direct_verdict_of, [_DRAW]),
-        (direct_verdict_of, [("(x + 1) % 4", "(x + RandomElement({0, 1})) % 4")]),
+        (simulated, [("(x + 1) % 4", "(x + RandomElement({0, 1})) % 4")]),
         (direct_verdict_of, [("(x + 1) % 4", "IF x = 9 THEN RandomElement({1, 2}) ELSE (x + 1) % 4")]),
         (direct_verdict_of, [("Init == x = 0", "Init == x = RandomElement(0..3)")]),
         (simulated, [_DRAW]),
@@ -85,6 +85,29 @@ def test_a_sample_finds_stops_and_loops_but_never_holds(verdict_of, draws, tmp_p
     for bug in (_UNFAIR, _LOOP):
         (violation,) = verdict_of(written(tmp_path, replaced(RING, *draws, bug))).violations
         assert (violation.name, violation.trace.loop_from < len(violation.trace.steps)) == ("Live", bug is _LOOP)
+
+
+@pytest.mark.parametrize(
+    "draws",
+    [[("x' = 99", "x' = RandomElement({99})")], [("x = 0", "x = RandomElement({0})"), ("Inv\n", "Inv VIEW Inv\n")]],
+    ids=["step", "initial state with a view"],
+)
+def test_a_search_finds_the_one_bad_run_that_walks_miss(draws, tmp_path):
+    chain = "Next == x' = (x + 1) % 4", r"Next == x < 30 /\ (x' = x + 1 \/ x' = 99)"
+    text = replaced(RING + "\n", chain, ("[]<>(x = 3)", "<>(x = 99)"), ("x < 4", "x < 100"), *draws)
+    (violation,) = direct_verdict_of(written(tmp_path, text)).violations
+    assert (violation.name, len(violation.trace.steps)) == ("Live", 30)
+
+
+def test_a_walk_does_not_stop_where_another_draw_gives_a_fair_step(tmp_path):
+    rare = "(x + 1) % 4", "IF x = 3 \\/ RandomElement(1..1000) = 1 THEN 3 ELSE 0"
+    assert statuses(simulated(written(tmp_path, replaced(RING, rare))))["Live"] is Status.UNKNOWN
+
+
+def test_a_walk_draws_again_at_each_visit(tmp_path):
+    text = replaced(RING, ("(x + 1) % 4", "IF x = 0 THEN RandomElement(1..30) ELSE 0"), ("x < 4", "x # 17"))
+    verdict = simulated(written(tmp_path, replaced(text, (" PROPERTY Live", ""))), walks=1, length=1000)
+    assert statuses(verdict) == {"Inv": Status.VIOLATED}
 
 
 def test_a_walk_finds_a_stop_beyond_the_first_levels(tmp_path):

@@ -359,7 +359,7 @@ def test_the_seed_decides_the_counterexample(start):
     [
         ("Step /\\ TLCSet(x, 1)", "hunt"),
         ("x' = RandomElement({1})", "hunt"),
-        ("x' = RandomElement({1})", "check --coverage"),
+        ("x' = Cardinality(RandomElement(SUBSET {1}))", "check --coverage"),
         ('Step /\\ TLCSet("exit", x = 1)', "hunt"),
         ('Step /\\ TLCGet("queue") = 0', "check"),
         ("Step /\\ TLCSet(1, x)\nLive == <>(x = 3)\n-- PROPERTY Live", "check"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from copy import copy
 from dataclasses import replace
 from typing import TYPE_CHECKING
@@ -27,7 +27,7 @@ from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.ordered import OrderedSearch
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
-from quorate.tla.direct.results.verdicts import COVERED, as_random_sample, as_timed_sample, mark_if_violated
+from quorate.tla.direct.results.verdicts import as_random_sample, as_timed_sample, mark_if_violated
 from quorate.tla.direct.search.views import with_tested_view
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.walks.stepping import ModuleStepper
@@ -44,7 +44,10 @@ if TYPE_CHECKING:
 
 _ENGINE = "native"
 _WITHOUT_SYMMETRY = "the `SYMMETRY` is not used, because the module uses registers, random values or writes"
-_WALKS_AFTER_SEARCH = 1000
+_REPEAT_DRAW = (
+    "call `RandomElement` or `RandomSubset` in the action itself, as `quorate explain Q1103` describes, "
+    "or test the property with a simulation"
+)
 _USE_CHECK = "search all states, as `quorate check` does"
 
 
@@ -75,7 +78,7 @@ class DirectCheck:
             self._postconditions = Postconditions(
                 self.module, host, request.without, is_volatile=bool(effects.volatile)
             )
-        self._ordered = self._system.ordered if self._system else []
+        self._ordered = [*self._system.ordered, *self._system.draws] if self._system else []  # for walks
         self.name = self._model.modules.root.name
 
     def _check_updates_in_assumptions(self) -> None:
@@ -102,6 +105,8 @@ class DirectCheck:
 
     def find_obstacle_to_disk(self) -> str:
         """Return the part of the module that a stored search cannot repeat, or an empty text."""
+        if self._system is None:
+            return "a module that has only assumptions"
         for use in (*self._effects.volatile, *self._effects.exits, *self._effects.inputs):
             return f"`{use.effect.value}`"
         return "a `POSTCONDITION`" if self._postconditions.results else "a random value" * self._host.has_drawn
@@ -146,6 +151,8 @@ class DirectCheck:
         post = copy(self._postconditions)
         if storage and (obstacle := self.find_obstacle_to_disk()):
             raise Unsupported(f"{obstacle} is not supported with `--disk`", None, "remove `--disk`")
+        if liveness and self._system and self._system.liveness_claims:
+            refuse_uses(self._system.ordered, "together with liveness", _REPEAT_DRAW)
         ordered = self._effects.volatile if self._needs_ordered_search(options) else []
         if keep or options.coverage:
             refuse_uses(ordered, "with a dump or with coverage", "remove that option")
@@ -162,31 +169,19 @@ class DirectCheck:
                     return OrderedSearch(system, reference, host, limits, uses_view=False).decide(undecided, stage)
                 return searches.search_without_view(undecided, limits, stage)
 
-            with host.restoring_registers():
-                if ordered:
-                    verdict = OrderedSearch(system, reference, host, options).decide(undecided, progress, post)
-                    if liveness and system.liveness_claims and verdict.assurance in COVERED:
-                        verdict = self._add_walks_to_search(undecided, verdict, options, progress)
-                else:
-                    verdict = searches.decide(undecided, options, progress, post)
-            if self._effects.volatile and not ordered and self._model.config.symmetry:
-                verdict = replace(verdict, notes=(*verdict.notes, _WITHOUT_SYMMETRY))
-            if self._request.replaces_tlc:
-                return verdict
-            return with_tested_view(verdict, system, reference, options, search_without_view)
+            with host.repeating_draws(self._model.variables) if system.draws and not ordered else nullcontext():
+                with host.restoring_registers():
+                    if ordered:
+                        verdict = OrderedSearch(system, reference, host, options).decide(undecided, progress, post)
+                    else:
+                        verdict = searches.decide(undecided, options, progress, post)
+                if self._effects.volatile and not ordered and self._model.config.symmetry:
+                    verdict = replace(verdict, notes=(*verdict.notes, _WITHOUT_SYMMETRY))
+                if self._request.replaces_tlc:
+                    return verdict
+                return with_tested_view(verdict, system, reference, options, search_without_view)
 
         return self._run_search(options, liveness, search, storage, keep, post)
-
-    def _add_walks_to_search(
-        self, undecided: Verdict, of_safety: Verdict, options: Options, progress: OnProgress
-    ) -> Verdict:
-        """Test liveness on random walks. A graph of fair runs needs steps that can be taken again."""
-        from quorate.tla.direct.walks.ordered import LIVENESS_WORK, with_sampled_liveness
-
-        length = max(Walks().length, 2 * of_safety.census.depth) if options.depth is None else options.depth
-        walks = Walks(_WALKS_AFTER_SEARCH, length, self._host.seed)
-        stage = stage_progress(progress, "fair runs")
-        return with_sampled_liveness(of_safety, self._walk_in_order(undecided, walks, options, stage, LIVENESS_WORK))
 
     def _walk_in_order(
         self, undecided: Verdict, walks: Walks, options: Options, progress: OnProgress, work: int = sys.maxsize
@@ -200,10 +195,13 @@ class DirectCheck:
     def _needs_ordered_search(self, options: Options) -> bool:
         """Whether a model with registers, random values or writes must be searched by the reference evaluator.
 
-        If a view hides a variable, the order of the search decides which states are kept.
+        If a view hides a variable, the order of the search decides which states are kept. Only the evaluator in C
+        has a search for fair runs.
         """
         if (system := self._system) is None or not self._effects.volatile:
             return False
+        if system.liveness_claims:
+            return bool(system.ordered)
         if system.ordered or not {*map(system.graph.variable, self._model.variables)} <= {*system.view}:
             return True
         try:
@@ -305,7 +303,7 @@ class DirectCheck:
 
     def _draw_initial_states(self, system: System, options: Options) -> None:
         """Let the reference list the initial states for the evaluator in C, if they need random values or writes."""
-        if self._effects.unrepeatable and not self._ordered:
+        if self._effects.unrepeatable and not system.ordered:
             with strict_guard(options.budget), self._host.deciding_by_reference():
                 system.set_initial_states(self.module.reference.draw_initial_states())
 

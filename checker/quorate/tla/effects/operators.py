@@ -39,6 +39,8 @@ _ARITIES = {
 
 EFFECTS = {effect.value: effect for effect in Effect}
 RANDOM = frozenset({Effect.RANDOM_ELEMENT, Effect.RANDOM_SUBSET, Effect.RANDOM_SUBSETS})
+REPEATABLE = frozenset({Effect.RANDOM_ELEMENT, Effect.RANDOM_SUBSET})
+"""The operators of `draws`. The last argument of each is its set."""
 READS = frozenset({Effect.READ_JSON, Effect.READ_LOG, Effect.READ_BINARY})
 """The first argument of each is the name of a file, on which alone the value depends."""
 OUTPUT_SUFFIXES = {

@@ -8,6 +8,7 @@ from itertools import compress
 from typing import Any
 
 from quorate.tla.effects.binary_values import write_binary
+from quorate.tla.effects.draws import find_draw_site, repeatable_element, repeatable_subset
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.json_values import write_json
 from quorate.tla.effects.operators import CONVERSIONS, RECORD_KEYS, SETTINGS_KEY, Effect
@@ -16,7 +17,7 @@ from quorate.tla.errors import Refusal, Undefined, Unsupported
 from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import LazySet, check_size, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import NOW, VOLATILE, Machine, Rule, compile_unsupported, with_arity, with_place
-from quorate.tla.reference.terms import Code, Frame, Term
+from quorate.tla.reference.terms import Code, Frame, Term, resolve_name
 from quorate.tla.values import LEVEL, Function, Value, is_same, make_function
 
 
@@ -168,10 +169,13 @@ def _draw_element(m: Machine, host: Host, items: Any) -> Value:
         return frozenset(item for item in _sorted_elements(m, items.base) if host.use_random().getrandbits(1))
     if isinstance(items, LazySet) and items.factors is not None:
         return make_function({key: _draw_element(m, host, items.factors[key]) for key in m.order.sorted(items.factors)})
+    return host.use_random().choice(_candidates(m, items))
+
+
+def _candidates(m: Machine, items: Any) -> list[Value]:
     if not (elements := _sorted_elements(m, items)):
         raise Undefined("the empty set has no random element", None, "exclude this case with a guard")
-    element: Value = host.use_random().choice(elements)
-    return element
+    return elements
 
 
 def _require_counts(*numbers: Value) -> None:
@@ -203,6 +207,37 @@ def _draw_subsets(m: Machine, host: Host, count: int, mean_size: int, items: Any
     return frozenset(frozenset(compress(elements, mask)) for mask in masks)
 
 
+def _repeat_element(m: Machine, host: Host, items: Any, *site: Value) -> Value:
+    return repeatable_element(_draw_key(m, host, site), _candidates(m, items))
+
+
+def _repeat_subset(m: Machine, host: Host, size: int, items: Any, *site: Value) -> Value:
+    _require_counts(size)
+    return repeatable_subset(_draw_key(m, host, site), _sorted_elements(m, items), size)
+
+
+def _draw_key(m: Machine, host: Host, site: tuple[Value, ...]) -> Value:
+    m.reads |= NOW
+    if missing := [name for name in host.keyed_variables or () if name not in m.now]:
+        raise Unsupported(f"a value is drawn before `{missing[0]}` has one", None, "draw it outside of the prime")
+    return host.seed_of_keys, tuple(m.now[name] for name in host.keyed_variables or ()), *site
+
+
+def _draw_rule(draw: Callable[..., Value], repeat: Callable[..., Value]) -> Rule:
+    """Return a rule that calls `repeat` for a call with a site, while the host repeats draws."""
+
+    def rule(m: Machine, t: Term, loose: bool) -> Code:
+        fresh = _with_host(draw, is_lazy=True)(m, t, loose)
+        if (host := m.host) is None or (site := find_draw_site(t.node)) is None:
+            return fresh
+        position = Term("literal", t.node, t.scope, detail=site.position)
+        names = (resolve_name([(name, ())], t.node, t.scope) for name in site.names)
+        keyed = _with_host(repeat)(m, Term(t.kind, t.node, t.scope, [*t.parts, position, *names]), loose)
+        return lambda frame: fresh(frame) if host.keyed_variables is None else keyed(frame)
+
+    return rule
+
+
 _RULES: dict[Effect, Rule] = {
     Effect.ENVIRONMENT: _with_host(lambda m, host: host.environment),
     **{effect: _with_host(partial(_read_file, effect)) for effect in (Effect.READ_JSON, Effect.READ_LOG)},
@@ -214,8 +249,8 @@ _RULES: dict[Effect, Rule] = {
     **{form: _with_host(partial(_convert_to_json, form)) for form in CONVERSIONS},
     Effect.GET: _get_rule,
     Effect.SET: _set_rule,
-    Effect.RANDOM_ELEMENT: _with_host(_draw_element, is_lazy=True),
-    Effect.RANDOM_SUBSET: _with_host(_draw_subset, is_lazy=True),
+    Effect.RANDOM_ELEMENT: _draw_rule(_draw_element, _repeat_element),
+    Effect.RANDOM_SUBSET: _draw_rule(_draw_subset, _repeat_subset),
     Effect.RANDOM_SUBSETS: _with_host(_draw_subsets, is_lazy=True),
 }
 RULES = {effect.value: with_arity(effect.arity, rule) for effect, rule in _RULES.items()}

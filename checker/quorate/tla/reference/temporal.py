@@ -16,7 +16,6 @@ from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values import Value
 
 Witnesses: TypeAlias = "tuple[tuple[str, Value], ...]"
-_MAX_DRAWS = 32
 
 
 class Form(Enum):
@@ -163,23 +162,21 @@ def _fairness_terms(fairness: Term) -> tuple[Term, Term]:
     return action, Term("\\enabled", fairness.node, fairness.scope, [action])
 
 
-def _for_some_draw(m: Machine, test: Code) -> Code:
-    """Return a test that is repeated while it is false and draws random values. A step has drawn other ones."""
+def _unless_drawn(m: Machine, is_enabled: Code) -> Code:
+    """Return a test that is also true if it draws a fresh random value, because another one may enable the action."""
     if (host := m.host) is None or not host.may_draw:
-        return test
+        return is_enabled
 
     def run(frame: Frame) -> bool:
-        for _ in range(_MAX_DRAWS):
-            draws = host.draws
-            if (is_true := bool(test(frame))) or host.draws == draws:
-                return is_true
-        return False
+        draws = host.draws
+        return bool(is_enabled(frame)) or host.draws > draws
 
     return run
 
 
 def _compile_fairness(m: Machine, t: Term, loose: bool) -> Code:
-    is_taken, is_enabled = (_for_some_draw(m, m.compile(each)) for each in _fairness_terms(t))
+    step, enabled = _fairness_terms(t)
+    is_taken, is_enabled = m.compile(step), _unless_drawn(m, m.compile(enabled))
     is_owed = any if t.detail else all
     return lambda frame: (
         any(_values_along_run(m, t, is_taken, frame, m.loop_from))

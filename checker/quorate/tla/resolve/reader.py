@@ -11,7 +11,8 @@ from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
 from quorate.support import plurals
-from quorate.tla.effects.operators import EFFECTS
+from quorate.tla.effects.draws import find_draw_site
+from quorate.tla.effects.operators import EFFECTS, REPEATABLE
 from quorate.tla.errors import (
     HINTS,
     BadModule,
@@ -92,9 +93,8 @@ class Reader(ABC):
             case kind if kind in _SETS or (kind == "real_number_set" and self.resolve("Real", scope) != "Real"):
                 return self.read_use(_SETS.get(kind, "Real"), (), scope, span)
             case "bound_op" | "bound_nonfix_op":
-                return self.read_use(
-                    name_of(parts[0]), [self.read_expr(each, scope) for each in parts[1:]], scope, span
-                )
+                arguments = [self.read_expr(each, scope) for each in parts[1:]]
+                return self._with_draw_site(self.read_use(name_of(parts[0]), arguments, scope, span), node, scope)
             case "bound_infix_op" | "bound_prefix_op" | "bound_postfix_op":
                 return self._read_operation(node, scope)
             case "prefixed_op" | "subexpression":
@@ -187,6 +187,17 @@ class Reader(ABC):
                 return _unknown_name_expr(word, scope, span)
         message = f"`{name}` does not take {plurals.count(len(arguments), 'argument')}"
         return unsupported_expr(BadModule(message, span, "correct the call"))
+
+    def _with_draw_site(self, call: Expr, node: Node, scope: Scope) -> Expr:
+        """Return a call. A draw that a search can repeat gets its site as further arguments.
+
+        One in an instance does not, because two instances would draw the same.
+        """
+        is_draw = isinstance(call.data, UntranslatedEffect) and call.data.effect in REPEATABLE
+        if not is_draw or scope.mapped or (site := find_draw_site(node)) is None:
+            return call
+        names = (self.read_use(name, (), scope, call.span) for name in site.names)
+        return Expr(call.op, (*call.args, literal(site.position, call.span), *names), call.span, call.data)
 
     def _read_as_operator(self, name: str, count: int, scope: Scope, span: Span | None) -> Expr:
         """Return a `LAMBDA` that calls a built-in operator with so many arguments."""

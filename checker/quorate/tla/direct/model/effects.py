@@ -1,8 +1,9 @@
 """The nodes for the operators that use the host.
 
-The files, variables and `registers` that a module reads are constant, so they become data. A random value, a time or a
-write gets no operation, because its evaluation cannot be repeated. The reference evaluator lists the initial states of
-such a model. If the steps or the properties have one, it also searches the model, in `ordered`.
+The files, variables and `registers` that a module reads are constant, so they become data. A draw with a site has an
+operation; see `effects/draws.py`. Any other random value, a time or a write gets none, because its evaluation cannot be
+repeated. The reference evaluator lists the initial states of such a model. If the steps or the properties have one, it
+also searches the model, in `ordered`.
 """
 
 from __future__ import annotations
@@ -12,7 +13,8 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 
 from quorate.source import Span
-from quorate.tla.direct.model.graph import Code, Data, Graph, Node
+from quorate.tla.direct.model.graph import Code, Data, Graph, Node, walk_nodes
+from quorate.tla.direct.model.lazy_sets import LazySets
 from quorate.tla.direct.model.registers import ALL_REGISTERS_KEY, RegisterCall
 from quorate.tla.effects.host import Host
 from quorate.tla.effects.operators import CONVERSIONS, RANDOM, READS, RECORD_KEYS, SETTINGS_KEY, WRITES, Effect
@@ -36,6 +38,9 @@ from quorate.tla.values import Order, Value, make_function
 _EXIT_TESTS = frozenset({Op.LITERAL, Op.EQUAL, Op.COMPARE, Op.IN, Op.NOT})
 """TLC exits only for its own `TRUE`, which these give, and not for one that was read from JSON."""
 
+_IN_KEYS = frozenset({Code.LITERAL, Code.NAME, Code.SET, Code.TUPLE, Code.SINGLETON, Code.MERGE})
+"""The nodes that a parameter of an action with a draw can be. Others may lack a value, or be equal in two calls."""
+
 
 class EffectUse(NamedTuple):
     effect: Effect
@@ -45,7 +50,8 @@ class EffectUse(NamedTuple):
 class EffectLowering:
     """Lowers the operators of one model.
 
-    `inputs` has those with data, `registers` those of registers, and `unrepeatable` those that need the reference.
+    `inputs` has those with data, `registers` those of registers, and `unrepeatable` those of random values,
+    times and writes. Of these, a search in C can take only a `DRAW`.
     """
 
     def __init__(self, model: Model, reference: Evaluator, host: Host) -> None:
@@ -63,7 +69,9 @@ class EffectLowering:
         """Return one for another graph."""
         return EffectLowering(self._model, self._reference, self._host)
 
-    def lower(self, g: Graph, e: Expr, env: Mapping[Binder, object], lower_part: Callable[[Expr], Node]) -> Node:
+    def lower(
+        self, lazy_sets: LazySets, g: Graph, e: Expr, env: Mapping[Binder, object], lower_part: Callable[[Expr], Node]
+    ) -> Node:
         """Return the node for a call of an operator. Raises a Refusal."""
         use = EffectUse(e.data.effect, e.span)
         parts = [*map(lower_part, e.args)]
@@ -71,8 +79,7 @@ class EffectLowering:
         first = self._constants.value(closure) if closure else None
         match use.effect:
             case form if form in CONVERSIONS:
-                names = g.literal(tuple(value.name for value in self._model.config.model_values(self._model.order)))
-                return g.node(Code.TO_JSON, parts[0], names, detail=CONVERSIONS.index(form))
+                return g.node(Code.TO_JSON, parts[0], self._names_of_model_values(g), detail=CONVERSIONS.index(form))
             case Effect.ENVIRONMENT:
                 return self._input_node(g, use, lambda: self._host.environment)
             case effect if effect in READS and isinstance(first, str):
@@ -93,10 +100,22 @@ class EffectLowering:
                 return g.node(Code.EXIT, parts[1])
             case Effect.GET | Effect.SET:
                 return self._lower_register_call(g, use, first, *parts)
+            case effect if has_draw_site(e) and _can_repeat(lazy_sets, e, parts):
+                operands, site = parts[: effect.arity], parts[effect.arity :]
+                key = g.node(Code.TUPLE, g.literal(self._host.seed_of_keys), self.state_node(g), *site)
+                node = g.node(Code.DRAW, key, self._names_of_model_values(g), *operands)
+                self.unrepeatable.setdefault(node, use)
+                return node
         call = g.node(Code.TUPLE, g.literal(use.effect.value), *parts)
         node = g.node(Code.OPAQUE, g.node(Code.CASE, g.node(Code.UNDEFINED), call, g.true))
         self.unrepeatable.setdefault(node, use)
         return node
+
+    def state_node(self, g: Graph) -> Node:
+        return g.node(Code.TUPLE, *map(g.variable, self._model.variables))
+
+    def _names_of_model_values(self, g: Graph) -> Node:
+        return g.literal(tuple(value.name for value in self._model.config.model_values(self._model.order)))
 
     def _lower_register_call(
         self, g: Graph, use: EffectUse, constant_key: Value | None, key: Node, value: Node | None = None
@@ -193,6 +212,18 @@ def find_unprintable(shown: Sequence[Expr | Definition], effects: EffectLowering
         if effects and (error := effects.find_forbidden(part)):
             return error
     return None
+
+
+def has_draw_site(e: Expr) -> bool:
+    return isinstance(e.data, UntranslatedEffect) and len(e.args) > e.data.effect.arity
+
+
+def _can_repeat(lazy_sets: LazySets, draw: Expr, parts: Sequence[Node]) -> bool:
+    """Whether the set of a draw is listed, and each name of its site has a plain value."""
+    arity = draw.data.effect.arity
+    names = (part for e, part in zip(draw.args[arity:], parts[arity:], strict=True) if e.op is Op.BOUND)
+    is_listed = lazy_sets.lazy_forms(parts[arity - 1]) <= {Code.RANGE}
+    return is_listed and all(n.code in _IN_KEYS for n in walk_nodes(names))
 
 
 def has_consequence(e: Expr | Definition) -> bool:

@@ -37,7 +37,7 @@ class Code(Enum):
     PRODUCT, FUNCTIONS, TUPLE, DOMAIN, RECORD, APPLY = auto(), auto(), auto(), auto(), auto(), auto()
     SINGLETON, MERGE, LENGTH, IS_SEQUENCE, HEAD, TAIL = auto(), auto(), auto(), auto(), auto(), auto()
     SUBSEQUENCE, APPEND, CONCAT, TO_STRING, PRINT = auto(), auto(), auto(), auto(), auto()
-    TO_JSON, EXIT, SET_REGISTER = auto(), auto(), auto()
+    TO_JSON, EXIT, SET_REGISTER, DRAW = auto(), auto(), auto(), auto()
     LET, FORALL, FORALL_VALUES, EXISTS, EXISTS_OF_ALL, FILTER = auto(), auto(), auto(), auto(), auto(), auto()
     SELECT, IMAGE, FUNCTION, CHOOSE, EXCEPT, FOLD = auto(), auto(), auto(), auto(), auto(), auto()
     CHOOSE_SUBSET, SUBSETS_OF_SIZE = auto(), auto()  # they have a set as a part, and do not list all its subsets

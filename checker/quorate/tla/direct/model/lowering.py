@@ -7,7 +7,7 @@ from typing import NamedTuple, TypeAlias
 
 from quorate.source import Span
 from quorate.support.plurals import count
-from quorate.tla.direct.model.effects import EffectLowering, find_unprintable, has_consequence, is_write
+from quorate.tla.direct.model.effects import EffectLowering, find_unprintable, has_consequence, has_draw_site, is_write
 from quorate.tla.direct.model.graph import INFINITE, NAMES, PRIMES, VARIABLES, Code, Graph, Node, Recursion, walk_nodes
 from quorate.tla.direct.model.lazy_sets import LazySets
 from quorate.tla.direct.model.statements import Statements, map_arms
@@ -144,7 +144,7 @@ class Lowering:
             case Op.UNSUPPORTED if isinstance(e.data, UntranslatedLevel):
                 return g.node(Code.OPAQUE, self.level_variable())  # no formula can assign it
             case Op.UNSUPPORTED if isinstance(e.data, UntranslatedEffect) and self._effects:
-                return self._effects.lower(g, e, env, lambda part: self.lower(part, env))
+                return self._effects.lower(self.lazy_sets, g, e, env, lambda part: self.lower(part, env))
             case Op.UNSUPPORTED:
                 raise e.data
             case Op.BOUND | Op.LAMBDA:
@@ -445,6 +445,8 @@ class Lowering:
                 reads |= g.variable(each.data).reads
             elif isinstance(each.data, UntranslatedLevel):
                 reads |= self.level_variable().reads
+            elif self._effects and has_draw_site(each):
+                reads |= self._effects.state_node(g).reads
         return reads
 
     # --- ENABLED ------------------------------------------------------------------------------------

@@ -86,7 +86,8 @@ class System:
 
     `names` are those of the `variables`, and end with `TLCGet("level")` if the module reads it. `assumed` has the
     temporal conjuncts of the specification. Properties that are `left_out` have no claims. `ordered` has
-    the calls because of which only the reference evaluator can take the steps.
+    the calls because of which only the reference evaluator can take the steps. `draws` has the other random values
+    of the steps, which a search can repeat, but a walk must not.
     """
 
     def __init__(self, model: Model, left_out: Collection[str], effects: EffectLowering) -> None:
@@ -124,7 +125,9 @@ class System:
             if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
                 raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
-        self.ordered = self._find_unrepeatable_calls()
+        calls = self._find_unrepeatable_calls([*self.assumed, *self._tests_of_search()], with_steps=True)
+        self.ordered = [use for node, use in calls.items() if node.code is not Code.DRAW]
+        self.draws = [use for node, use in calls.items() if node.code is Code.DRAW]
         self.register_updates = RegisterUpdates()
         if effects.register_calls or effects.exits:
             self._check_registers()
@@ -145,6 +148,11 @@ class System:
         uses = [use for node, use in effects.unrepeatable.items() if use.effect not in RANDOM or node in in_claims]
         hint = "check the liveness property in a configuration without it"
         refuse_uses([*effects.registers.values(), *uses, *effects.exits], "together with liveness", hint)
+        if self.draws:  # a copy of a call draws another value, so no step would be fair
+            in_steps = {*self._find_unrepeatable_calls([], with_steps=True).values()}
+            in_fairness = self._find_unrepeatable_calls(self.assumed, with_steps=False).values()
+            copies = [use for use in in_fairness if use not in in_steps]
+            refuse_uses(copies, "together with liveness", "name the action, and use it in `Next` and in the fairness")
         parts = [*self._initial, self.actions.statement, *(x.formula for x in self.constraints), *self.assumed]
         if self.has_level and any(map(LevelBounds(self.graph, self.variables[-1]).reads_level, [*parts, *formulas])):
             message = 'with liveness, only an invariant or an action property can read `TLCGet("level")`'
@@ -162,13 +170,13 @@ class System:
     def _tests_of_search(self) -> list[Node]:
         return [*self.view, *(each.formula for each in self.claims), *(each.formula for each in self.constraints)]
 
-    def _find_unrepeatable_calls(self) -> list[EffectUse]:
-        """Return the random values and writes outside of the initial predicate."""
+    def _find_unrepeatable_calls(self, formulas: Sequence[Node], *, with_steps: bool) -> dict[Node, EffectUse]:
+        """Return the random values and writes in some formulas."""
         if not (calls := self.effects.unrepeatable):
-            return []
-        step = self.lowering.lower_closure(self.model.behaviour().next)
-        evaluated = {*walk_nodes([step, *self.assumed, *self._tests_of_search()])}
-        return [use for node, use in calls.items() if node in evaluated]
+            return {}
+        steps = [self.lowering.lower_closure(self.model.behaviour().next)] if with_steps else []
+        evaluated = {*walk_nodes([*steps, *formulas])}
+        return {node: use for node, use in calls.items() if node in evaluated}
 
     def _check_registers(self) -> None:
         model, config, behaviour = self.model, self.model.config, self.model.behaviour()

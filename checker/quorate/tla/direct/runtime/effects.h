@@ -72,6 +72,59 @@ OPERATION(set_register)
     return TRUE_VALUE;
 }
 
+/* --- draws that can be repeated, as in draws.py ------------------------------------------------------------------- */
+
+static uint64_t mix_for_draw(uint64_t state, uint64_t word)
+{
+    uint64_t z = state + (word + 1) * UINT64_C(0x9E3779B97F4A7C15);
+    z = (z ^ z >> 30) * UINT64_C(0xBF58476D1CE4E5B9);
+    z = (z ^ z >> 27) * UINT64_C(0x94D049BB133111EB);
+    return z ^ z >> 31;
+}
+
+/* It depends only on the value, and not on its place in the heap. */
+static uint64_t hash_for_draw(Machine *m, Value v, Value names)
+{
+    check_depth(m);
+    spend(m, 1);
+    if (is_model_value(v)) v = items_of(names)[v - FIRST_ATOM];
+    Kind kind = kind_of(v);
+    if (kind == BOOLEAN_KIND) return mix_for_draw(0, v == TRUE_VALUE);
+    if (kind == NUMBER_KIND) return is_inexact(v) ? 0 : mix_for_draw(0, (uint64_t)integer(m, v));
+    if (v < FIRST_STORED) v = items_of(heap.texts)[v - heap.first_string];
+    uint64_t sum = 0;
+    for (uint32_t i = 0; i < length_of(v); i++) {
+        Value item = items_of(v)[i];
+        uint64_t hash = kind == STRING_KIND ? mix_for_draw(0, item) : hash_for_draw(m, item, names);
+        if (form_of(v) == FUNCTION)
+            hash = mix_for_draw(hash_for_draw(m, items_of(domain_of(m, v))[i], names), hash);
+        else if (kind != SET_KIND)
+            hash = mix_for_draw(mix_for_draw(0, i + 1), hash);
+        sum += hash;
+    }
+    return mix_for_draw(kind == SET_KIND ? 1 : 2, sum);
+}
+
+/* The parts are a key, the names of the model values, and the arguments of `RandomElement` or `RandomSubset`. */
+OPERATION(draw)
+{
+    Value key = evaluate(m, n->a), names = evaluate(m, n->b), set = evaluate_set(m, last_part(n));
+    uint64_t seed = hash_for_draw(m, key, names);
+    uint32_t count = length_of(set);
+    if (n->count == 3) {
+        require(m, count > 0);
+        return items_of(set)[seed % count];
+    }
+    int64_t size = integer(m, evaluate(m, n->parts[2]));
+    require(m, size >= 0);
+    spend(m, count);
+    Value *first = m->top;
+    for (uint32_t i = 0; i < count; i++)
+        if ((int64_t)(mix_for_draw(seed, i) % (count - i)) < size - (m->top - first))
+            push_words(m, items_of(set) + i, 1);
+    return pop_value(m, SET, first);
+}
+
 /* --- JSON, as in json_values.py ----------------------------------------------------------------------------------- */
 
 typedef enum { ANY_JSON, JSON_ARRAY, JSON_OBJECT } JsonForm;

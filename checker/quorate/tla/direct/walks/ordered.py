@@ -19,7 +19,7 @@ from quorate.search.walks import ENGINE, Walks, extent_of_walks
 from quorate.tla.direct.model.system import Claim, ClaimLevel, System
 from quorate.tla.direct.ordered import OrderedSearch, Visit
 from quorate.tla.direct.results.replay import undecided_result
-from quorate.tla.direct.results.verdicts import COVERED, mark_if_violated, with_results, with_violations_of
+from quorate.tla.direct.results.verdicts import mark_if_violated, with_results, with_violations_of
 from quorate.tla.effects.host import Host
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
@@ -27,7 +27,7 @@ from quorate.tla.values import ExactKey, State
 from quorate.verdict import Assurance, Status, Verdict
 
 LIVENESS_WORK = 2_000_000
-"""Walks that only add liveness to another search end after this work, which takes some seconds."""
+"""Walks that only add liveness to other walks end after this work, which takes some seconds."""
 
 
 class OrderedWalks(OrderedSearch):
@@ -120,11 +120,10 @@ class OrderedWalks(OrderedSearch):
 
 
 def with_sampled_liveness(verdict: Verdict, of_walks: Verdict) -> Verdict:
-    """Return the verdict of a search for safety with the results of some walks. It is at best a sample."""
-    held = {each.name for each in verdict.properties if each.status is Status.HOLDS}
-    results = [x for x in of_walks.properties if x.kind == ClaimLevel.IN_RUNS.kind or x.is_error or x.name in held]
+    """Return the verdict of some walks for safety with the results of others, which have tested liveness."""
+    results = [x for x in of_walks.properties if x.kind == ClaimLevel.IN_RUNS.kind or x.is_error]
     verdict = with_violations_of(with_results(verdict, results), of_walks)
-    if verdict.assurance in (*COVERED, Assurance.SAMPLED):
+    if verdict.assurance is Assurance.SAMPLED:
         assurance = Assurance.SAMPLED if of_walks.assurance is Assurance.SAMPLED else Assurance.INCONCLUSIVE
         verdict = replace(verdict, assurance=assurance, reason=of_walks.reason, cut=of_walks.cut, agenda=())
     return mark_if_violated(replace(verdict, error_free=None))
