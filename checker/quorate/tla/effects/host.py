@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from functools import cached_property
 from random import Random
@@ -53,7 +53,7 @@ class Host:
         self.registers: dict[int, Value] = {}
         self.has_exited = self.is_deciding = False
         self.draws = 0
-        self.keyed_variables: Sequence[str] | None = None  # only while draws are repeated
+        self.keyed_variables: Collection[str] | None = None  # only while draws are repeated
         self.clock: Stopwatch | None = None  # only if a search reads it, so that a printed time makes no sample
         self.incomparable: dict[Span, None] = {}
         self.lines_read: set[LogLine] | None = None
@@ -96,7 +96,7 @@ class Host:
         return self.seed % 2**31  # a number of a module
 
     @contextmanager
-    def repeating_draws(self, variables: Sequence[str]) -> Iterator[None]:
+    def repeating_draws(self, variables: Collection[str]) -> Iterator[None]:
         """A block in which the `draws` of actions depend on these variables.
 
         It counts as one draw, because the evaluator in C does not report its own.
