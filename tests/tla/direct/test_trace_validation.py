@@ -222,7 +222,7 @@ def test_both_searches_of_a_random_module_leave_the_same_registers(seed, monkeyp
     def search():
         lines = []
         printer = on_print.set(lambda _, line: lines.append(line) or True)
-        verdict = verdict_of(text, Options(threads=2, stop_at_first=False, ends_early=False))
+        verdict = verdict_of(text, Options(threads=2), without=("Inv",), deadlock=False)  # a violation skips `Post`
         on_print.reset(printer)
         return verdict.engine, statuses(verdict), verdict.census.states, lines[-1]
 
@@ -392,8 +392,9 @@ def test_each_place_prints_each_line_once(timing, quorate, monkeypatch):
     Path("top.json").write_text('{"top": 2}')
     text = f'{COUNTER}ASSUME PrintT(1) /\\ PrintT(1)\nTop == JsonDeserialize("top.json").top\n'
     text += 'Next == x < Top /\\ PrintT(ToJson([a |-> x])) /\\ x\' = Print(x % 1, x + 1) /\\ TLCSet("exit", FALSE)'
-    lines = quorate("tlc -workers 1 Main", text)[1].split("\n")
-    assert lines[:6] == ["1", "1", r'"{\"a\":0}"', "0  1", r'"{\"a\":1}"', "0  2"] and "completed" in lines[6]
+    code, output = quorate("tlc -workers 1 Main", text)[:2]
+    printed = [line for line in output.splitlines() if line.startswith(("0", "1", '"'))]
+    assert code == 0 and printed == ["1", "1", r'"{\"a\":0}"', "0  1", r'"{\"a\":1}"', "0  2"]
 
 
 def test_a_check_prints_a_limited_number_of_clean_lines_beside_its_json(capsys):
