@@ -69,6 +69,8 @@ class Source:
     unbounded types, and the translator has made sure that large ones are exact. So these types can be anywhere.
 
     A text of TLA+ has the columns of TLC's parser, so its blanks can differ from those that are `written` in the file.
+
+    Each use of a file as a component has a source of its own. Its `qualifier`, such as `leases::`, begins its names.
     """
 
     name: str
@@ -77,6 +79,7 @@ class Source:
     host: Source | None = field(default=None, compare=False, repr=False)
     is_for_proof: bool = field(default=False, compare=False, repr=False)
     written: Source | None = field(default=None, compare=False, repr=False)
+    qualifier: str = field(default="", compare=False, repr=False)
 
     @cached_property
     def lines(self) -> tuple[str, ...]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from itertools import takewhile
+from dataclasses import replace
 from pathlib import Path
 from typing import assert_never
 
@@ -66,6 +67,8 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return _entry(item.item, role)
         case s.SpecHead(span, name):
             return _named_entry("spec", item, name, item, "spec", Path(span.source.name).stem)
+        case s.ComponentItem(_, _, file):
+            return replace(_unnamed_entry(keyword, item, item.name.span), head=item.span.to(file.span))
         case s.InstanceItem(span, name):
             return _named_entry(keyword, item, name, name, "instance", Path(span.source.name).stem)
         case s.SortItem() | s.OrderItem() | s.QuorumItem() | s.ConstantItem() | s.TypeItem():
@@ -96,7 +99,8 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
         case s.RoleItem(_, name, inner, single=True):
             return _named_entry(keyword, item, name, name, members=_entries(inner, name.text))
         case s.RoleItem(_, name):
-            return _unnamed_entry(keyword, item, name.span, _entries(item.members, name.text))
+            entry = _unnamed_entry(keyword, item, name.span, _entries(item.members, name.text))
+            return replace(entry, label=f"role {name.text}")
         case s.HandlerItem():
             return _unnamed_entry("on", item, item.message.span)
         case s.ExtendItem():

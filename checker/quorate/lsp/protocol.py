@@ -24,7 +24,7 @@ from quorate.support.frozen import frozen
 _ICONS = {
     kind: icon
     for icon, kinds in {
-        "Module": "spec instance",
+        "Module": "spec instance component",
         "Class": "sort order quorum role type",
         "Enum": "enum",
         "EnumMember": "value",

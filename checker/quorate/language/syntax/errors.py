@@ -48,7 +48,7 @@ _KEYWORDS = {
     "item": word_set(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
-        initially refinement explicit folded private single type deprecated shared"""
+        initially refinement explicit folded private single type deprecated shared component"""
     ),
     "member": word_set("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": word_set("fair strongly require let pick send sync if elif else skip assert"),
@@ -384,6 +384,7 @@ _SYNTAX_EXAMPLES = {
     "send": "`send Promise(m.ballot, voted) to m.from`",
     "skip": "`skip`, alone",
     "initially": "`initially x <= y` or `initially send Token to first`; in `liveness`, `initially P: eventually Q`",
+    "component": "`component leases of lease_service`, with lines such as `Client = Node` below",
     "refinement": "`refinement Implements of abstract_file`, with lines such as `x = value` below",
     "constraint": "`constraint length(queue) <= 2`",
     "view": "`view produced - consumed` or `view without count, Server.history`",

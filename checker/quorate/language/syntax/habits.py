@@ -121,6 +121,7 @@ SYMBOLS = (
 
 LINES = (
     Habit(r"(?:import|include)\b|from [\w.]+ import\b", "to build on another spec, write `spec Name extends base`"),
+    Habit(r"(?:use|INSTANCE)\b", "to use another spec under a name, write `component name of file`"),
     Habit(r"extends\b", "write it after the name of the spec: `spec Name extends base`"),
     Habit(r"EXTENDS\b", "numbers, sets and sequences are built in; for another spec, write `spec Name extends base`"),
     Habit(r"(?:module|-+ *MODULE)\b", "start the file with `spec` and a name"),

@@ -84,7 +84,7 @@ def read_head(source: Source) -> LogicalLine | None:
 
 _MARK = "\ufeff"  # byte order mark
 _LEXEME = re.compile(
-    r"""(?P<word>[A-Za-z_][A-Za-z0-9_]*)
+    r"""(?P<word>[A-Za-z_][A-Za-z0-9_]*(?:::[A-Za-z_][A-Za-z0-9_]*)*)
       | (?P<number>[0-9][A-Za-z0-9_]*)
       | (?P<alias><<>>|\[\]<>|~>|===|!==|=<(?!=)|<>|/=|\|\|)
       | (?P<symbol><=>|=>|==|!=|<=|>=|:=|->|\.\./?|/(?![/*\\])|[-+*%<>=:,.?|(){}\[\]])
@@ -97,7 +97,7 @@ _LEXEME = re.compile(
 )
 _DIRECTORY = r"(?<![\w./-])(?P<directory>(?:\.\./)*(?:(?!\.\./)[A-Za-z0-9_.-]+/)+|(?:\.\./)+)(?![/*])"
 _LEXEME_OR_DIRECTORY = re.compile(f"{_DIRECTORY}|{_LEXEME.pattern}", _LEXEME.flags)
-_NAMES_FILES = re.compile(r"\ufeff?(spec|(replace\s+)?refinement)\s+\w+\s+(extends|of)\b")
+_NAMES_FILES = re.compile(r"\ufeff?(spec|component|(replace\s+)?refinement)\s+\w+\s+(extends|of)\b")
 _LONGEST_HEAD = 50  # lines
 
 
@@ -139,7 +139,7 @@ def _lex_row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row
 
 
 def _may_contain_file_paths(source: Source, number: int) -> bool:
-    """Whether the line is an `extends` or the head of a refinement, or continues one. There, `/` does not divide."""
+    """Whether the line begins or continues an `extends`, a component or a refinement. There, `/` does not divide."""
     for above in range(number, max(0, number - _LONGEST_HEAD), -1):
         code = source.line(above).partition("#")[0].rstrip()
         if above < number and code and not code.endswith(","):

@@ -180,7 +180,7 @@ _INNER = {
     "item": dict.fromkeys(("action", "timeout", "procedure", "after", "extend"), "statement")
     | dict.fromkeys(("invariant", "lemma", "step", "reachable", "terminal", "assume"), "clause")
     | {"role": "member", "liveness": "liveness_line", "proof": "premise_line", "instance": "instance_line"}
-    | {"initially": "initial_line", "refinement": "refinement_line"},
+    | {"initially": "initial_line", "refinement": "refinement_line", "component": "component_line"},
     "member": dict.fromkeys(("on", "action", "timeout", "procedure", "extend"), "statement"),
     "statement": dict.fromkeys(("if", "elif", "else"), "statement"),
 }
@@ -369,7 +369,7 @@ def _find_too_deep_node(tree: object) -> Span | None:
 
 _STARTS = [
     "item", "member", "statement", "clause", "liveness_line", "premise_line", "instance_line", "initial_line",
-    "refinement_line",
+    "refinement_line", "component_line",
 ]  # fmt: skip
 # Words that can be names of fields only.
 _RESERVED = BINARY | PREFIX | CONDITIONAL | word_set("elif where")

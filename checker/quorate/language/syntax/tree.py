@@ -24,6 +24,23 @@ class Word(Tree):
 
     text: str
 
+    def in_role(self, role: str) -> Word:
+        """The name of the member that this word means after a node of the role."""
+        return self
+
+
+@frozen
+class MemberWord(Word):
+    """A word after a dot in a component, whose name in the whole spec depends on the type before the dot.
+
+    `members` has pairs of a role and the name of its member. For all other types, the name is `text`.
+    """
+
+    members: tuple[tuple[str, str], ...]
+
+    def in_role(self, role: str) -> Word:
+        return Word(self.span, dict(self.members).get(role, self.text))
+
 
 # --- types ------------------------------------------------------------------------------------------
 
@@ -544,6 +561,23 @@ class SpecHead(Tree):
 
 
 @frozen
+class ComponentLine(Tree):
+    """`Client = Node`: what a name of a component stands for."""
+
+    name: Word
+    value: ExprTree
+
+
+@frozen
+class ComponentItem(Tree):
+    """`component name of file`, where `file` names a file in the same way as a base."""
+
+    name: Word
+    file: Word
+    lines: tuple[ComponentLine, ...] = ()
+
+
+@frozen
 class SortItem(Tree):
     name: Word
 
@@ -648,13 +682,17 @@ class HandlerItem(Tree):
 
 @frozen
 class DefineItem(Tree):
-    """`define f(x in D): result = body`. A recursive definition has a line `decreases measure` below it."""
+    """`define f(x in D): result = body`. A recursive definition has a line `decreases measure` below it.
+
+    One that `is_constant` stands for a bound constant of a component, so it must not read the state.
+    """
 
     name: Word
     parameters: tuple[Binding, ...]
     body: ExprTree
     result: TypeTree | None = None
     measure: ExprTree | None = None
+    is_constant: bool = False
 
 
 @frozen
@@ -1041,15 +1079,28 @@ Declaration: TypeAlias = (
     SpecHead | SortItem | OrderItem | QuorumItem | EnumItem | RecordItem | MessageItem | NetworkItem | ConstantItem
     | VariableItem | ActionItem | DefineItem | RoleItem | AfterItem | FairItem | PropertyItem | LivenessItem | ProofItem
     | InstanceItem | ReplaceItem | ExtendItem | InitiallyItem | FairChoiceItem | RefinementItem | FoldedItem
-    | PrivateProofItem | TypeItem | DeprecatedItem | FormerNameItem
+    | PrivateProofItem | TypeItem | DeprecatedItem | FormerNameItem | ComponentItem
 )  # fmt: skip
+
+
+@frozen
+class Component:
+    """One use of a spec as a component.
+
+    `alone` is that spec, merged with its bases. `qualified` has the declarations that it adds, under their new names.
+    """
+
+    item: ComponentItem
+    alone: File
+    qualified: File
 
 
 @frozen
 class File:
     """A parsed file with its items in order. `broken` has the identifiers in the parts that could not be parsed.
 
-    After composition, `bases` has the files that it extends, the nearest first, and `sees` is `VisibleNames.sees`.
+    After composition, `bases` has the files that it extends, the nearest first, and then those of its `components`.
+    `sees` is `VisibleNames.sees`.
     """
 
     source: Source
@@ -1057,6 +1108,7 @@ class File:
     broken: frozenset[str] = frozenset()
     bases: tuple[Source, ...] = ()
     sees: Callable[[Span, str], bool] | None = field(default=None, compare=False, repr=False)
+    components: tuple[Component, ...] = ()
 
     @property
     def head(self) -> SpecHead | None:

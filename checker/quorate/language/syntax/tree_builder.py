@@ -122,7 +122,7 @@ class Builder(Transformer[Any, Any]):
         _as_tuple
     )
     case = initial_lines = step_patterns = refinement_lines = mapped = property_names = proof_by = _as_tuple
-    premise_lines = hints = _as_tuple
+    premise_lines = hints = component_lines = _as_tuple
 
     def _true_if_present(self, _span: Span) -> bool:
         return True
@@ -135,6 +135,8 @@ class Builder(Transformer[Any, Any]):
     # --- declarations -------------------------------------------------------------------------------
 
     spec_head = s.SpecHead
+    component = s.ComponentItem
+    component_line = s.ComponentLine
     replace = s.ReplaceItem
     deprecated = s.DeprecatedItem
     former_name = s.FormerNameItem
