@@ -114,7 +114,7 @@ class ProjectSettings:
 
     def baseline_patterns(self, path: str, name: str) -> tuple[str, ...]:
         """Return the patterns of the baseline for the properties of an instance that have known violations."""
-        entries = [pattern.split(":") for pattern in self.baseline]
+        entries = [pattern.split(":", 2) for pattern in self.baseline]
         return tuple(
             parts[2] if len(parts) == 3 else "*"
             for parts in entries
@@ -124,9 +124,9 @@ class ProjectSettings:
 
 def matches_pattern(pattern: str, path: str, name: str, violation: str = "*") -> bool:
     """Return whether a pattern matches an instance of a file and a violation in it. Missing parts match everything."""
-    file, *rest = pattern.split(":")
+    file, *rest = pattern.split(":", 2)  # the name of a component's property has `::`
     wanted = [posixpath.normpath(file), *rest]
-    return len(wanted) <= 3 and all(
+    return all(
         fnmatchcase(actual, part_pattern) for actual, part_pattern in zip((path, name, violation), wanted, strict=False)
     )
 

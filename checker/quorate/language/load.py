@@ -19,6 +19,7 @@ from quorate.language.passes.sparse_maps.selection import has_sparse_maps, rewri
 from quorate.language.refinement.abstract_specs import load_abstract_specs, unchecked_liveness_errors
 from quorate.language.syntax.added_invariants import named_invariants, with_invariants
 from quorate.language.syntax.ambiguous_words import ambiguous_word_errors
+from quorate.language.syntax.components import note_use
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse, parse_expression, read_source
 from quorate.language.syntax.tree import File
@@ -47,7 +48,7 @@ class LoadedSpec:
 
     @property
     def sources(self) -> tuple[Source, ...]:
-        """The sources of the spec and of all specs that it extends or refines."""
+        """The sources of the spec and of all specs that it extends, uses or refines."""
         return (self.spec.source, *self.spec.bases)
 
 
@@ -81,6 +82,11 @@ def load_composed(
     `refining` has the specs whose refinements have led to this one.
     """
     path = (*refining, file.source)
+    for component in {each.alone.source.name: each for each in file.components}.values():
+        try:
+            load_composed(component.alone, (), "declared", None, read, path)
+        except SpecError as error:
+            raise SpecError(note_use(error.diagnostics, component.item)) from None
     abstracts, unloaded = load_abstract_specs(
         file, path, read, lambda source: load_composed(*compose(source, read), "declared", None, read, path).written
     )
@@ -168,7 +174,13 @@ def _is_in_source(diagnostic: Diagnostic, source: Source) -> bool:
 
 
 def _with_extension_note(diagnostic: Diagnostic, file: File) -> Diagnostic:
-    """Adds a note to an error in a base: the error may be a consequence of the extension."""
+    """Adds a note to an error in a base or a component: the error may be a consequence of its use."""
+    qualifier = diagnostic.span.source.qualifier if diagnostic.span is not None else ""
+    for component in file.components:
+        if qualifier.startswith(f"{component.item.name.text}::"):
+            diagnostic = note_use([diagnostic], component.item)[0]
+            if component.item.span.source is file.source:
+                return diagnostic
     if _is_in_source(diagnostic, file.source) or file.head is None:
         return diagnostic
     note = ("the file is extended here", file.head.span)

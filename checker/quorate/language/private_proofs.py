@@ -100,5 +100,5 @@ def _parse_bases(file: s.File, read: Reader) -> list[s.File]:
 
 
 def _load_combined_files(files: list[s.File], read: Reader) -> ir.Spec:
-    whole, problems = combine_parsed_files([(file, ()) for file in files])
+    whole, problems = combine_parsed_files([(file, ()) for file in files], read)
     return load_composed(without_proof(whole), problems, "declared", read=read).written

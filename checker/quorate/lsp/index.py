@@ -32,7 +32,7 @@ parse_cached = lru_cache(CACHE_SIZE)(parse)
 class Index:
     """The index of a spec. `files` has its syntax tree, then those of its bases. `spec` is None if there are errors.
 
-    `needed` has the sources of all these files, and of the specs that they refine.
+    `needed` has the sources of all these files, and of the specs that they use or refine.
     """
 
     files: tuple[s.File, ...]
@@ -40,6 +40,7 @@ class Index:
     spec: Spec | None = None
     uses: NameUses = field(default_factory=NameUses)
     needed: tuple[Source, ...] = ()
+    components: tuple[s.Component, ...] = ()
 
     @property
     def source(self) -> Source:
@@ -56,7 +57,8 @@ class Index:
     @cached_property
     def entries(self) -> tuple[OutlineEntry, ...]:
         """The declarations and members of all files. A replacement comes after the declaration that it replaces."""
-        declared = (entry for file in reversed(self.files) for entry in outline(file))
+        files = (*(each.qualified for each in self.components), *reversed(self.files))
+        declared = (entry for file in files for entry in outline(file))
         return tuple(self._resolve_owner(each) for entry in declared for each in (entry, *entry.members))
 
     def _resolve_owner(self, entry: OutlineEntry) -> OutlineEntry:
@@ -72,11 +74,24 @@ class Index:
     def occurrences(self) -> dict[Span, Entity]:
         """The entity of each name that is declared or used."""
         declared = {entry.span: entry.entity for entry in self.entries if entry.entity is not None}
-        roles = {entry.span: Entity("name", entry.span.text) for entry in self.entries if entry.kind == "role"}
+        roles = {entry.span: Entity("name", entry.label.split()[-1]) for entry in self.entries if entry.kind == "role"}
         # The elaborator also resolves names that it has generated.
-        written = {span: entity for span, entity in self.uses.entities.items() if span.text == entity.name}
+        written = {span: entity for span, entity in self.uses.entities.items() if _is_written(span, entity)}
         written = {span: entity for span, entity in written.items() if "." not in entity.name}
-        return written | roles | declared | dict(self._refined_names()) | dict(self._left_out_names())
+        return written | roles | declared | dict((*self._refined_names(), *self._left_out_names(), *self._bound_names()))
+
+    def _bound_names(self) -> Iterator[tuple[Span, Entity]]:
+        """The types in the lines of components, which the elaborator does not see."""
+        for component in self.components:
+            alone = Index((component.alone,), ())
+            for line in (line for line in component.item.lines if line.name.span not in self._constant_spans):
+                yield from alone._link_external_use(line.name.span, Entity("name", line.name.text))
+                yield line.value.span, Entity("name", line.value.span.text)
+
+    @cached_property
+    def _constant_spans(self) -> set[Span]:
+        """The places where a line declares a constant of a component, by binding it."""
+        return {entry.span for entry in self.entries if entry.kind == "define"}
 
     def _left_out_names(self) -> Iterator[tuple[Span, Entity]]:
         """The names after `without`. The elaborator does not see their declarations."""
@@ -158,7 +173,7 @@ class Index:
         return found
 
     def _base_references(self) -> Iterator[tuple[Span, Entity]]:
-        """The names of files after `extends` and in refinements, each with the spec in that file."""
+        """The names of files after `extends`, in components and in refinements, each with the spec in that file."""
         head = self.files[0].head
         heads = {Path(file.source.name).stem: file.head for file in self.files[1:]}
         for word in head.extends.bases if head is not None and head.extends is not None else ():
@@ -167,6 +182,14 @@ class Index:
         for item in self._refinements:
             if (abstract := self.abstracts.get(item.name.text)) is not None and (base := abstract.files[0].head):
                 yield item.abstract.span, Entity("spec", base.name.text, binder=base.name.span)
+        for component in self.components:
+            if base := component.alone.head:
+                yield component.item.file.span, Entity("spec", base.name.text, binder=base.name.span)
+
+
+def _is_written(span: Span, entity: Entity) -> bool:
+    """Whether the span has the name of the entity. Within a component, it lacks the qualifier."""
+    return f"::{entity.name}".endswith(f"::{span.text}")
 
 
 def _dotted_parts(name: Span) -> Iterator[Span]:
@@ -189,11 +212,14 @@ def index_of(sources: tuple[Source, ...], needed: tuple[Source, ...]) -> Index:
     results = [parse_cached(source) for source in sources]
     files = tuple(file for file, _ in results)
     uses = _deprecated_uses(files, needed)
+    read, components = partial(_find_source, needed), tuple[s.Component, ...]()
     try:
-        loaded = load_composed(*combine_parsed_files(results[::-1]), "declared", uses, partial(_find_source, needed))
+        whole, problems = combine_parsed_files(results[::-1], read)
+        components = whole.components
+        loaded = load_composed(whole, problems, "declared", uses, read)
     except SpecError as error:
-        return Index(files, error.diagnostics, None, uses, needed)
-    return Index(files, loaded.warnings, loaded.written, uses, needed)
+        return Index(files, error.diagnostics, None, uses, needed, components)
+    return Index(files, loaded.warnings, loaded.written, uses, needed, components)
 
 
 def _deprecated_uses(files: tuple[s.File, ...], needed: tuple[Source, ...]) -> NameUses:
@@ -202,8 +228,9 @@ def _deprecated_uses(files: tuple[s.File, ...], needed: tuple[Source, ...]) -> N
     if any(isinstance(item, s.DeprecatedItem) for item in own.items):
         items = tuple(item.item if isinstance(item, s.DeprecatedItem) else item for item in own.items)
         with suppress(SpecError):
-            whole = combine_parsed_files([(file, ()) for file in (*files[:0:-1], replace(own, items=items))])
-            load_composed(*whole, "declared", uses, partial(_find_source, needed))
+            read = partial(_find_source, needed)
+            whole = combine_parsed_files([(file, ()) for file in (*files[:0:-1], replace(own, items=items))], read)
+            load_composed(*whole, "declared", uses, read)
     for item in own.items:
         if isinstance(item, s.FormerNameItem):
             uses.record(item.present, "property")

@@ -40,9 +40,9 @@ def references(workspace: Workspace, name: Span) -> References:
         count = len(found)
         if files := {file for file, _, _ in found} - indexes.keys():
             indexes |= {file: workspace.index(file) for file in sorted(workspace.with_extensions(files))}
-        text = name.text
+        text = name.text.rpartition("::")[2]
         for index in indexes.values():
-            alike = [(span, entity) for span, entity in index.occurrences.items() if entity.name == text]
+            alike = [(span, e) for span, e in index.occurrences.items() if e.name.rpartition("::")[2] == text]
             entities = {entity for span, entity in alike if start_of(span) in found}
             found |= {start_of(span): span for span, entity in alike if entity in entities}
     return References(tuple(found[key] for key in sorted(found)), tuple(indexes.values()))

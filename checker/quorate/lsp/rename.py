@@ -34,6 +34,7 @@ def renamable_span(index: Index, line: int, column: int) -> Span:
 
 def rename(workspace: Workspace, name: Span, new: str) -> tuple[Edit, ...]:
     """The edits that rename a name in all specs. Raises RequestRefused if they could change the meaning of one."""
+    new = new.removeprefix(_qualifier(name))
     if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", new):
         raise RequestRefused(f"`{new}` is not a name: start with a letter, and use only letters, digits and `_`")
     found = references(workspace, name)
@@ -43,7 +44,7 @@ def rename(workspace: Workspace, name: Span, new: str) -> tuple[Edit, ...]:
                 f"correct the errors in `{_file_name(index)}` first: they may hide uses of `{name.text}`"
             )
     elements = (edit for index in found.indexes for edit in _element_edits(index, found.spans, new))
-    edits = (*(Edit(span, new) for span in found.spans), *elements)
+    edits = (*(Edit(span, _qualifier(span) + new) for span in found.spans), *elements)
     changed = apply_edits(workspace, edits)
     for before in found.indexes:
         after = changed.index(before.source.name)
@@ -54,6 +55,11 @@ def rename(workspace: Workspace, name: Span, new: str) -> tuple[Edit, ...]:
         if _binding_numbers(after) != _binding_numbers(before):
             raise RequestRefused(f"`{new}` already has another meaning in `{_file_name(after)}`")
     return edits
+
+
+def _qualifier(name: Span) -> str:
+    """The part of a name that says which component it belongs to, such as `leases::`."""
+    return "".join(name.text.rpartition("::")[:2])
 
 
 def apply_edits(workspace: Workspace, edits: Iterable[Edit]) -> Workspace:

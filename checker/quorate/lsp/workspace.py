@@ -10,8 +10,8 @@ from functools import lru_cache
 from pathlib import Path
 
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import base_file, source_with_bases, with_abstract_specs
-from quorate.language.syntax.parser import parse_head, parse_refinements, read_source, source_of
+from quorate.language.syntax.compose import base_file, source_with_bases, with_named_files
+from quorate.language.syntax.parser import parse_head, parse_named_files, read_source, source_of
 from quorate.lsp.index import Index, index_of, parse_cached
 from quorate.lsp.modules import ModuleIndex, index_module, is_of_tla
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix
@@ -21,7 +21,7 @@ _shared = lru_cache(256)(Source)
 """The same object for the same name and text. Sources are compared by identity, also as keys of caches."""
 
 _head = lru_cache(256)(parse_head)
-_refinements = lru_cache(256)(parse_refinements)
+_named_files = lru_cache(256)(parse_named_files)
 
 
 @frozen
@@ -56,13 +56,13 @@ class Workspace:
             return Index((s.File(Source(name, ""), ()),), error.diagnostics)
         try:
             sources = source_with_bases(source, self.read)
-            return index_of(sources, with_abstract_specs(sources, self.read))
+            return index_of(sources, with_named_files(sources, self.read))
         except SpecError as error:
             file, problems = parse_cached(source)
             return Index((file,), (*error.diagnostics, *problems))
 
     def with_extensions(self, names: Iterable[str]) -> set[str]:
-        """These specs, and all that extend or refine one of them, directly or not."""
+        """These specs, and all that extend, use or refine one of them, directly or not."""
         found: set[str] = set()
         bases: dict[str, set[str]] = {}
         more = set(names)
@@ -92,4 +92,4 @@ class Workspace:
         except SpecError:
             return set()
         words = head.extends.bases if head is not None and head.extends is not None else ()
-        return {base_file(word, source) for word in (*words, *(item.abstract for item in _refinements(source)))}
+        return {base_file(word, source) for word in (*words, *_named_files(source))}

@@ -129,7 +129,7 @@ def _resolve_node_field(
     node = name_resolution.unwrap_if_option(node)
     assert isinstance(node.type, t.Sort | t.Order)
     role = ex.symbols.roles[node.type.name]
-    decl = name_resolution.require_role_member(ex, role, word)
+    decl = name_resolution.require_role_member(ex, role, word.in_role(role.name))
     if isinstance(decl, BrokenName):
         raise ElaborationFailed
     if not isinstance(decl, ir.VariableDecl):

@@ -164,7 +164,7 @@ def constant_integer(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str)
     for part in (each for each in s.walk(tree) if isinstance(each, s.Name)):
         if part.text in ex.symbols.abbreviations:
             ex.symbols.uses.record(part)
-    tree = expand_abbreviations(ex.symbols, tree, scope.names)
+    tree = expand_abbreviations(ex.symbols, tree, scope.local_names)
     match _first_nonconstant_part(ex, tree, scope):
         case None:
             return ex.check(tree, t.Int(), Scope())
@@ -178,7 +178,7 @@ def constant_integer(ex: Expressions, tree: s.ExprTree, scope: Scope, what: str)
 
 def is_constant(ex: Expressions, tree: s.ExprTree, scope: Scope) -> bool:
     """Whether the expression can be a bound of a type. An element of an order cannot."""
-    tree = expand_abbreviations(ex.symbols, tree, scope.names)
+    tree = expand_abbreviations(ex.symbols, tree, scope.local_names)
     constant = ex.symbols.names.get(tree.text) if isinstance(tree, s.Name) else None
     is_element = isinstance(constant, ir.ConstantDecl) and isinstance(constant.type, t.Order)
     return not is_element and _first_nonconstant_part(ex, tree, scope) is None
@@ -207,14 +207,14 @@ def _first_nonconstant_part(ex: Expressions, tree: s.ExprTree, scope: Scope) -> 
     match tree:
         case s.Number():
             return None
-        case s.Name(_, text) if text not in scope.names and text not in ex.symbols.variable_and_definition_names:
+        case s.Name(_, text) if text not in scope.local_names and text not in ex.symbols.variable_and_definition_names:
             return None
         case s.Unary(_, "-", operand):
             return _first_nonconstant_part(ex, operand, scope)
         case s.BinaryOperation(_, "+" | "-" | "*" | "/" | "%", left, right):
             return _first_nonconstant_part(ex, left, scope) or _first_nonconstant_part(ex, right, scope)
         case s.Apply(_, s.Word(text="size"), (s.Name(text=name),)) if (
-            name not in ex.symbols.variable_and_definition_names and name not in scope.names
+            name not in ex.symbols.variable_and_definition_names and name not in scope.local_names
         ):
             return None
         case _:

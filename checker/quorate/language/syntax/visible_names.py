@@ -24,14 +24,20 @@ def single_role_marker(role: str) -> str:
 
 @dataclass
 class VisibleNames:
-    """The names in the parsed `files` of a spec. `merged` combines one of them with its own bases."""
+    """The names in the parsed `files` of a spec. `merged` combines one of them with its own bases.
+
+    A place in one of the `components` sees only the declarations of that component.
+    """
 
     files: Sequence[s.File]
     merged: Callable[[s.File], s.File]
+    components: Sequence[s.Component]
     _seen: dict[tuple[str, int], frozenset[str]] = field(default_factory=dict)
 
     def sees(self, place: Span, name: str) -> bool:
         """Whether the name is declared for this place. A line above `private proof` does not see what is below it."""
+        if place.source.qualifier:
+            return any(sees(place, name) for each in self.components if (sees := each.qualified.sees))
         if name not in self.all_declared_names:
             return False
         file = next((file for file in self.files if file.source.name == place.source.name), self.files[-1])

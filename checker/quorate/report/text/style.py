@@ -168,8 +168,8 @@ def paint_answer(cell: Cell, style: Style) -> str:
     """A sentence of the form `answer: details` in lines that fit, with the answer in its tone."""
     text, tone = cell
     first, *others = wrap(text, style.width, indent=2)
-    head, colon, rest = first.partition(":")
-    return "\n".join([style.paint(head + colon, tone) + rest, *others])
+    answer = re.split(r"(?<=[^:]:)(?!:)", first, maxsplit=1)[0]  # a qualified name has `::`
+    return "\n".join([style.paint(answer, tone) + first.removeprefix(answer), *others])
 
 
 def named_answer(name: str, cell: Cell, style: Style) -> str:

@@ -134,7 +134,7 @@ def check_unshadowed(ex: Expressions, word: s.Word, scope: Scope) -> None:
     """Report a bound name that is reserved or shadows another one."""
     if ex.symbols.report_if_reserved(word):
         raise ElaborationFailed
-    if first := scope.names.get(word.text) or ex.symbols.names.get(word.text) or scope.members.get(word.text):
+    if first := scope.names.get(word.text) or ex.symbols.find_clashing_symbol(word, scope.members):
         note = ("it is declared here", first.span)
         ex.report.error("Q0203", f"`{word.text}` is already declared", word.span, "choose another name", note)
 

@@ -193,6 +193,7 @@ def elaborate_dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | N
 
 
 def _elaborate_name_after_dot(ex: Expressions, span: Span, base: ir.Expr, word: s.Word, scope: Scope) -> ir.Expr:
+    word = _word_after(base.type, word)
     match base.type:
         case t.Record() if (union := unions.union_declaration(ex, base.type)) is not None and union.untagged:
             return _elaborate_union_field(ex, span, base, word, union, scope)
@@ -211,12 +212,17 @@ def _elaborate_name_after_dot(ex: Expressions, span: Span, base: ir.Expr, word: 
             fail_no_such_field(ex, base.type, word)
 
 
+def _word_after(type_: t.Type, word: s.Word) -> s.Word:
+    """The name that a word has after a value of this type and a dot."""
+    return word.in_role(type_.name) if isinstance(type_, t.Sort | t.Order) else word
+
+
 def _elaborate_union_field(
     ex: Expressions, span: Span, base: ir.Expr, word: s.Word, union: ir.UnionDecl, scope: Scope
 ) -> ir.Expr:
     """`u.field` for the members that have the field, or `u.Member`. It is undefined for the other members."""
     names = {case: _names_after_dot(ex, member) for case, member in union.members.items()}
-    having = [case for case in names if word.text in names[case]]
+    having = [case for case in names if _word_after(union.members[case], word).text in names[case]]
     if (named := unions.member_named(ex, union, word)) is not None:
         if having:
             message = f"`{word.text}` is both a member of `{union.name}` and a field of `{having[0]}`"
@@ -261,7 +267,7 @@ def elaborate_dot_operand(ex: Expressions, tree: s.ExprTree, member: s.Word, sco
             return ex.infer(tree, scope, value.type.item)  # an error, unless an extension makes the role single
         return value
     roles = [role for role in ex.symbols.roles.values() if isinstance(role.type, t.Order)]
-    having = [role for role in roles if member.text in role.members] or roles
+    having = [role for role in roles if member.in_role(role.name).text in role.members] or roles
     if len(having) > 1:
         hint = f"write `(min n in {having[0].name})` for the first node of `{having[0].name}`"
         ex.report.error("Q0302", "the type of `zero` is unknown here", tree.span, hint)
@@ -486,6 +492,7 @@ def elaborate_method_call(ex: Expressions, tree: s.Method, scope: Scope) -> ir.E
             ex, "Q0304", message, word, tree.span, (tree.operand, *tree.arguments), scope
         )
         ex.report.error("Q0304", message, word.span, "only nodes of a role have definitions: `n.d(…)`")
+    word = word.in_role(role.name)
     if word.text == "reaches" and word.text not in role.members:
         return elaborate_reaches(ex, tree.span, node, tree.arguments, scope)
     if word.text == "queued" and word.text not in role.members:
@@ -577,6 +584,9 @@ def elaborate_definition(ex: Expressions, definition: Definition, use: Span) -> 
             parameters, body = _elaborate_recursive_body(ex, definition, parameters, result, scope)
         else:
             body = ex.infer_without_context(item.body, scope) if result is None else ex.check(item.body, result, scope)
+        if item.is_constant and (state := definition.reads.state) is not None:
+            message = f"the constant `{item.name.text}` cannot depend on the state"
+            ex.report.error("Q0409", message, state.at, "use numbers, constants and sorts", *state.notes)
         role = definition.role.name if definition.role is not None else ""
         ex.symbols.uses.record(item.name, owner=role, type_=body.type)
         definition.decl = ir.DefinitionDecl(definition.qualified, definition.span, parameters, body.type, body)

@@ -1,0 +1,271 @@
+"""The declarations of a component under their names in the spec that uses it, such as `leases::Grant`.
+
+Bound names and the fields of records and messages stay as they are. So do the members of a role that the component keeps
+for itself, because the name of the role already tells them apart.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from functools import lru_cache
+from typing import Any, Literal, TypeAlias, TypeVar, cast
+
+from quorate.language.syntax import tree as s
+from quorate.language.syntax.visible_names import ACTION_ANY, declared_names, single_role_marker
+from quorate.source import Source, Span
+
+_T = TypeVar("_T")
+_Names: TypeAlias = dict[str, str]
+
+Meaning: TypeAlias = Literal[
+    "value", "call", "handled", "member", "property", "definition", "step", "exception", "after dot"
+]
+"""What a word names. A `value` is declared at top level or in the role around it, and can also be a type or message."""
+
+MEANINGS: dict[type[s.Tree], dict[str, Meaning]] = {
+    s.NamedType: {"name": "value"},
+    s.Name: {"text": "value"},
+    s.Dot: {"name": "after dot"},
+    s.Method: {"name": "after dot"},
+    s.Apply: {"name": "call"},
+    s.Is: {"case": "value"},
+    s.SentDomain: {"message": "value"},
+    s.Sent: {"message": "value"},
+    s.SendStatement: {"message": "value"},
+    s.SyncStatement: {"fields": "value"},
+    s.CallStatement: {"name": "call"},
+    s.AssertStatement: {"name": "property"},
+    s.ExtensionStatement: {"name": "member"},
+    s.SortItem: {"name": "value"},
+    s.OrderItem: {"name": "value"},
+    s.QuorumItem: {"name": "value", "of": "value", "meets": "value"},
+    s.EnumItem: {"name": "value", "values": "value"},
+    s.TypeItem: {"name": "value"},
+    s.RecordItem: {"name": "value"},
+    s.MessageItem: {"name": "value", "sender": "value", "receiver": "value"},
+    s.NetworkItem: {"messages": "value"},
+    s.ConstantItem: {"name": "value"},
+    s.VariableItem: {"name": "value"},
+    s.InitiallyItem: {"name": "property"},
+    s.ActionItem: {"name": "member"},
+    s.HandlerItem: {"message": "handled"},
+    s.DefineItem: {"name": "value"},
+    s.GuardItem: {"exceptions": "exception"},
+    s.BufferedItem: {"fields": "value"},
+    s.WaitItem: {"message": "value"},
+    s.RoleItem: {"name": "value"},
+    s.AfterItem: {"target": "step"},
+    s.FairItem: {"target": "step"},
+    s.StepPattern: {"target": "step"},
+    s.PropertyItem: {"name": "property"},
+    s.AssumingNoLine: {"step": "step"},
+    s.AssumingSlowLine: {"step": "step"},
+    s.LivenessItem: {"name": "property"},
+    s.ByStrongLine: {"step": "step", "source": "property"},
+    s.Premise: {"name": "property"},
+    s.FoldedItem: {"names": "definition"},
+    s.ProofItem: {"name": "property", "step": "step", "unfolded": "definition"},
+}
+"""The fields of trees that name declarations."""
+
+_BUILT_IN_FIELDS = ("next", "prev", "from", "to", "case", "moved", "reaches", "queued")
+
+
+@lru_cache(maxsize=1024)
+def qualified_source(source: Source, qualifier: str) -> Source:
+    """The source for one use of a file. Spans of two uses differ, but those of two loads of one use are equal."""
+    return replace(source, qualifier=qualifier + source.qualifier)
+
+
+class Renaming:
+    """The new names for one use of a composed `file`. `bound` has those of the types that are not its own."""
+
+    def __init__(self, file: s.File, qualifier: str, bound: Mapping[str, str]) -> None:
+        self._file, self._qualifier = file, qualifier
+        self._originals: dict[Source, Source] = {}
+        roles = [item for item in file.items if isinstance(item, s.RoleItem)]
+        top = (name for name, _ in declared_names(file.items) if "." not in name and " " not in name)
+        self._values = self._qualify(top) | dict(bound)
+        self._steps = self._qualify(item.name.text for item in file.items if isinstance(item, s.ActionItem))
+        self._members: dict[str, _Names] = defaultdict(dict)  # by role
+        self._role_steps: dict[str, _Names] = defaultdict(dict)
+        for role in roles:
+            prefix = qualifier if role.name.text in bound else ""
+            for member in role.members:
+                if isinstance(member, s.VariableItem | s.DefineItem | s.ActionItem):
+                    is_step = isinstance(member, s.ActionItem) and member.kind != "procedure"
+                    names = self._role_steps if is_step else self._members
+                    names[role.name.text][member.name.text] = prefix + member.name.text
+        self._fields = {tree.name.text for tree in s.walk(file.items) if isinstance(tree, s.Parameter)}
+        self._callable = {name for tree in s.walk(file.items) for name in _callable_names(tree)}
+        self._messages = {item.name.text for item in file.items if isinstance(item, s.MessageItem)}
+        self._orders = {item.name.text for item in file.items if isinstance(item, s.OrderItem)}
+        self._old_names: dict[str, list[str]] = defaultdict(list)
+        for name in dict(declared_names(file.items)).keys() - {ACTION_ANY}:
+            self._old_names[self._rename_declared(name)].append(name)
+
+    def apply(self, tree: _T) -> _T:
+        """A declaration of the file, or a part of one outside of roles, with its new names and source."""
+        return cast(_T, self._rename(tree, {}, {}))
+
+    def sees(self, place: Span, name: str) -> bool:
+        """Like `VisibleNames.sees`, for a place in the result of `apply` and a new name."""
+        source = self._originals.get(place.source)
+        return source is not None and any(
+            self._sees_in_file(replace(place, source=source), old) for old in self._old_names.get(name, ())
+        )
+
+    def _sees_in_file(self, place: Span, name: str) -> bool:
+        assert self._file.sees is not None, "the file is not composed"
+        return self._file.sees(place, name)
+
+    def _qualify(self, names: Iterable[str]) -> _Names:
+        return {name: self._qualifier + name for name in names}
+
+    def _rename_declared(self, name: str) -> str:
+        """The new form of a name from `declared_names`."""
+        first, dot, member = name.partition(".")
+        owner = first.split()[-1]
+        new = self._values.get(owner, owner)
+        if first == single_role_marker(owner):
+            return single_role_marker(new)
+        return new + dot + self._members[owner].get(member, member)
+
+    def _move(self, span: Span) -> Span:
+        source = qualified_source(span.source, self._qualifier)
+        self._originals[source] = span.source
+        return Span(source, span.line, span.column, span.end_line, span.end_column)
+
+    # --- trees --------------------------------------------------------------------------------------
+
+    def _rename(self, part: object, members: _Names, steps: _Names) -> object:
+        """A part of a tree, in a place that can name these `members` and `steps` of a role without a node."""
+        if isinstance(part, tuple):
+            return tuple(self._rename(each, members, steps) for each in part)
+        if not isinstance(part, s.Tree):
+            return part
+        members, steps = self._role_names_within(part) or (members, steps)
+        meanings = MEANINGS.get(type(part), {})
+        fields: dict[str, Any] = {
+            name: self._rename_field(part, value, meanings[name], members, steps)
+            if name in meanings
+            else self._rename(value, members, steps)
+            for name, value in vars(part).items()
+        }
+        if isinstance(part, s.AssignStatement):
+            fields["left_out"] = frozenset(
+                (self._rename_left_out(name), self.apply(type_)) for name, type_ in part.left_out
+            )
+        return type(part)(**fields | {"span": self._move(part.span)})
+
+    def _role_names_within(self, tree: s.Tree) -> tuple[_Names, _Names] | None:
+        """The members and steps of a role that the parts of this tree can name, if it has a node `self`."""
+        match tree:
+            case s.RoleItem(_, role):
+                return self._members[role.text], self._role_steps[role.text]
+            case (
+                s.AfterItem(target=(role, *step), names=())
+                | s.FairItem(target=(role, *step), names=())
+                | s.ProofItem(step=(role, *step), names=())
+                | s.AssumingSlowLine(step=(role, *step), names=() | None)
+            ) if step:
+                is_lie = len(step) == 2 and step[0].text == "lie"  # the fields of its message hide those of the node
+                return {
+                    old: new
+                    for old, new in self._members[role.text].items()
+                    if not (is_lie and self._sees_in_file(tree.span, f"{step[1].text}.{old}"))
+                    and (old != "m" or self._sees_in_file(tree.span, f"{role.text}.m"))
+                }, {}
+            case _:
+                return None
+
+    def _rename_field(self, tree: s.Tree, value: Any, meaning: Meaning, members: _Names, steps: _Names) -> object:
+        if value is None or value == ():
+            return value
+        if meaning == "step":
+            return self._rename_step(value)
+        if meaning == "exception":
+            return tuple(self._rename_in_role(words, members, steps) for words in value)
+        if isinstance(value, tuple):
+            return tuple(self._rename_field(tree, word, meaning, members, steps) for word in value)
+        if isinstance(value, str):
+            is_parameter = isinstance(tree, s.Name) and self._is_implicit_parameter(tree)
+            return members.get(value) or (value if is_parameter else self._values.get(value, value))
+        if meaning == "after dot":
+            return self._rename_after_dot(value)
+        return self._word(value, self._rename_text(value.text, meaning, members, steps))
+
+    def _rename_text(self, text: str, meaning: Meaning, members: _Names, steps: _Names) -> str:
+        match meaning:
+            case "property":
+                return self._qualifier + text
+            case "definition":
+                return self._rename_declared(text)
+            case "call" if text not in self._callable:  # a variable `head` does not hide `head(s)`
+                return text
+            case "handled" if text not in self._messages:  # `on restart`
+                return text
+            case "member" if text in steps or text in self._steps:
+                return members.get(text) or steps.get(text) or self._steps[text]
+            case _:
+                return members.get(text) or self._values.get(text, text)
+
+    def _word(self, word: s.Word, text: str) -> s.Word:
+        return s.Word(self._move(word.span), text)
+
+    def _is_implicit_parameter(self, name: s.Name) -> bool:
+        """Whether a base means the message `m` or a field of a lie, although an extension declares this name."""
+        return (name.text == "m" or name.text in self._fields) and not self._sees_in_file(name.span, name.text)
+
+    def _rename_left_out(self, name: str) -> str:
+        """The new name of a ghost variable that the file does not inherit. Its uses keep their names."""
+        role, dot, field = name.rpartition(".")
+        return self._values.get(role, role) + dot + field
+
+    def _rename_after_dot(self, word: s.Word) -> s.Word:
+        """A member of a role, a field, a case of an enum, or a type in a union. Only the elaborator knows which."""
+        members = {
+            self._values[role]: names[old]
+            for role, names in self._members.items()
+            if (old := word.in_role(role).text) in names and not (role in self._orders and old in ("next", "prev"))
+        }
+        is_field = word.text in self._fields or word.text in _BUILT_IN_FIELDS
+        meanings = {*members.values(), *([word.text] if is_field else [])}
+        if len(meanings) > 1:
+            return s.MemberWord(self._move(word.span), word.text, tuple(members.items()))
+        return self._word(word, meanings.pop() if meanings else self._values.get(word.text, word.text))
+
+    # --- names of steps -----------------------------------------------------------------------------
+
+    def _rename_step(self, words: tuple[s.Word, ...]) -> tuple[s.Word, ...]:
+        """`prepare`, `lose Vote`, `Server` for all its steps, `Server.start` or `Server.on Vote`."""
+        first, *rest = words
+        if rest:
+            inner = self._rename_in_role(tuple(rest), self._members[first.text], self._role_steps[first.text])
+            return self._word(first, self._values.get(first.text, first.text)), *inner
+        kind, blank, last = first.text.rpartition(" ")
+        if kind and first.text != s.EVERY_STEP:
+            return (self._word(first, kind + blank + self._values.get(last, last)),)
+        is_role = any(isinstance(item, s.RoleItem) and item.name.text == first.text for item in self._file.items)
+        is_every_step = first.text == "any" and not self._sees_in_file(first.span, ACTION_ANY)
+        names = self._values if is_role else {} if is_every_step else self._steps
+        return (self._word(first, names.get(first.text, first.text)),)
+
+    def _rename_in_role(self, words: tuple[s.Word, ...], members: _Names, steps: _Names) -> tuple[s.Word, ...]:
+        """`start`, `crash`, `on Vote` or `sync log`."""
+        *kind, last = words
+        names = self._values | members if kind else steps
+        return *self.apply(tuple(kind)), self._word(last, names.get(last.text, last.text))
+
+
+def _callable_names(tree: s.Tree) -> list[str]:
+    """The names that a declaration makes callable."""
+    match tree:
+        case s.DefineItem() | s.RecordItem() | s.TypeItem() | s.ActionItem(_, "procedure"):
+            return [tree.name.text]
+        case s.EnumItem(_, _, cases, fields):
+            return [case.text for case, own in zip(cases, fields, strict=False) if own]
+        case _:
+            return []
