@@ -82,3 +82,24 @@ instance repaired
     allow deadlock
     check CommittedIsKept, EmptyReplicaCatchesUp
     expect states 852171
+
+    # The run of the report: the leader's request rests on a fetch from before the crash.
+    scenario StaleRequestIsRefused
+        elect(r: r0)
+        r0 on Lead(epoch: 1, leader: r0, isr: {r0, r1})
+        r0 shrink(r: r1)
+        r1 on Lead(epoch: 1, leader: r0, isr: {r0, r1})
+        r1 ask_end
+        r0 on AskEnd(epoch: 1, last: 0, own_end: 0) from r1
+        r0 append_record
+        r1 on End(epoch: 1, last: 0, own_end: 0, found: 0, offset: 0)
+        r1 fetch
+        r0 on Fetch(epoch: 1, offset: 0, life: 0) from r1
+        r1 on Fetched(epoch: 1, offset: 0, record: Record(1, r0), watermark: 0)
+        r1 fetch
+        r1 crashes and restarts
+        alter(m: AlterIsr(epoch: 1, version: 0, isr: {r0}))
+        register(r: r1)
+        r0 on Isr(epoch: 1, version: 1, isr: {r0})
+        r0 expand(r: r1)
+        blocked alter(m: AlterIsr(epoch: 1, version: 1, isr: {r0, r1}))

@@ -2,8 +2,8 @@
 
 import pytest
 import quorate
+from quorate.check.steps.names import matching_indices
 from quorate.debugger.session import Session
-from quorate.debugger.step_names import matching_indices
 
 NAMES = ["s1 on Ping from s0", "Ping from s1 to s0 lost", "s1 no longer reaches s0"]
 

@@ -5,13 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.check.checker import DEFAULT_METHOD, Method
+from quorate.check.scenarios.verdicts import check_with_scenarios
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
-from quorate.search.agenda import instance_agenda, open_results
+from quorate.search.agenda import instance_agenda, open_results, scenario_agenda
 
 if TYPE_CHECKING:
     from quorate.check.beyond.search import SearchBeyond
@@ -61,10 +63,10 @@ class SpecChecker:
 
     @property
     def property_names(self) -> list[str]:
-        return [claim.name for claim in self.spec.claims]
+        return [claim.name for claim in (*self.spec.claims, *self.decl.scenarios)]
 
     def agenda(self) -> tuple[Item, ...]:
-        return instance_agenda(self.spec, self.decl)
+        return *instance_agenda(self.spec, self.decl), *scenario_agenda(self.decl)
 
     def undecided_results(self, options: Options, *, liveness: bool = True) -> Sequence[PropertyResult]:
         results = open_results(self.spec, self.decl, deadlock=options.deadlock)
@@ -81,7 +83,8 @@ class SpecChecker:
             options = replace(options, symmetry=_symmetry_for_dump(decl, options), keep_states=self._kept.append)
         self._method = method
         self._beyond = self._prepare_search_beyond(spec, decl, options)
-        verdict = check_instance(
+        search = partial(
+            check_instance,
             spec,
             decl,
             options if self._beyond is None else replace(options, is_refuted=self._beyond.is_refuted),
@@ -92,7 +95,7 @@ class SpecChecker:
             invocation=Invocation(None if self.is_implied else decl.name, options.arguments),
             may_hunt=method.may_hunt,
         )
-        return self._add_watches(verdict)
+        return self._add_watches(check_with_scenarios(self.spec, self.decl, options.budget, search))
 
     def _prepare_search_beyond(self, spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> SearchBeyond | None:
         is_short = self._method.grow_seconds is None
@@ -132,7 +135,8 @@ class SpecChecker:
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
         from quorate.hunt.sampled import run_sample_hunt
 
-        verdict = run_sample_hunt(self.spec, self.decl, rounds, options, progress)
+        search = partial(run_sample_hunt, self.spec, self.decl, rounds, options, progress)
+        verdict = check_with_scenarios(self.spec, self.decl, options.budget, search)
         return self._add_watches(replace(verdict, agenda=self.agenda()))
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:

@@ -106,11 +106,12 @@ def _prove_model(job: Job, request: Request, threads: int | None) -> JobVerdict:
 def job_agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
     """Return the items that a job must decide."""
     from quorate.interpret.instance import find_instance
-    from quorate.search.agenda import instance_agenda, proof_agenda
+    from quorate.search.agenda import instance_agenda, proof_agenda, scenario_agenda
 
     if job.kind == "proof":
         return proof_agenda(spec.without_liveness_properties(job.left_out))
-    return instance_agenda(spec, find_instance(spec, job.name))
+    decl = find_instance(spec, job.name)
+    return *instance_agenda(spec, decl), *scenario_agenda(decl)
 
 
 def _prove_spec(job: Job, threads: int | None) -> JobVerdict:

@@ -11,13 +11,16 @@ from quorate.check.steering.saved_runs import SavedRun, run_from_trace
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_document
 from quorate.cli.output.progress import SearchProgress
+from quorate.cli.output.spec_files import edit_in_place
+from quorate.debugger.saving import scenario_insertion
 from quorate.debugger.session import Session
 from quorate.debugger.walk import NamedStep, Walk, command_error
 from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.instance import selected_instances
 from quorate.interpret.watching import Watcher
 from quorate.language.ir import InstanceDecl, Spec
-from quorate.language.load import load
+from quorate.language.load import load, load_source
+from quorate.language.syntax.parser import read_source
 from quorate.report.arrivals import arrival_marks
 from quorate.report.formats.json import trace_to_json
 from quorate.report.text.conform import obstacle_lines
@@ -79,6 +82,7 @@ class Commands:
 
     def __init__(self, console: Console, setup: SessionSetup) -> None:
         self.console, self.setup = console, setup
+        self._refused: tuple[Trace, str] | None = None  # a run, and the step with which it could not be repeated
         self.session = self._open_session()
         with self.session.recursion_guard():
             if setup.recorded is not None:
@@ -114,7 +118,7 @@ class Commands:
         """Run one command, and return whether to continue. Raises SpecError if it is wrong."""
         word, _, rest = line.partition(" ")
         with self.session.recursion_guard():
-            if word in COMMANDS:
+            if word in COMMANDS and not (line == "scenario" and line in self.session.names):
                 command = COMMANDS[word]
                 rest = rest.strip()
                 if rest and not command.argument:
@@ -263,6 +267,7 @@ class Commands:
         """Repeat the steps of a run, and print where that ends."""
         run = self.session.adapt_saved_run(run)
         done, steps = self.session.repeat_saved_run(run), len(run.steps)
+        self._refused = None if done == steps else (self.session.trace, run.steps[done])
         if done == steps:
             self._print_indented(f"state {done}: all steps were repeated")
         else:
@@ -273,6 +278,21 @@ class Commands:
 
     def save(self, text: str) -> None:
         save_document(trace_to_json(self.session.watched_trace), text, self.console)
+
+    def save_scenario(self, name: str) -> None:
+        session, trace = self.session, self.session.trace
+        if not isinstance(session, Session):
+            raise command_error("a module of TLA+ has no scenarios", "`save FILE` saves the run")
+        if not re.fullmatch(r"[A-Za-z]\w*", name, re.ASCII):
+            raise command_error(f"`{name}` is not a name", "write, for example, `scenario LateVote`")
+        lines = [event_text(step) for step in trace.steps]
+        if self._refused is not None and self._refused[0] == trace:
+            lines.append(f"blocked {self._refused[1]}")
+        source = read_source(self.setup.path)
+        change = scenario_insertion(load_source(source).spec, session.decl.name, name, lines)
+        edit_in_place(self.setup.path, [source], [change])
+        self._print(change.text.lstrip("\n"))
+        self._print_indented(f"saved in the instance {session.decl.name} of {self.setup.path}")
 
     # --- values -------------------------------------------------------------------------------------
 
@@ -374,6 +394,7 @@ COMMANDS = {
     "check": _Command("", "show the properties that are false in the current state", Commands.check_properties),
     "reload": _Command("", "read the file again, and repeat the steps", Commands.reload),
     "save": _Command("FILE", "save the run up to here, for `quorate show FILE --html PAGE`", Commands.save),
+    "scenario": _Command("NAME", "add the run up to here to the instance, as a test", Commands.save_scenario),
     "help": _Command("", "show this list", Commands.help),
     "quit": _Command("", "end the exploration", Commands.quit),
 }

@@ -13,9 +13,10 @@ from itertools import islice
 from quorate.bounds import Constraint
 from quorate.check.modules import ModuleInstance
 from quorate.check.steering.saved_runs import SavedRun, run_from_trace
-from quorate.debugger.step_names import matching_indices
+from quorate.check.steps.names import matching_indices
+from quorate.check.steps.why import StepReasons
 from quorate.debugger.until import COMPILED_STATES
-from quorate.debugger.walk import DisabledSteps, NamedStep, StepReasons, Walk, command_error
+from quorate.debugger.walk import DisabledSteps, NamedStep, Walk, command_error
 from quorate.report.formats.step_names import stored_event
 from quorate.report.text.trace import event_text
 from quorate.search.answer import Answer, End, SearchFinding

@@ -12,11 +12,11 @@ from itertools import islice
 
 from quorate.check.steering.saved_runs import SavedRun, replay_run
 from quorate.check.steering.waypoints import unrecorded_sent_errors
+from quorate.check.steps.names import actions_named
+from quorate.check.steps.why import StepReasons, explain_action
 from quorate.conform.stepping.single_step import Driver
-from quorate.debugger.step_names import actions_named
 from quorate.debugger.until import search_nearest
-from quorate.debugger.walk import DisabledSteps, NamedStep, StepReasons, Walk, command_error
-from quorate.debugger.why import explain_action
+from quorate.debugger.walk import DisabledSteps, NamedStep, Walk, command_error
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
 from quorate.interpret.instance import instantiate

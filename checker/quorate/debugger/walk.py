@@ -9,13 +9,14 @@ from typing import Generic, Protocol, TypeVar
 
 from quorate.bounds import Bound
 from quorate.check.steering.saved_runs import SavedRun
-from quorate.debugger.step_names import matching_indices, notation_of
+from quorate.check.steps.names import matching_indices, notation_of
+from quorate.check.steps.why import StepReasons
 from quorate.report.text.trace import event_text
 from quorate.search.answer import Answer
 from quorate.search.progress import OnProgress
 from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
-from quorate.verdict import Clause, Obstacle, PropertyResult, ShownValue, Step, Trace
+from quorate.verdict import Clause, PropertyResult, ShownValue, Step, Trace
 
 _T = TypeVar("_T")
 
@@ -46,17 +47,6 @@ class DisabledSteps:
 
     bounds: tuple[Bound, ...]
     errors: tuple[StepError, ...]
-
-
-@frozen
-class StepReasons:
-    """The names of the steps that are `enabled`, and the obstacles of the others.
-
-    There is one obstacle for each reason. The obstacles that an action checks last are listed first.
-    """
-
-    enabled: tuple[str, ...]
-    obstacles: tuple[Obstacle, ...]
 
 
 class Walk(ABC, Generic[_T]):

@@ -16,6 +16,7 @@ The other constructs are translated as follows; the topic `tlc-differences` list
 * `initially P: always Q`: a formula about all runs. `Fairness` is then a premise of the other properties, and not
   part of `Spec`.
 * `terminal`: a step that changes nothing, so that TLC does not report a deadlock.
+* `scenario`: left out, with a comment in the configuration.
 
 Liveness gets a second module, with steps that lose messages, in a `fair lossy, duplicating, reordering` network, in
 another fair-lossy one whose handler sends the kind that it receives, and in a synchronous one with faults.

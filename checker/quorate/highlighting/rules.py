@@ -33,7 +33,8 @@ class TokenRule:
 def rules() -> tuple[TokenRule, ...]:
     """The rules in order. At each place of the text, the first rule that matches applies."""
     starts = {
-        start: allowed_keywords(start) for start in ("item", "member", "statement", "premise_line", "instance_line")
+        start: allowed_keywords(start)
+        for start in ("item", "member", "statement", "premise_line", "instance_line", "scenario_line")
     }
     operators = BINARY | PREFIX | CONDITIONAL | word_set("elif where")
     after_operands = BINARY | word_set("then else where")
@@ -42,7 +43,7 @@ def rules() -> tuple[TokenRule, ...]:
         deprecated"""
     )
     modifiers = "(?:deprecated +)?(?:(?:replace|extend) +)?(?:(?:explicit|single) +)?"
-    declarations = (starts["item"] | starts["member"]) - unnamed
+    declarations = (starts["item"] | starts["member"] | {"scenario"}) - unnamed
     lines = frozenset().union(*starts.values(), word_set("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES - word_set("extend sum fold reach choose")
     last = word_set("any deadlock errors fair hunt lemmas proof step steps symmetry sync")

@@ -9,6 +9,7 @@ from dataclasses import field
 from typing import Any, Literal
 
 from quorate.check.portfolio.follow_up import follow_up
+from quorate.check.scenarios.verdicts import check_with_scenarios
 from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source
@@ -21,6 +22,7 @@ from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.search.options import Options
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Severity, Source, SpecError
+from quorate.support.budget import UNLIMITED
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import Verdict
@@ -120,8 +122,11 @@ def _check_instance(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
     def progress(now: Progress) -> None:
         notify({"line": f"{count(now.states, 'state')}, depth {now.depth}"})
 
-    verdict = check(spec, decl, progress=progress, engine=interpreter_up_to(MAX_STATES))
-    return follow_up(spec, decl, Options(), progress, verdict, "interpreter")
+    def search() -> Verdict:
+        verdict = check(spec, decl, progress=progress, engine=interpreter_up_to(MAX_STATES))
+        return follow_up(spec, decl, Options(), progress, verdict, "interpreter")
+
+    return check_with_scenarios(spec, decl, UNLIMITED, search)
 
 
 def _prove(spec: ir.Spec, notify: Notify) -> Verdict:

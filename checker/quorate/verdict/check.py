@@ -58,6 +58,11 @@ class PropertyResult:
         """Whether it is about an operation that fails, and not about a declared property."""
         return self.kind in ERROR_NAMES
 
+    @property
+    def is_scenario(self) -> bool:
+        """Whether it is about a scenario. Its result does not depend on the scope of any search."""
+        return self.kind == "scenario"
+
 
 @frozen
 class Expectation:
@@ -204,6 +209,8 @@ class Verdict:
         """The search that decided a property. For an open one, it is the search that the verdict describes."""
         if self.larger_run(result):
             return Contribution("hunt", (result.name,), Census(), None)
+        if result.is_scenario:
+            return Contribution("interpreter", (result.name,), Census(), None)
         own = Contribution(self.engine, (), self.census, self.seed)
         return next((each for each in reversed(self.contributions) if result.name in each.decided), own)
 
@@ -397,7 +404,7 @@ def _results_for_item(verdict: Verdict, item: Item) -> Iterator[PropertyResult]:
 
 
 def _entry_for_result(verdict: Verdict, item: Item, result: PropertyResult, known: Collection[str]) -> Entry:
-    if result.status is Status.UNKNOWN and verdict.assurance in _PARTIAL_ASSURANCES:
+    if result.status is Status.UNKNOWN and verdict.assurance in _PARTIAL_ASSURANCES and not result.is_scenario:
         return Entry(item, Standing.UNCHECKED, result=result)
     if result.status is Status.UNKNOWN:
         is_known = result.name in known and not verdict.cut  # a limit depends on the machine
@@ -405,7 +412,7 @@ def _entry_for_result(verdict: Verdict, item: Item, result: PropertyResult, know
     if result.status in (Status.VIOLATED, Status.UNREACHED) and result in verdict.failures:
         excused = Standing.UNDECIDED if result.is_error else Standing.KNOWN  # no search continues after an error
         return Entry(item, excused if result.name in known else Standing.FAILED, result=result)
-    if result.status in (Status.VIOLATED, Status.REACHED):
+    if result.status in (Status.VIOLATED, Status.REACHED) or result.is_scenario:
         return Entry(item, Standing.PASSED, Assurance.EXHAUSTIVE, result)
     return _unchecked_if_view_assumed(verdict, Entry(item, Standing.PASSED, scope_of_holding(verdict), result))
 

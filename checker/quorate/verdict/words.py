@@ -70,6 +70,8 @@ def word_of_property(result: PropertyResult, verdict: Verdict) -> Word:
 
 def scope_of_property(result: PropertyResult, verdict: Verdict) -> Assurance:
     """The scope in which a property with the status HOLDS has no violation."""
+    if result.is_scenario:
+        return Assurance.EXHAUSTIVE
     if not verdict.contributions and verdict.assurance in {*COMPLETE, Assurance.BOUNDED, Assurance.SAMPLED}:
         return verdict.assurance
     scope = scope_of_holding(verdict)

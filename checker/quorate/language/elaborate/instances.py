@@ -16,6 +16,7 @@ from quorate.language.elaborate.formulas.coercions import short_text
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
 from quorate.language.elaborate.properties import DEADLOCK
+from quorate.language.elaborate.scenarios import elaborate_scenarios
 from quorate.language.elaborate.type_trees import constant_integer
 from quorate.language.elaborate.views import elaborate_view
 from quorate.language.element_names import element_position, element_prefixes
@@ -59,6 +60,7 @@ class _InstanceSettings:
     engine: ir.EngineName | None = None
     constraints: list[ir.Expr] = field(default_factory=list)
     view: ir.View | None = None
+    scenarios: list[s.ScenarioBlock] = field(default_factory=list)
     places: dict[str, Span] = field(default_factory=dict)
 
 
@@ -92,6 +94,7 @@ class _InstanceElaborator:
             implied_deadlock=lines.unnamed > 0 and (lines.only or []).count(DEADLOCK) == lines.unnamed,
             view=lines.view,
             allow_unchecked_errors=lines.allow_unchecked_errors,
+            scenarios=elaborate_scenarios(lines.scenarios, self.symbols, lines.sizes, self.properties),
         )
 
     def _enter_line(self, line: s.InstanceLine) -> None:
@@ -146,6 +149,8 @@ class _InstanceElaborator:
             case s.ViewLine() | s.ViewWithoutLine():
                 self._check_once(s.Word(line.span, "view"), "is written")
                 lines.view = elaborate_view(line, self.expressions)
+            case s.ScenarioBlock():
+                lines.scenarios.append(line)
             case _:
                 assert_never(line)
 

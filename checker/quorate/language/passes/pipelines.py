@@ -94,6 +94,11 @@ def prepare_for_stepping(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     return apply_passes(spec, *_bind_instance(decl, with_delayed_lies, with_bounds, with_constraints, with_limits))
 
 
+def prepare_for_scenarios(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
+    """Like `prepare_for_stepping`, but no lie is delayed, because a scenario fixes the order of its steps."""
+    return apply_passes(spec, *_bind_instance(decl, with_bounds, with_constraints, with_limits))
+
+
 def prepare_for_traces(spec: ir.Spec) -> ir.Spec:
     """The spec that recorded runs must match: without properties, and without the ghost state that only they read.
 

@@ -54,10 +54,16 @@ def is_used_as_name(before: str, rest: Iterator[Leaf]) -> bool:
             return texts[0] != "_NL"
         case "fair":
             return texts[0] not in ("_NL", "where")
-        case "constraint" | "view":
+        case "constraint" | "view" | "scenario":
             return texts[0] in ("=", "<=")
         case _:
             return False
+
+
+def is_step_name(word: Leaf, following: Leaf) -> bool:
+    """Whether a keyword that begins a line of a scenario names a step: it is alone, or its arguments follow at once."""
+    touches = (following.span.line, following.span.column) == (word.span.end_line, word.span.end_column)
+    return following.type == "_NL" or (touches and following.text in ("(", "."))
 
 
 def _is_step_pattern(inside: Iterable[Leaf]) -> bool:

@@ -194,7 +194,7 @@ def _no_violation_text(verdict: Verdict) -> str:
 
 
 def _shorter_run_caveat(verdict: Verdict) -> str:
-    runs = (p for p in verdict.failures or verdict.violations if p.status is Status.VIOLATED)
+    runs = (p for p in verdict.failures or verdict.violations if p.status is Status.VIOLATED and not p.is_scenario)
     how = " or ".join(dict.fromkeys(filter(None, (_why_not_shortest(p, verdict) for p in runs))))
     return f"; the search is {how}, so a shorter run may exist" if how else ""
 
@@ -211,7 +211,7 @@ def _why_not_shortest(result: PropertyResult, verdict: Verdict) -> str:
 
 def _is_partly_decided(verdict: Verdict) -> bool:
     """Whether a search has shown that a property holds or is violated, and another one has followed or taken turns."""
-    shown = any(p.status is Status.HOLDS for p in verdict.properties) or verdict.violations
+    shown = any(p.status is Status.HOLDS and not p.is_scenario for p in verdict.properties) or verdict.violations
     is_whole = all(p.status is not Status.UNKNOWN for p in verdict.properties)
     return bool(shown and (verdict.contributions or (verdict.cut and is_whole)))
 
@@ -521,6 +521,8 @@ def _property_details(word: Word, result: PropertyResult, verdict: Verdict) -> C
             return ": not violated so far", "warn"
         case Word.UNKNOWN:
             return f": {result.message or 'not decided'}", "warn"
+        case _ if result.is_scenario:
+            return " on all runs with its steps", "plain"
         case _ if result.kind == "liveness" and result.message:
             is_scope = result.only_within_bounds and not result.vacuous
             return f" {result.message}" if is_scope else f" ({result.message})", "warn"

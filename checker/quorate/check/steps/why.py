@@ -6,10 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Literal
 
+from quorate.check.steps.names import matching_indices, notation_of
 from quorate.conform.stepping.obstacles import blocked_obstacle
 from quorate.conform.stepping.single_step import BlockedStep, Driver
-from quorate.debugger.step_names import matching_indices, notation_of
-from quorate.debugger.walk import StepReasons
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluate import PICKS
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -21,6 +20,17 @@ from quorate.language.traverse import walk_parts
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Obstacle
+
+
+@frozen
+class StepReasons:
+    """The names of the steps that are `enabled`, and the obstacles of the others.
+
+    There is one obstacle for each reason. The obstacles that an action checks last are listed first.
+    """
+
+    enabled: tuple[str, ...]
+    obstacles: tuple[Obstacle, ...]
 
 
 def explain_action(driver: Driver, state: State, action: int, text: str = "") -> StepReasons:

@@ -15,7 +15,7 @@ from quorate.report.text.trace import event_text
 from quorate.support.frozen import frozen
 from quorate.verdict import Step
 
-_ARGUMENT = re.compile(r"(\w+)[:=](?!=)(.*)", re.DOTALL)
+_ARGUMENT = re.compile(r"(\w+)[:=](?![:=])(.*)", re.DOTALL)
 _OTHER_NODE = ("from", "to", "reaches")  # the node after such a word is not the one that takes the step
 
 
@@ -31,24 +31,24 @@ def matching_indices(text: str, names: Sequence[str], picks: frozenset[str] = fr
     """
     compact = "".join(text.split())
     equal = [i for i, name in enumerate(names) if "".join(name.split()) == compact]
-    wanted = _parse_step_name(text)
-    return equal or [i for i, name in enumerate(names) if wanted.fits(_parse_step_name(name), picks)]
+    wanted = parse_step_name(text)
+    return equal or [i for i, name in enumerate(names) if wanted.fits(parse_step_name(name), picks)]
 
 
 def actions_named(spec: ir.Spec, text: str) -> list[int]:
     """The numbers of the actions whose steps the text can refer to, because it has the words for them."""
-    words = _parse_step_name(text).words
+    words = parse_step_name(text).words
     return [i for i, action in enumerate(spec.actions) if _action_words(action) <= words]
 
 
 @frozen
-class _StepName:
+class StepName:
     """The words of a name, and its arguments: each with its own name, which may be empty, and its value as text."""
 
     words: frozenset[str]
     arguments: tuple[tuple[str, str], ...]
 
-    def fits(self, full: _StepName, picks: frozenset[str]) -> bool:
+    def fits(self, full: StepName, picks: frozenset[str]) -> bool:
         """Whether the name `full` of a step has these words and arguments. It may lack those of `picks`."""
         known = dict(full.arguments)
         missing = picks - known.keys()
@@ -58,7 +58,7 @@ class _StepName:
         )
 
 
-def _parse_step_name(text: str) -> _StepName:
+def parse_step_name(text: str) -> StepName:
     words: set[str] = set()
     arguments: list[tuple[str, str]] = []
     step, _, picked = text.partition(" with ")  # a handler with values that it picks: `a0 on Prepare with b = 1`
@@ -70,7 +70,7 @@ def _parse_step_name(text: str) -> _StepName:
         before = word
         arguments += map(_parse_argument, _split_outside_brackets(inner.removesuffix(")"), ","))
     arguments += map(_parse_argument, _split_outside_brackets(picked, ","))
-    return _StepName(frozenset(words - {""}), tuple(arguments))
+    return StepName(frozenset(words - {""}), tuple(arguments))
 
 
 def _parse_argument(text: str) -> tuple[str, str]:

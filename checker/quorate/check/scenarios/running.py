@@ -1,0 +1,172 @@
+"""Runs the scenarios of an instance in the interpreter.
+
+A scenario stands for all runs that have its steps, from any initial state. A step must continue at least one of these
+runs, and drops the others. `blocked` and `assert` must be true at the end of each.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from quorate.bounds import EndOf
+from quorate.check.scenarios.patterns import StepPattern
+from quorate.check.steps.why import explain_action
+from quorate.conform.stepping.single_step import Driver
+from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
+from quorate.interpret.replay import trace_of_steps
+from quorate.interpret.runs import Run
+from quorate.interpret.spans import span_place
+from quorate.interpret.witness import explain_false
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.unbounded_orders import node_orders
+from quorate.language.load import make_expression_reader
+from quorate.language.passes.claims import without_liveness
+from quorate.language.passes.pipelines import prepare_for_scenarios
+from quorate.report.text.trace import event_text
+from quorate.search.problem import first_state
+from quorate.source import SpecError
+from quorate.support.budget import Budget
+from quorate.verdict import Clause, Obstacle, PropertyResult, Status, Trace
+
+MAX_STATES = 10_000
+"""In which the runs of a scenario can be after one of its lines."""
+
+_MAX_OBSTACLES = 3
+
+
+def run_scenarios(spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget) -> tuple[PropertyResult, ...]:
+    """Return a result for each scenario. Raises SpecError if one misspells a step, and Stopped."""
+    with guard_recursion(spec):
+        runner = _Runner(spec, decl, budget)
+        return tuple(map(runner.run, decl.scenarios))
+
+
+class _NotPassed(Exception):
+    """A line fails at the end of a run. Without a run, the line cannot be decided."""
+
+    def __init__(self, message: str, run: Run | None = None, clauses: Sequence[Clause] = ()) -> None:
+        super().__init__(message)
+        self.message, self.run, self.clauses = message, run, tuple(clauses)
+
+
+class _Runner:
+    def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget) -> None:
+        self._budget = budget
+        self._interpreter = Interpreter(instantiate(without_liveness(prepare_for_scenarios(spec, decl)), decl))
+        self._first = first_state(self._interpreter)
+        self._read = make_expression_reader(spec, self._interpreter.domains(self._first).sizes)
+        self._last_nodes = frozenset(map(EndOf, node_orders(spec)))
+
+    def run(self, scenario: ir.Scenario) -> PropertyResult:
+        patterns = [self._pattern_of(line) for line in scenario.lines]
+        result = PropertyResult(scenario.name, "scenario", Status.HOLDS, span_place(scenario.span))
+        if (starts := self._interpreter.initial_if_few(MAX_STATES)) is None:
+            message = f"the instance has more than {MAX_STATES:,} initial states; give its constants values"
+            return replace(result, status=Status.UNKNOWN, message=message)
+        runs = {start: Run(start) for start in starts}
+        for line, pattern in zip(scenario.lines, patterns, strict=True):
+            try:
+                if pattern is None:
+                    self._require_true(line, runs)
+                elif line.kind == "blocked":
+                    self._require_blocked(line, pattern, runs)
+                else:
+                    runs = self._take_step(line, pattern, runs)
+            except _NotPassed as end:
+                place = span_place(line.span)
+                return replace(
+                    result,
+                    status=Status.UNKNOWN if end.run is None else Status.VIOLATED,
+                    place=place,
+                    trace=end.run and self._trace_of(end.run),
+                    clauses=end.clauses,
+                    message=f"line {place.line}: {end.message}",
+                )
+        return result
+
+    def _pattern_of(self, line: ir.ScenarioLine) -> StepPattern | None:
+        if line.kind == "assert":
+            return None
+        pattern = StepPattern(self._interpreter, line, self._read)
+        if line.kind == "blocked":
+            pattern.require_valid(self._first)
+        return pattern
+
+    def _trace_of(self, run: Run) -> Trace:
+        return trace_of_steps(self._interpreter, run.start, run.steps)
+
+    # --- the three kinds of lines -------------------------------------------------------------------
+
+    def _take_step(self, line: ir.ScenarioLine, pattern: StepPattern, runs: dict[State, Run]) -> dict[State, Run]:
+        """Return a run to each state that the step can lead to."""
+        following: dict[State, Run] = {}
+        cut: CutStep | None = None
+        for run, step in self._attempts(line, pattern, runs):
+            if isinstance(step, CutStep):
+                cut = step
+            else:
+                following.setdefault(step.state, Run(run.start, (*run.steps, step)))
+            if len(following) > MAX_STATES:
+                raise _NotPassed(f"`{line.text}` leads to more than {MAX_STATES:,} states; add arguments to the steps")
+        if following:
+            return following
+        pattern.require_valid(self._first)
+        if cut is not None:
+            raise _NotPassed(f"`{line.text}` is stopped by a bound of the instance ({cut.bound}); raise it")
+        state, run = next(iter(runs.items()))
+        obstacles = self._obstacles(line, pattern, state)
+        reasons = dict.fromkeys(text for each in obstacles for text in each.differences)
+        clauses = [each.clause for each in obstacles if each.clause is not None]
+        raise _NotPassed("; ".join([f"`{line.text}` is not possible", *reasons]), run, clauses)
+
+    def _require_blocked(self, line: ir.ScenarioLine, pattern: StepPattern, runs: dict[State, Run]) -> None:
+        cut: CutStep | None = None
+        for run, step in self._attempts(line, pattern, runs):
+            if isinstance(step, EnabledStep):
+                longer = Run(run.start, (*run.steps, step))
+                name = event_text(self._trace_of(longer).steps[-1])
+                raise _NotPassed(f"`{line.text}` must be blocked, but step {len(longer.steps)} is `{name}`", longer)
+            cut = step
+        if cut is not None:
+            raise _NotPassed(f"only a bound of the instance ({cut.bound}) blocks `{line.text}`; raise it")
+        if names := pattern.open_elements():
+            raise _NotPassed(f"a longer order may allow `{line.text}`; give a value for `{names[0]}`")
+
+    def _require_true(self, line: ir.ScenarioLine, runs: dict[State, Run]) -> None:
+        formula, place = self._read(line.text, ty.Bool()), span_place(line.span)
+        for state, run in runs.items():
+            self._budget.check_time()
+            try:
+                clauses = explain_false(self._interpreter, [formula], state)
+            except EvaluationError as error:
+                raise _NotPassed(f"the assertion is undefined: {error.message}", run) from None
+            if clauses:
+                raise _NotPassed("the assertion is false", run, [replace(each, place=place) for each in clauses])
+
+    # --- steps --------------------------------------------------------------------------------------
+
+    def _attempts(
+        self, line: ir.ScenarioLine, pattern: StepPattern, runs: dict[State, Run]
+    ) -> Iterator[tuple[Run, EnabledStep | CutStep]]:
+        """Yield the fitting steps that no guard disables. An undefined one fails the scenario."""
+        for state, run in runs.items():
+            self._budget.check_time()
+            for step in pattern.attempts(state):
+                if isinstance(step, FailedStep):
+                    clause = Clause(step.error.span.text, place=span_place(step.error.span))
+                    raise _NotPassed(f"`{line.text}` has an error: {step.error.message}", run, [clause])
+                if not (isinstance(step, CutStep) and step.bound in self._last_nodes):
+                    yield run, step
+
+    def _obstacles(self, line: ir.ScenarioLine, pattern: StepPattern, state: State) -> list[Obstacle]:
+        driver, found = Driver(self._interpreter.instance), []
+        for number in pattern.actions:
+            with suppress(SpecError):  # the action has no such choice in this state
+                found += explain_action(driver, state, number, line.text).obstacles
+        absent = Obstacle(line.text, "message", differences=("this state has no such message or choice",))
+        return found[:_MAX_OBSTACLES] or [absent]

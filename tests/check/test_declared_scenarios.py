@@ -1,0 +1,178 @@
+"""The scenarios of an instance: what passes, what fails, what stays unknown, and what is an error."""
+
+from textwrap import indent
+
+import pytest
+from quorate.check.scenarios.running import run_scenarios
+from quorate.formatting.formatter import format_source
+from quorate.language.load import load_source
+from quorate.source import Source, SpecError
+from quorate.support.budget import UNLIMITED
+from quorate.verdict import Status
+
+SPEC = """spec Votes
+
+sort Node
+order Term from zero
+type Count = 0..
+message Ask(term: Term) from Node to Node
+network reordering
+
+state coin: Bool = false
+state count: Count = 0
+
+role Node
+    fault crash
+    durable term: Term = zero
+    durable peer: Node? = none
+    volatile asked: Bool = false
+
+    timeout ask(other in Node)
+        require not asked
+        asked := true
+        send Ask(term) to other
+
+    action advance
+        term := term.next
+
+    action jump(t in Term)
+        require t > term
+        term := t
+
+    on Ask(m)
+        require m.term >= term
+        pick chosen in Node
+        peer := chosen
+
+action toss
+    pick side in Bool
+    coin := side
+
+action win
+    require coin
+
+action raise(by in Count)
+    require by > count
+    count := by
+
+action fail(n in Node)
+    require (the n.peer).asked
+
+instance two
+    Node = 2
+    Term = 2
+    Count <= 1
+    timeouts <= 1
+
+    scenario Story
+"""
+
+
+def source_with(lines):
+    return Source("votes.spec", SPEC + indent(lines.replace("; ", "\n"), " " * 8) + "\n")
+
+
+def result_of(lines):
+    spec = load_source(source_with(lines)).spec
+    return run_scenarios(spec, spec.instances[0], UNLIMITED)[0]
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "n0 timeout ask(other: n1); blocked n0 ask; n1 on Ask(term: 0) from n0 with chosen = n0; assert n1.peer == n0",
+        "n0 ask(n1); n1 advance; blocked n1 on Ask; assert sent Ask(0) from n0",
+        "n0 ask(n1); blocked n0 on Ask; blocked on Ask(1); blocked on Ask from n1",
+        "n0 ask(n1); n1 on Ask with chosen = n1; assert n1.peer == n1",
+        "n0 ask; n0 crashes and restarts; assert not n0.asked",
+        "toss; win; assert coin",
+        "toss(side: false); blocked win",
+        "n0 advance; blocked n0 jump(t: 1); blocked n0 jump(0)",
+    ],
+)
+def test_a_true_scenario_holds(lines):
+    assert result_of(lines).status is Status.HOLDS
+
+
+@pytest.mark.parametrize(
+    ("lines", "steps", "says", "clause"),
+    [
+        ("n0 ask; n0 ask", 1, "`n0 ask` is not possible", "not asked"),
+        ("n0 ask(n1); n1 advance; n1 on Ask", 2, "is not possible", "m.term >= term"),
+        ("n1 on Ask", 0, "no Ask to receive", None),
+        ("toss; blocked win", 2, "must be blocked, but step 2 is `win`", None),
+        ("toss; assert not coin", 1, "the assertion is false", "not coin"),
+        ("n0 ask(n1); n1 on Ask(term: 0) from n0; assert n1.peer == n1", 2, "is false", "n1.peer == n1"),
+        ("n0 ask(n1); blocked n1 on Ask with chosen = n1", 2, "must be blocked", None),
+        ("blocked fail(n0)", 0, "has an error", "(the n.peer)"),
+        ("assert (the n0.peer).asked", 0, "the assertion is undefined", None),
+    ],
+)
+def test_a_failure_has_the_run_so_far_and_the_false_guard(lines, steps, says, clause):
+    result = result_of(lines)
+    assert (result.status, len(result.trace.steps)) == (Status.VIOLATED, steps)
+    assert says in result.message
+    assert result.place.text.strip() == lines.split("; ")[-1]
+    assert [each.text for each in result.clauses] == [clause] * bool(clause)
+
+
+@pytest.mark.parametrize(
+    ("lines", "says"),
+    [
+        ("n0 ask; blocked n1 ask", "timeouts <= 1"),
+        ("n0 ask; n1 ask", "timeouts <= 1"),
+        ("n0 advance; blocked n0 advance", "end of Term"),
+        ("n0 advance; blocked n0 jump", "give a value for `t`"),
+        ("raise(1); blocked raise", "Count <= 1"),
+    ],
+)
+def test_a_bound_of_the_instance_decides_nothing(lines, says):
+    result = result_of(lines)
+    assert result.status is Status.UNKNOWN
+    assert says in result.message
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        *("blocked wim", "blokced win", "wim", "coin == true", "blocked n0 win", "blocked n2 advance", "n2 advance"),
+        *("blocked n0 n1 advance", "blocked n0 jump(term: 0)", "blocked n0 jump(t: 2)", "blocked n0 jump(0, 0)"),
+        *("blocked n0 jump(t: zero)", "blocked n0 on Ask from n2", "blocked n0 on Ask to n0", "blocked n0 on Aks"),
+        *("blocked on Ask with chosen = n2", "blocked n0 timeout advance", "blocked n0 crashes", "n0 jump(t: 2)"),
+        *("blocked jump(t: 0, t: 1)", "blocked jump(0, t: 1)", "blocked jump(t:)"),
+    ],
+)
+def test_a_misspelt_step_is_an_error_at_its_line(line):
+    with pytest.raises(SpecError) as raised:
+        result_of(line)
+    (error,) = raised.value.diagnostics
+    assert (error.code, error.span.text, bool(error.hint)) == ("Q0514", line, True)
+
+
+@pytest.mark.parametrize(("line", "code"), [("assert n2.asked", "Q0212"), ("assert con", "Q0201")])
+def test_an_error_in_an_assertion_is_found_by_loading(line, code):
+    with pytest.raises(SpecError) as raised:
+        load_source(source_with(line))
+    assert [(each.code, each.span.line) for each in raised.value.diagnostics] == [(code, SPEC.count("\n") + 1)]
+
+
+def test_a_scenario_cannot_have_the_name_of_another_result():
+    text = source_with("toss").text
+    for changed in (text + "    scenario Story\n        win\n", text.replace("Story", "Deadlock")):
+        with pytest.raises(SpecError, match="already the name"):
+            load_source(Source("votes.spec", changed))
+
+
+def test_the_new_keywords_remain_names():
+    text = (
+        "spec Names\nconstant scenario: Bool\naction blocked\n    require scenario\n"
+        "instance one\n    scenario = true\n    scenario Story\n        blocked\n        blocked blocked\n"
+    )
+    spec = load_source(Source("names.spec", text)).spec
+    assert "step 2 is `blocked`" in run_scenarios(spec, spec.instances[0], UNLIMITED)[0].message
+
+
+def test_the_formatter_normalises_steps():
+    written = source_with("n0  ask( other:n1 )  # first; blocked  n1 on Ask(term:1); assert  n0.term==0")
+    expected = source_with("n0 ask(other: n1)  # first; blocked n1 on Ask(term: 1); assert n0.term == 0")
+    assert format_source(written) == expected.text
