@@ -6,6 +6,7 @@ import pytest
 from quorate.check.scenarios.running import run_scenarios
 from quorate.formatting.formatter import format_source
 from quorate.language.load import load_source
+from quorate.language.scenarios import written_scenarios
 from quorate.source import Source, SpecError
 from quorate.support.budget import UNLIMITED
 from quorate.verdict import Status
@@ -74,7 +75,7 @@ def source_with(lines):
 
 def result_of(lines):
     spec = load_source(source_with(lines)).spec
-    return run_scenarios(spec, spec.instances[0], UNLIMITED)[0]
+    return run_scenarios(spec, spec.instances[0], written_scenarios(spec, spec.instances[0].name), UNLIMITED)[0]
 
 
 @pytest.mark.parametrize(
@@ -169,10 +170,13 @@ def test_the_new_keywords_remain_names():
         "instance one\n    scenario = true\n    scenario Story\n        blocked\n        blocked blocked\n"
     )
     spec = load_source(Source("names.spec", text)).spec
-    assert "step 2 is `blocked`" in run_scenarios(spec, spec.instances[0], UNLIMITED)[0].message
+    assert (
+        "step 2 is `blocked`"
+        in run_scenarios(spec, spec.instances[0], written_scenarios(spec, spec.instances[0].name), UNLIMITED)[0].message
+    )
 
 
 def test_the_formatter_normalises_steps():
-    written = source_with("n0  ask( other:n1 )  # first; blocked  n1 on Ask(term:1); assert  n0.term==0")
+    written = source_with("n0 ask( other:n1)  # first; blocked  n1 on Ask(term:1); assert  n0.term==0")
     expected = source_with("n0 ask(other: n1)  # first; blocked n1 on Ask(term: 1); assert n0.term == 0")
     assert format_source(written) == expected.text

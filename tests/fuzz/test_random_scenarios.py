@@ -11,6 +11,7 @@ from quorate.interpret.replay import TraceWriter
 from quorate.language.load import load_source
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import prepare_for_scenarios
+from quorate.language.scenarios import written_scenarios
 from quorate.language.syntax.logical_lines import read_lines
 from quorate.report.text.trace import event_text
 from quorate.source import Source, SpecError
@@ -64,7 +65,11 @@ def compare(text, chance):
     rows, end = text.split("\n"), head.last.lexemes[-1].span.end_line
     rows[end:end] = (f"    scenario S_{n}\n        " + "\n        ".join(lines) for n, (lines, _) in enumerate(claims))
     spec = load_source(Source("random.spec", "\n".join(rows))).spec
-    results = run_scenarios(spec, spec.instances[0], UNLIMITED) if claims else ()
+    results = (
+        run_scenarios(spec, spec.instances[0], written_scenarios(spec, spec.instances[0].name), UNLIMITED)
+        if claims
+        else ()
+    )
     for (lines, holds), result in zip(claims, results, strict=True):
         if not (holds and "a longer order" in result.message):
             assert result.status is (Status.HOLDS if holds else Status.VIOLATED), (lines, result.message, text)

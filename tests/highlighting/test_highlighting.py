@@ -36,18 +36,18 @@ def test_keywords_are_those_of_the_parser(path: Path, monkeypatch: pytest.Monkey
         column = position - source.text.rfind("\n", 0, position)
         if text.isidentifier() and text != "_" and kind not in ("value", "type"):
             found[line, column, text] = kind in ("declaration", "keyword", "operator")
-    different = {key[2] for key in found if found[key] != expected[key]}
+    different = {key[2] for key in found if expected[key] not in (None, found[key])}
     assert different <= AMBIGUOUS
 
 
-def parsed_words(source: Source, monkeypatch: pytest.MonkeyPatch) -> dict[tuple[int, int, str], bool]:
-    """Whether each word of a text, with its line and column, is a keyword for the parser."""
+def parsed_words(source: Source, monkeypatch: pytest.MonkeyPatch) -> dict[tuple[int, int, str], bool | None]:
+    """Whether each word of a text, with its line and column, is a keyword for the parser. None within a step."""
     found = {}
     original = parser._Grammar.classify_symbol
 
     def terminal(*arguments: Any) -> Any:
         leaf = original(*arguments)
-        found[leaf.span.line, leaf.span.column, leaf.text] = leaf.type != "NAME"
+        found[leaf.span.line, leaf.span.column, leaf.text] = None if leaf.type == "STEP_PART" else leaf.type != "NAME"
         return leaf
 
     monkeypatch.setattr(parser._Grammar, "classify_symbol", terminal)

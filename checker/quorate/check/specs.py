@@ -9,11 +9,11 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.check.checker import DEFAULT_METHOD, Method
-from quorate.check.scenarios.verdicts import check_with_scenarios
+from quorate.check.scenarios.verdicts import check_with_scenarios, scenario_agenda
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
-from quorate.search.agenda import instance_agenda, open_results, scenario_agenda
+from quorate.search.agenda import instance_agenda, open_results
 
 if TYPE_CHECKING:
     from quorate.check.beyond.search import SearchBeyond
@@ -63,10 +63,10 @@ class SpecChecker:
 
     @property
     def property_names(self) -> list[str]:
-        return [claim.name for claim in (*self.spec.claims, *self.decl.scenarios)]
+        return [claim.name for claim in self.spec.claims]
 
     def agenda(self) -> tuple[Item, ...]:
-        return *instance_agenda(self.spec, self.decl), *scenario_agenda(self.decl)
+        return *instance_agenda(self.spec, self.decl), *scenario_agenda(self.spec, self.decl)
 
     def undecided_results(self, options: Options, *, liveness: bool = True) -> Sequence[PropertyResult]:
         results = open_results(self.spec, self.decl, deadlock=options.deadlock)

@@ -105,13 +105,14 @@ def _prove_model(job: Job, request: Request, threads: int | None) -> JobVerdict:
 
 def job_agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
     """Return the items that a job must decide."""
+    from quorate.check.scenarios.verdicts import scenario_agenda
     from quorate.interpret.instance import find_instance
-    from quorate.search.agenda import instance_agenda, proof_agenda, scenario_agenda
+    from quorate.search.agenda import instance_agenda, proof_agenda
 
     if job.kind == "proof":
         return proof_agenda(spec.without_liveness_properties(job.left_out))
     decl = find_instance(spec, job.name)
-    return *instance_agenda(spec, decl), *scenario_agenda(decl)
+    return *instance_agenda(spec, decl), *scenario_agenda(spec, decl)
 
 
 def _prove_spec(job: Job, threads: int | None) -> JobVerdict:

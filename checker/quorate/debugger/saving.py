@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
-from dataclasses import replace
 
 from quorate.check.scenarios.running import run_scenarios
 from quorate.debugger.walk import command_error
 from quorate.interpret.instance import find_instance
 from quorate.language import ir
 from quorate.language.load import reload
+from quorate.language.scenarios import written_scenarios
 from quorate.language.syntax.logical_lines import read_lines
 from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED
@@ -36,11 +37,11 @@ def scenario_insertion(spec: ir.Spec, instance: str, name: str, lines: Sequence[
 def _require_passing(spec: ir.Spec, text: str, instance: str) -> None:
     try:
         edited = reload(spec, "declared", text)
-        decl = find_instance(edited, instance)
-        (result,) = run_scenarios(edited, replace(decl, scenarios=decl.scenarios[-1:]), UNLIMITED)
+        added = written_scenarios(edited, instance)[-1:]
+        (result,) = run_scenarios(edited, find_instance(edited, instance), added, UNLIMITED)
     except SpecError as error:
         first = error.diagnostics[0]
         raise command_error(f"the scenario is not saved: {first.message}", first.hint or "") from None
     if result.status is not Status.HOLDS:
-        reason = result.message.partition(": ")[2]
+        reason = re.sub(r"^line \d+: ", "", result.message)
         raise command_error(f"the scenario is not saved: {reason}", f"it must pass in `{instance}` as the file has it")

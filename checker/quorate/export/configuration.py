@@ -8,6 +8,7 @@ from quorate.export.comments import comment_lines
 from quorate.export.module import Module
 from quorate.interpret.instance import Instance
 from quorate.language import ir
+from quorate.language.scenarios import written_scenarios
 
 
 def configuration_text(instance: Instance, module: Module) -> str:
@@ -30,7 +31,8 @@ def configuration_text(instance: Instance, module: Module) -> str:
     lines += ["\\* TLC assumes that the view hides no behaviour.", f"VIEW {module.view_name}"] if module.hidden else []
     lines += ["\\* TLC shows how to reach a situation if you add one of these to the invariants:"] if reachable else []
     lines += [f"\\*  {name}" for name in reachable]
-    lines += [f"\\* The scenario {each.name} is left out; `quorate check` runs it." for each in decl.scenarios]
+    for scenario in written_scenarios(spec, decl.name):
+        lines.append(f"\\* The scenario {scenario.name.text} is left out; `quorate check` runs it.")
     built_in = checks_deadlock(decl) and not module.has_faults
     return "\n".join([*lines, f"CHECK_DEADLOCK {'TRUE' if built_in else 'FALSE'}", ""])
 

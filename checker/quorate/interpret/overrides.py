@@ -20,8 +20,8 @@ _T = TypeVar("_T")
 def with_overrides(spec: ir.Spec, decl: ir.InstanceDecl, overrides: Mapping[str, str]) -> ir.InstanceDecl:
     """The instance with sizes, quorum families, constants and limits replaced by those given as text.
 
-    Any override removes `expect states` and the scenarios, which belong to the instance as written. Raises SpecError
-    with a diagnostic for each value that is not valid (Q0502, Q0503).
+    Any override removes `expect states`, since that number belongs to the instance as written. Raises SpecError with a
+    diagnostic for each value that is not valid (Q0502, Q0503).
     """
     if not overrides:
         return decl
@@ -39,7 +39,6 @@ def with_overrides(spec: ir.Spec, decl: ir.InstanceDecl, overrides: Mapping[str,
             limit for limit in _override_pairs(decl.limits, reader.limits) if limit[0] not in reader.unlimited
         ),
         expected=tuple(e for e in decl.expected if not isinstance(e, ir.ExpectStates)),
-        scenarios=(),
     )
 
 

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from itertools import takewhile
 from dataclasses import replace
+from itertools import takewhile
 from pathlib import Path
 from typing import assert_never
 
@@ -70,7 +70,9 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
         case s.ComponentItem(_, _, file):
             return replace(_unnamed_entry(keyword, item, item.name.span), head=item.span.to(file.span))
         case s.InstanceItem(span, name):
-            return _named_entry(keyword, item, name, name, "instance", Path(span.source.name).stem)
+            blocks = (line for line in item.lines if isinstance(line, s.ScenarioBlock))
+            scenarios = (_unnamed_entry("scenario", block, block.name.span) for block in blocks)
+            return _named_entry(keyword, item, name, name, "instance", Path(span.source.name).stem, scenarios)
         case s.SortItem() | s.OrderItem() | s.QuorumItem() | s.ConstantItem() | s.TypeItem():
             return _named_entry(keyword, item, item.name, item)
         case s.EnumItem(span, name, values):

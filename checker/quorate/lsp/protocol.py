@@ -35,7 +35,7 @@ _ICONS = {
         "Field": "field durable volatile",
         "Function": "define procedure",
         "Method": "action timeout on extend after initially",
-        "Property": "invariant lemma step reachable terminal assume liveness proof refinement",
+        "Property": "invariant lemma step reachable terminal assume liveness proof refinement scenario",
         "Keyword": "keyword",
     }.items()
     for kind in kinds.split()

@@ -53,14 +53,9 @@ def _has_lie_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
     )
 
 
-def scenario_agenda(decl: ir.InstanceDecl) -> tuple[Item, ...]:
-    """Return the items of an instance that no search decides."""
-    return tuple(property_items(decl.scenarios))
-
-
 def proof_agenda(spec: ir.Spec) -> tuple[Item, ...]:
     return *property_items(spec.provable_claims), WHOLE_PROOF
 
 
-def property_items(claims: Iterable[ir.Property | ir.Liveness | ir.Scenario]) -> Iterator[Item]:
+def property_items(claims: Iterable[ir.Property | ir.Liveness]) -> Iterator[Item]:
     return (Item(Topic.PROPERTY, claim.name, span_place(claim.span)) for claim in claims)

@@ -18,6 +18,7 @@ from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded_orders import node_orders
+from quorate.language.syntax import tree as s
 from quorate.language.traverse import walk_with_callees
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.trace import event_text
@@ -31,10 +32,10 @@ ExpressionReader = Callable[[str, ty.Type | None], ir.Expr]
 class StepPattern:
     """The name of a step, perhaps without its node or some arguments. Raises SpecError if it names no action."""
 
-    def __init__(self, interpreter: Interpreter, line: ir.ScenarioLine, read: ExpressionReader) -> None:
+    def __init__(self, interpreter: Interpreter, line: s.StepLine, read: ExpressionReader) -> None:
         self._interpreter, self._spec, self._line, self._read = interpreter, interpreter.spec, line, read
-        self._name = parse_step_name(line.text)
-        self.actions = actions_named(self._spec, line.text)
+        self.text, self._name = line.step, parse_step_name(line.step)
+        self.actions = actions_named(self._spec, line.step)
         self._picks = {number: _picks_of(self._spec, self._spec.actions[number]) for number in self.actions}
         if not self.actions:
             raise self._unknown_step_error()
@@ -73,7 +74,7 @@ class StepPattern:
         """Raise SpecError unless some step could have this name. The state only gives the values of constants."""
         own = [number for number in self.actions if self._spec.actions[number].kind in ("action", "timeout", "on")]
         if len(own) < len(self.actions):
-            if self._line.kind == "blocked":
+            if self._line.is_blocked:
                 raise self._error("only an action, a timeout or a handler can be `blocked`", "use `assert` instead")
             return
         names = {number: list(self._names_without_arguments(number, state)) for number in own}
@@ -81,7 +82,7 @@ class StepPattern:
         if not fitting:
             examples = [f"`{name}`" for number in own for name in names[number]]
             hint = f"it can be {', '.join(examples[:4])}{', …' * (len(examples) > 4)}"
-            raise self._error(f"`{self._line.text}` is not a step of this instance", hint)
+            raise self._error(f"`{self.text}` is not a step of this instance", hint)
         errors = [next(self._argument_errors(number, state), None) for number in fitting]
         if all(errors):
             raise next(filter(None, errors))
@@ -160,7 +161,7 @@ class StepPattern:
             did_you_mean(word, known) for word in sorted(self._name.words, key=len, reverse=True) if word not in known
         )
         hint = next(filter(None, near), f"the steps are {', '.join(f'`{label}`' for label in labels[:8])}")
-        return self._error(f"`{self._line.text}` does not name a step", hint)
+        return self._error(f"`{self.text}` does not name a step", hint)
 
     def _error(self, message: str, hint: str) -> SpecError:
         return SpecError([Diagnostic("Q0514", message, self._line.span, hint)])

@@ -27,6 +27,7 @@ from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.load import make_expression_reader
 from quorate.language.passes.claims import without_liveness
 from quorate.language.passes.pipelines import prepare_for_scenarios
+from quorate.language.syntax import tree as s
 from quorate.report.text.trace import event_text
 from quorate.search.problem import first_state
 from quorate.source import SpecError
@@ -39,11 +40,13 @@ MAX_STATES = 10_000
 _MAX_OBSTACLES = 3
 
 
-def run_scenarios(spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget) -> tuple[PropertyResult, ...]:
+def run_scenarios(
+    spec: ir.Spec, decl: ir.InstanceDecl, scenarios: Sequence[s.ScenarioBlock], budget: Budget
+) -> tuple[PropertyResult, ...]:
     """Return a result for each scenario. Raises SpecError if one misspells a step, and Stopped."""
     with guard_recursion(spec):
         runner = _Runner(spec, decl, budget)
-        return tuple(map(runner.run, decl.scenarios))
+        return tuple(map(runner.run, scenarios))
 
 
 class _NotPassed(Exception):
@@ -62,21 +65,21 @@ class _Runner:
         self._read = make_expression_reader(spec, self._interpreter.domains(self._first).sizes)
         self._last_nodes = frozenset(map(EndOf, node_orders(spec)))
 
-    def run(self, scenario: ir.Scenario) -> PropertyResult:
-        patterns = [self._pattern_of(line) for line in scenario.lines]
-        result = PropertyResult(scenario.name, "scenario", Status.HOLDS, span_place(scenario.span))
+    def run(self, scenario: s.ScenarioBlock) -> PropertyResult:
+        patterns = {line: self._pattern_of(line) for line in scenario.lines if isinstance(line, s.StepLine)}
+        result = PropertyResult(scenario.name.text, "scenario", Status.HOLDS, span_place(scenario.name.span))
         if (starts := self._interpreter.initial_if_few(MAX_STATES)) is None:
             message = f"the instance has more than {MAX_STATES:,} initial states; give its constants values"
             return replace(result, status=Status.UNKNOWN, message=message)
         runs = {start: Run(start) for start in starts}
-        for line, pattern in zip(scenario.lines, patterns, strict=True):
+        for line in scenario.lines:
             try:
-                if pattern is None:
+                if isinstance(line, s.AssertLine):
                     self._require_true(line, runs)
-                elif line.kind == "blocked":
-                    self._require_blocked(line, pattern, runs)
+                elif line.is_blocked:
+                    self._require_blocked(patterns[line], runs)
                 else:
-                    runs = self._take_step(line, pattern, runs)
+                    runs = self._take_step(patterns[line], runs)
             except _NotPassed as end:
                 place = span_place(line.span)
                 return replace(
@@ -89,11 +92,9 @@ class _Runner:
                 )
         return result
 
-    def _pattern_of(self, line: ir.ScenarioLine) -> StepPattern | None:
-        if line.kind == "assert":
-            return None
+    def _pattern_of(self, line: s.StepLine) -> StepPattern:
         pattern = StepPattern(self._interpreter, line, self._read)
-        if line.kind == "blocked":
+        if line.is_blocked:
             pattern.require_valid(self._first)
         return pattern
 
@@ -102,43 +103,43 @@ class _Runner:
 
     # --- the three kinds of lines -------------------------------------------------------------------
 
-    def _take_step(self, line: ir.ScenarioLine, pattern: StepPattern, runs: dict[State, Run]) -> dict[State, Run]:
+    def _take_step(self, pattern: StepPattern, runs: dict[State, Run]) -> dict[State, Run]:
         """Return a run to each state that the step can lead to."""
         following: dict[State, Run] = {}
         cut: CutStep | None = None
-        for run, step in self._attempts(line, pattern, runs):
+        for run, step in self._attempts(pattern, runs):
             if isinstance(step, CutStep):
                 cut = step
             else:
                 following.setdefault(step.state, Run(run.start, (*run.steps, step)))
             if len(following) > MAX_STATES:
-                raise _NotPassed(f"`{line.text}` leads to more than {MAX_STATES:,} states; add arguments to the steps")
+                raise _NotPassed(f"`{pattern.text}` leads to more than {MAX_STATES:,} states; add arguments")
         if following:
             return following
         pattern.require_valid(self._first)
         if cut is not None:
-            raise _NotPassed(f"`{line.text}` is stopped by a bound of the instance ({cut.bound}); raise it")
+            raise _NotPassed(f"`{pattern.text}` is stopped by a bound of the instance ({cut.bound}); raise it")
         state, run = next(iter(runs.items()))
-        obstacles = self._obstacles(line, pattern, state)
+        obstacles = self._obstacles(pattern, state)
         reasons = dict.fromkeys(text for each in obstacles for text in each.differences)
         clauses = [each.clause for each in obstacles if each.clause is not None]
-        raise _NotPassed("; ".join([f"`{line.text}` is not possible", *reasons]), run, clauses)
+        raise _NotPassed("; ".join([f"`{pattern.text}` is not possible", *reasons]), run, clauses)
 
-    def _require_blocked(self, line: ir.ScenarioLine, pattern: StepPattern, runs: dict[State, Run]) -> None:
+    def _require_blocked(self, pattern: StepPattern, runs: dict[State, Run]) -> None:
         cut: CutStep | None = None
-        for run, step in self._attempts(line, pattern, runs):
+        for run, step in self._attempts(pattern, runs):
             if isinstance(step, EnabledStep):
                 longer = Run(run.start, (*run.steps, step))
                 name = event_text(self._trace_of(longer).steps[-1])
-                raise _NotPassed(f"`{line.text}` must be blocked, but step {len(longer.steps)} is `{name}`", longer)
+                raise _NotPassed(f"`{pattern.text}` must be blocked, but step {len(longer.steps)} is `{name}`", longer)
             cut = step
         if cut is not None:
-            raise _NotPassed(f"only a bound of the instance ({cut.bound}) blocks `{line.text}`; raise it")
+            raise _NotPassed(f"only a bound of the instance ({cut.bound}) blocks `{pattern.text}`; raise it")
         if names := pattern.open_elements():
-            raise _NotPassed(f"a longer order may allow `{line.text}`; give a value for `{names[0]}`")
+            raise _NotPassed(f"a longer order may allow `{pattern.text}`; give a value for `{names[0]}`")
 
-    def _require_true(self, line: ir.ScenarioLine, runs: dict[State, Run]) -> None:
-        formula, place = self._read(line.text, ty.Bool()), span_place(line.span)
+    def _require_true(self, line: s.AssertLine, runs: dict[State, Run]) -> None:
+        formula, place = self._read(line.condition.span.text, ty.Bool()), span_place(line.span)
         for state, run in runs.items():
             self._budget.check_time()
             try:
@@ -150,23 +151,21 @@ class _Runner:
 
     # --- steps --------------------------------------------------------------------------------------
 
-    def _attempts(
-        self, line: ir.ScenarioLine, pattern: StepPattern, runs: dict[State, Run]
-    ) -> Iterator[tuple[Run, EnabledStep | CutStep]]:
+    def _attempts(self, pattern: StepPattern, runs: dict[State, Run]) -> Iterator[tuple[Run, EnabledStep | CutStep]]:
         """Yield the fitting steps that no guard disables. An undefined one fails the scenario."""
         for state, run in runs.items():
             self._budget.check_time()
             for step in pattern.attempts(state):
                 if isinstance(step, FailedStep):
                     clause = Clause(step.error.span.text, place=span_place(step.error.span))
-                    raise _NotPassed(f"`{line.text}` has an error: {step.error.message}", run, [clause])
+                    raise _NotPassed(f"`{pattern.text}` has an error: {step.error.message}", run, [clause])
                 if not (isinstance(step, CutStep) and step.bound in self._last_nodes):
                     yield run, step
 
-    def _obstacles(self, line: ir.ScenarioLine, pattern: StepPattern, state: State) -> list[Obstacle]:
+    def _obstacles(self, pattern: StepPattern, state: State) -> list[Obstacle]:
         driver, found = Driver(self._interpreter.instance), []
         for number in pattern.actions:
             with suppress(SpecError):  # the action has no such choice in this state
-                found += explain_action(driver, state, number, line.text).obstacles
-        absent = Obstacle(line.text, "message", differences=("this state has no such message or choice",))
+                found += explain_action(driver, state, number, pattern.text).obstacles
+        absent = Obstacle(pattern.text, "message", differences=("this state has no such message or choice",))
         return found[:_MAX_OBSTACLES] or [absent]

@@ -1,33 +1,37 @@
-"""Adds the results of scenarios to the verdict of a search."""
+"""Adds the scenarios of an instance to its agenda, and their results to the verdict of its search."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
 
+from quorate.interpret.spans import span_place
 from quorate.language import ir
-from quorate.search.agenda import scenario_agenda
+from quorate.language.scenarios import scenarios_to_run, written_scenarios
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict.agenda import Item, Topic
+
+
+def scenario_agenda(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Item, ...]:
+    """Return the items of an instance that no search decides."""
+    names = (scenario.name for scenario in scenarios_to_run(spec, decl))
+    return tuple(Item(Topic.PROPERTY, name.text, span_place(name.span)) for name in names)
 
 
 def check_with_scenarios(
     spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget, search: Callable[[], Verdict]
 ) -> Verdict:
     """Run the scenarios of an instance and then its `search`. Raises SpecError if a scenario has an error."""
-    if not decl.scenarios:
-        return _note_dropped_scenarios(search(), spec)
+    if not (scenarios := scenarios_to_run(spec, decl)):
+        verdict, dropped = search(), written_scenarios(spec, decl.name)
+        notes = (f"`scenario {each.name.text}` is not run: sizes were set from outside the file" for each in dropped)
+        return replace(verdict, notes=(*verdict.notes, *notes))
     from quorate.check.scenarios.running import run_scenarios
 
-    results = run_scenarios(spec, decl, budget)
+    results = run_scenarios(spec, decl, scenarios, budget)
     verdict = search()
     if verdict.assurance is Assurance.EXHAUSTIVE and any(each.status is Status.VIOLATED for each in results):
         verdict = replace(verdict, assurance=Assurance.VIOLATED)
-    agenda = verdict.agenda and (*verdict.agenda, *scenario_agenda(decl))
+    agenda = verdict.agenda and (*verdict.agenda, *scenario_agenda(spec, decl))
     return replace(verdict, properties=(*verdict.properties, *results), agenda=agenda)
-
-
-def _note_dropped_scenarios(verdict: Verdict, spec: ir.Spec) -> Verdict:
-    written = (scenario for decl in spec.instances if decl.name == verdict.instance for scenario in decl.scenarios)
-    notes = (f"`scenario {each.name}` is not run: sizes were set from outside the file" for each in written)
-    return replace(verdict, notes=(*verdict.notes, *notes))

@@ -117,8 +117,7 @@ DECLARATIONS = (
     | constructs_of(ir.Property, "asserted", kind="invariant lemma step reachable terminal", ignored="explicit")
     | constructs_of(ir.InstanceDecl, "sizes quorums constants limits constraints")
     | constructs_of(
-        ir.InstanceDecl,
-        ignored="expected only implied_deadlock allow_deadlock allow_unchecked_errors engine view scenarios",
+        ir.InstanceDecl, ignored="expected only implied_deadlock allow_deadlock allow_unchecked_errors engine view"
     )
     | constructs_of(ir.Majorities)
     | constructs_of(ir.OfSize, "size")

@@ -16,7 +16,7 @@ from quorate.language.elaborate.formulas.coercions import short_text
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.name_resolution import fields_of
 from quorate.language.elaborate.properties import DEADLOCK
-from quorate.language.elaborate.scenarios import elaborate_scenarios
+from quorate.language.elaborate.scenarios import check_scenarios
 from quorate.language.elaborate.type_trees import constant_integer
 from quorate.language.elaborate.views import elaborate_view
 from quorate.language.element_names import element_position, element_prefixes
@@ -79,6 +79,7 @@ class _InstanceElaborator:
                 self._enter_line(line)
         self._check_expectations()
         lines = self.lines
+        check_scenarios(lines.scenarios, self.symbols, lines.sizes, self.properties)
         return ir.InstanceDecl(
             self.item.name.text,
             self.item.name.span,
@@ -94,7 +95,6 @@ class _InstanceElaborator:
             implied_deadlock=lines.unnamed > 0 and (lines.only or []).count(DEADLOCK) == lines.unnamed,
             view=lines.view,
             allow_unchecked_errors=lines.allow_unchecked_errors,
-            scenarios=elaborate_scenarios(lines.scenarios, self.symbols, lines.sizes, self.properties),
         )
 
     def _enter_line(self, line: s.InstanceLine) -> None:

@@ -1,4 +1,4 @@
-"""Elaboration of the scenarios of an instance. Their formulas are checked here, and their steps when they run."""
+"""Checks the names and assertions of the scenarios of an instance. Their steps are checked when they run."""
 
 from __future__ import annotations
 
@@ -13,30 +13,22 @@ from quorate.language.syntax import tree as s
 _NAMES_OF_RESULTS = ("Deadlock", "Undefined", "Range")
 
 
-def elaborate_scenarios(
+def check_scenarios(
     blocks: Sequence[s.ScenarioBlock],
     symbols: Symbols,
     sizes: Mapping[str, int],
     properties: Sequence[ir.Property | ir.Liveness],
-) -> tuple[ir.Scenario, ...]:
-    """The scenarios of an instance with these sizes. Reports errors. A result has only a name, so each is unique."""
+) -> None:
+    """Report errors in the scenarios of an instance with these sizes. Results have only names, so these must differ."""
     expressions = Expressions(symbols, rules_with_element_literals(sizes))
     taken = {each.name: each.span for each in properties}
-    for name in (block.name for block in blocks):
+    for block in blocks:
+        name = block.name
         if name.text in _NAMES_OF_RESULTS or name.text in taken:
             notes = [("it is declared here", taken[name.text])] if name.text in taken else []
             message = f"`{name.text}` is already the name of a property or a scenario"
             expressions.report.add("Q0202", message, name.span, "rename this scenario", *notes)
         taken.setdefault(name.text, name.span)
-    return tuple(
-        ir.Scenario(block.name.text, block.name.span, tuple(_elaborate_line(each, expressions) for each in block.lines))
-        for block in blocks
-    )
-
-
-def _elaborate_line(line: s.StepLine | s.AssertLine, expressions: Expressions) -> ir.ScenarioLine:
-    if isinstance(line, s.StepLine):
-        return ir.ScenarioLine("blocked" if line.is_blocked else "possible", line.step, line.span)
-    with expressions.report.continue_after_failure():
-        expressions.check_boolean(line.condition, Scope())
-    return ir.ScenarioLine("assert", line.condition.span.text, line.span)
+        for line in (each for each in block.lines if isinstance(each, s.AssertLine)):
+            with expressions.report.continue_after_failure():
+                expressions.check_boolean(line.condition, Scope())

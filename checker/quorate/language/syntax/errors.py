@@ -52,7 +52,7 @@ _KEYWORDS = {
     ),
     "member": word_set("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": word_set("fair strongly require let pick send sync if elif else skip assert"),
-    "instance_line": word_set("check allow expect constraint view engine"),
+    "instance_line": word_set("check allow expect constraint view engine scenario"),
     "premise_line": word_set("from unfolding induction decreases while least by"),
 }
 _PLACES = {

@@ -216,7 +216,7 @@ _GOES_ON_AFTER = BINARY | word_set("<=> => == != < <= > >= := = -> .. + - * / % 
 _GOES_ON_BEFORE = BINARY | word_set("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
 _REPLACE_TYPE = ["replace", "type"]
 _CLAUSE_HEADS = word_set("invariant lemma step reachable terminal liveness assume")
-_HEADS = _CLAUSE_HEADS | word_set("role on action timeout procedure after proof instance if elif else")
+_HEADS = _CLAUSE_HEADS | word_set("role on action timeout procedure after proof instance scenario if elif else")
 # Keywords that start a declaration or statement if a word follows them. Such a line ends an unclosed bracket.
 _LINE_START_KEYWORDS = word_set(
     """spec sort order quorum enum record message network constant assume state ghost durable volatile fault role

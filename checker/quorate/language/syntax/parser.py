@@ -26,7 +26,7 @@ from quorate.language.syntax.errors import explain_parse_failure
 from quorate.language.syntax.failure import ParseFailure
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, word_set
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head, read_lines
-from quorate.language.syntax.soft_keywords import is_used_as_name
+from quorate.language.syntax.soft_keywords import is_step_name, is_used_as_name
 from quorate.language.syntax.tree_builder import Builder, Leaf
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean, has_spec_suffix, is_module
 from quorate.support import prebuilt
@@ -183,10 +183,11 @@ _INNER = {
     | {"initially": "initial_line", "refinement": "refinement_line", "component": "component_line"},
     "member": dict.fromkeys(("on", "action", "timeout", "procedure", "extend"), "statement"),
     "statement": dict.fromkeys(("if", "elif", "else"), "statement"),
+    "instance_line": {"scenario": "scenario_line"},
 }
 _STUBS = {
     "statement": ["skip"], "clause": ["true"], "liveness_line": ["eventually", "true"], "premise_line": ["from", "it"],
-    "initial_line": ["true"],
+    "initial_line": ["true"], "scenario_line": ["assert", "true"],
 }  # fmt: skip
 
 
@@ -369,7 +370,7 @@ def _find_too_deep_node(tree: object) -> Span | None:
 
 _STARTS = [
     "item", "member", "statement", "clause", "liveness_line", "premise_line", "instance_line", "initial_line",
-    "refinement_line", "component_line",
+    "refinement_line", "component_line", "scenario_line",
 ]  # fmt: skip
 # Words that can be names of fields only.
 _RESERVED = BINARY | PREFIX | CONDITIONAL | word_set("elif where")
@@ -387,6 +388,11 @@ class _Grammar:
         """The symbol as a terminal. A word is a keyword where the parser accepts that keyword, otherwise a name."""
         leaf = symbols[position].leaf
         match leaf.type:
+            case "word" | "number" | "symbol" if "STEP_PART" in choices:
+                is_keyword = self.terminals.get(leaf.text) in choices and not is_step_name(
+                    leaf, symbols[position + 1].leaf
+                )
+                return Leaf(self.terminals[leaf.text] if is_keyword else "STEP_PART", leaf.text, leaf.span)
             case "word" if "LABEL" in choices and symbols[position + 1].leaf.text == ":":
                 return Leaf("LABEL", leaf.text, leaf.span)
             case "word" if leaf.text not in self.terminals:

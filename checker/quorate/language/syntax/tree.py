@@ -1038,9 +1038,32 @@ class EngineLine(Tree):
     name: Word
 
 
+@frozen
+class StepLine(Tree):
+    """A step of a scenario, by its name in reports. It must be possible, unless it `is_blocked`."""
+
+    step: str
+    is_blocked: bool
+
+
+@frozen
+class AssertLine(Tree):
+    """`assert condition` in a scenario."""
+
+    condition: ExprTree
+
+
+@frozen
+class ScenarioBlock(Tree):
+    """`scenario NAME` with its lines."""
+
+    name: Word
+    lines: tuple[StepLine | AssertLine, ...]
+
+
 InstanceLine: TypeAlias = (
     Setting | QuorumOfSize | QuorumListed | Limit | ExpectLine | CheckLine | AllowDeadlock | ConstraintLine | EngineLine
-    | ViewLine | ViewWithoutLine | AllowUncheckedErrors
+    | ViewLine | ViewWithoutLine | AllowUncheckedErrors | ScenarioBlock
 )  # fmt: skip
 
 

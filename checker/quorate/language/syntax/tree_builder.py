@@ -122,7 +122,7 @@ class Builder(Transformer[Any, Any]):
         _as_tuple
     )
     case = initial_lines = step_patterns = refinement_lines = mapped = property_names = proof_by = _as_tuple
-    premise_lines = hints = component_lines = _as_tuple
+    premise_lines = hints = scenario_lines = component_lines = _as_tuple
 
     def _true_if_present(self, _span: Span) -> bool:
         return True
@@ -398,6 +398,20 @@ class Builder(Transformer[Any, Any]):
 
     def expect_unreachable(self, span: Span, name: s.Word) -> s.ExpectLine:
         return s.ExpectLine(span, "unreachable", name, None)
+
+    scenario = s.ScenarioBlock
+    asserted = s.AssertLine
+
+    def possible_step(self, span: Span, step: str) -> s.StepLine:
+        return s.StepLine(span, step, is_blocked=False)
+
+    def blocked_step(self, span: Span, step: str) -> s.StepLine:
+        return s.StepLine(span, step, is_blocked=True)
+
+    @all_symbols
+    def step_text(self, _span: Span, *parts: Leaf) -> str:
+        """The name of a step, whatever blanks and line breaks it is written with."""
+        return re.sub(r"(?<=[(\[{.]) | (?=[)\]}.,:])|(?<=\w) (?=\()", "", " ".join(part.text for part in parts))
 
     # --- statements ---------------------------------------------------------------------------------
 
