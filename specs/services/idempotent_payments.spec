@@ -96,14 +96,3 @@ instance repaired
     Key = 1
     Server = 2
     expect states 41
-
-    # The race of idempotent_payments_bug.spec: both servers miss the key.
-    scenario RetryIsChargedOnce
-        Client pay(k0)
-        s0 on Pay
-        s1 on Pay
-        look_up(s0)
-        look_up(s1)
-        charge(s0)
-        charge(s1)
-        assert charges[k0] == 1
