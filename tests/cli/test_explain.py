@@ -7,6 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
+from quorate.check.scenarios.verdicts import check_with_scenarios
 from quorate.explain import Page, codes, names, page
 from quorate.interpret.instance import default_instance
 from quorate.language.elaborate.system.node_faults import KINDS
@@ -74,7 +75,8 @@ def diagnostics(code: str, text: str) -> tuple[Diagnostic, ...]:
         if not code.startswith(EXPLORED):
             return *loaded.warnings, *heuristic_warnings(loaded.written)
         decl = loaded.spec.instances[0] if loaded.spec.instances else default_instance(loaded.spec)
-        verdict = check(loaded.spec, decl, Options(budget=Budget(600)))
+        options = Options(budget=Budget(600))
+        verdict = check_with_scenarios(loaded.spec, decl, options.budget, lambda: check(loaded.spec, decl, options))
     except SpecError as error:
         return error.diagnostics
     return tuple(Diagnostic(p.code, p.message) for p in verdict.violations if p.code)

@@ -71,7 +71,7 @@ def _entry(item: s.Declaration | s.RoleDeclaration, role: str) -> OutlineEntry |
             return replace(_unnamed_entry(keyword, item, item.name.span), head=item.span.to(file.span))
         case s.InstanceItem(span, name):
             blocks = (line for line in item.lines if isinstance(line, s.ScenarioBlock))
-            scenarios = (_unnamed_entry("scenario", block, block.name.span) for block in blocks)
+            scenarios = (_named_entry("scenario", each, each.name, each.name, "property", name.text) for each in blocks)
             return _named_entry(keyword, item, name, name, "instance", Path(span.source.name).stem, scenarios)
         case s.SortItem() | s.OrderItem() | s.QuorumItem() | s.ConstantItem() | s.TypeItem():
             return _named_entry(keyword, item, item.name, item)

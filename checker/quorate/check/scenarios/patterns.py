@@ -160,7 +160,8 @@ class StepPattern:
         near = (
             did_you_mean(word, known) for word in sorted(self._name.words, key=len, reverse=True) if word not in known
         )
-        hint = next(filter(None, near), f"the steps are {', '.join(f'`{label}`' for label in labels[:8])}")
+        steps = ", ".join(f"`{label}`" for label in labels[:8]) + ", …" * (len(labels) > 8)
+        hint = next(filter(None, near), f"the steps are {steps}; a condition begins with `assert`")
         return self._error(f"`{self.text}` does not name a step", hint)
 
     def _error(self, message: str, hint: str) -> SpecError:
