@@ -68,7 +68,10 @@ def with_trace(verdict, trace):
 
 
 def test_the_text_has_each_step_once_and_the_key_steps_of_the_other_reports(work):
-    text, trace = report(work, Style(100)), work.violations[0].trace
+    trace = work.violations[0].trace
+    trace = replace(trace, key_steps=trace.key_steps[:9])  # at most half of the steps
+    work = with_trace(work, trace)
+    text = report(work, Style(100))
     assert re.findall(r"(?m)^  [* ] +(\d+)  ", text) == [str(n) for n in range(len(trace.states))]
     listed = page([work]).partition('class="key-steps"')[2].partition("</ol>")[0]
     (run,) = json.loads(brief_report(Report((verdict_result(work, "work.spec"),))))["results"][0]["runs"]

@@ -12,7 +12,7 @@ from quorate.report.formats.json import verdict_from_json, verdict_to_json
 from quorate.report.html.page import page
 from quorate.report.text.exploration import report
 from quorate.report.text.style import Style
-from quorate.report.text.trace import View
+from quorate.report.text.trace import View, effect_texts, event_text
 from quorate.search.check import check
 from quorate.search.options import Options
 from quorate.source import Source
@@ -145,7 +145,7 @@ def test_a_long_run_has_its_story_in_text_and_html(work):
 
 def test_the_story_follows_the_options_and_the_terminal(work):
     text = report(work, Style(60, unicode=False), View(hide=frozenset({"done", "work"})))
-    told = text[text.index("Steps (") : text.rindex("violated:")]
+    told = text[text.index("0  start") : text.rindex("violated:")]
     assert told.isascii() and "done" not in told and "work" not in told
     assert max(map(len, told.splitlines())) <= 60
 
@@ -216,7 +216,8 @@ SILENT = ("        send Opened", "            send Opened")
 
 def key_steps(*edits):
     (result,) = verdict_of(replaced(DOOR, *edits)).violations
-    return {step.event: step.effects for step in explain_run(result.trace, result.clauses).steps}
+    trace = result.trace
+    return {event_text(trace.steps[n - 1]): effect_texts(trace, n, Style(100)) for n in trace.key_steps}
 
 
 @pytest.mark.parametrize(

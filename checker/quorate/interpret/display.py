@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import assert_never
 
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.language import types as ty
-from quorate.language.element_names import element_prefixes
+from quorate.language.element_names import element_prefixes, ordered_node_prefixes
 from quorate.language.ir import Spec, UnionDecl
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, show
 
@@ -29,6 +30,18 @@ def element_name(spec: Spec, of: ty.Type, position: int) -> str:
     )
 
 
+def node_prefixes(spec: Spec) -> Mapping[str, str]:
+    """The prefix of each order with a role. Its elements are shown as `n0`, and those of other orders as numbers."""
+    orders = tuple(role.name for role in spec.roles if isinstance(role.type, ty.Order))
+    return ordered_node_prefixes(tuple(s.name for s in spec.sorts), orders) if orders else {}
+
+
+def with_numbered_nodes(domains: Domains) -> Domains:
+    """The domains that show ordered nodes as numbers, as instances and logs write them."""
+    numbers = {name: range(domains.sizes[name]) for name in node_prefixes(domains.spec)}
+    return replace(domains, names={**numbers, **domains.names}) if numbers else domains
+
+
 def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
     """The value in the form that reports use."""
     if isinstance(value, Opaque):
@@ -37,6 +50,8 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
         case ty.Order(name) if name in domains.names:
             label: ShownValue = domains.names[name][value]
             return label
+        case ty.Order(name) if prefix := node_prefixes(domains.spec).get(name):
+            return f"{prefix}{value}"
         case ty.Bool() | ty.Int() | ty.Range() | ty.Order():
             shown: ShownValue = value
             return shown
@@ -95,6 +110,8 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
         case ((ty.Order() | ty.Range()), int()) if not isinstance(shown, bool):
             low, high = domains.bounds(type_) if isinstance(type_, ty.Range) else (0, domains.size(type_) - 1)
             return low + _require_position(shown, range(low, high + 1), type_)
+        case ty.Order(name), str() if prefix := node_prefixes(domains.spec).get(name):
+            return _require_position(shown, [f"{prefix}{i}" for i in range(domains.sizes[name])], type_)
         case ty.Sort(name), str():
             names = [element_name(domains.spec, type_, i) for i in range(domains.sizes[name])]
             return _require_position(shown, names, type_)

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, TypeAlias, assert_never
 
 from quorate.interpret.closures import Eval
-from quorate.interpret.display import element_name, to_value
+from quorate.interpret.display import element_name, to_value, with_numbered_nodes
 from quorate.interpret.domains import MAX_VALUES, Domains, Value, shown_size, too_many_diagnostic
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
@@ -57,7 +57,7 @@ class Instance:
     @property
     def sizes(self) -> tuple[tuple[str, str], ...]:
         """Sizes, quorum families, constants, limits and constraints as text, in order of declaration."""
-        domains, decl = self.valuations[0].domains, self.decl
+        domains, decl = with_numbered_nodes(self.valuations[0].domains), self.decl
         sized = sorted((*self.spec.sorts, *self.spec.orders), key=lambda d: (d.span.line, d.span.column))
         found = [(d.name, str(domains.sizes[d.name])) for d in sized if d.name not in self.spec.fixed_sizes]
         families = dict(decl.quorums)
@@ -373,7 +373,9 @@ class _ValuationSearch:
             found[key] = self._evaluate_given(type_.value, item)
         keys = domains.values(type_.key, given.span)
         if missing := [key for key in keys if key not in found]:
-            raise ValueError(f"it has no value for `{show(to_value(domains, type_.key, missing[0]))}`")
+            raise ValueError(
+                f"it has no value for `{show(to_value(with_numbered_nodes(domains), type_.key, missing[0]))}`"
+            )
         return tuple(found[key] for key in keys)
 
     def _check_fits(self, type_: ty.Type, value: Value) -> None:

@@ -1,4 +1,4 @@
-"""The names of elements in instances and traces: `a0`, `a1`, … for a sort `Acceptor`."""
+"""The names of elements in instances and traces: `a0`, `a1`, … for a sort `Acceptor`, or an order with a role."""
 
 from __future__ import annotations
 
@@ -13,6 +13,20 @@ def element_prefixes(sorts: Iterable[str]) -> Mapping[str, str]:
     elements of an instance have different names.
     """
     return _cached_prefixes(tuple(sorts))
+
+
+@lru_cache(maxsize=64)
+def ordered_node_prefixes(sorts: tuple[str, ...], orders: tuple[str, ...]) -> Mapping[str, str]:
+    """The prefixes for `orders` that have a role. They differ from those of the sorts, which do not depend on them."""
+    among_all, taken = element_prefixes((*sorts, *orders)), set(element_prefixes(sorts).values())
+    found = {}
+    for order in orders:
+        prefix = among_all[order]
+        while prefix in taken:
+            prefix += "_"
+        found[order] = prefix
+        taken.add(prefix)
+    return found
 
 
 @lru_cache(maxsize=64)

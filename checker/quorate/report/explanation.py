@@ -64,23 +64,24 @@ class RunExplanation:
 
 
 def key_steps(trace: Trace, clauses: Sequence[Clause]) -> list[int]:
-    """Return the numbers of the key steps in order. A short run has none.
+    """Return the numbers of the key steps in order. There are none in a short run, or if most steps would be ones.
 
     If a trace does not name them, they are its last step and those that wrote the values of the clauses.
     """
     if len(trace.steps) < LONG_RUN:
         return []
-    if trace.key_steps:
-        return sorted(trace.key_steps)
-    values = _Explainer(trace, clauses, DEFAULT_VIEW, clips=False).values
-    return sorted({len(trace.steps), *(each.since for each in values if each.since)})
+    if not (numbers := set(trace.key_steps)):
+        values = _Explainer(trace, clauses, DEFAULT_VIEW, clips=False).values
+        numbers = {len(trace.steps), *(each.since for each in values if each.since)}
+    return sorted(numbers) if 2 * len(numbers) <= len(trace.steps) else []
 
 
 def explain_run(trace: Trace, clauses: Sequence[Clause]) -> RunExplanation:
     """Return the explanation for clauses about the end of a run. That of a short run has only values."""
     explainer = _Explainer(trace, clauses, DEFAULT_VIEW, clips=False)
-    if not (numbers := key_steps(trace, clauses)):
+    if len(trace.steps) < LONG_RUN:
         return RunExplanation(explainer.values)
+    numbers = key_steps(trace, clauses)
     others = tuple(value for value in explainer.values if value.since not in numbers)
     return RunExplanation(others, tuple(explainer.key_steps(numbers)), tuple(explainer.tables(_MAX_TABLE_WIDTH)))
 

@@ -17,6 +17,7 @@ from quorate.conform.resolve.node_names import node_sorts
 from quorate.conform.resolve.patterns import MessagePattern
 from quorate.conform.stepping.foldable import FoldingAnalysis
 from quorate.conform.stepping.trace_values import ElementNames, InvalidValue, ValueReader, as_integer, sorts_in
+from quorate.interpret.display import with_numbered_nodes
 from quorate.interpret.domains import Value
 from quorate.interpret.instance import Computed, Instance, Valuation, instantiate
 from quorate.language import ir
@@ -435,7 +436,7 @@ def instance_for_trace(
     in_hex = found.names.hexadecimal
     names |= {name: [*map(Hexadecimal, range(made.valuations[0].domains.sizes[name]))] for name in in_hex}
     names |= {name: axis.labels(Hexadecimal if name in in_hex else int) for name, axis in axes.items()}
-    domains = replace(made.valuations[0].domains, names=names, _listed={})
+    domains = with_numbered_nodes(replace(made.valuations[0].domains, names=names, _listed={}))
     return replace(made, valuations=tuple(Valuation(w.constants, domains) for w in made.valuations))
 
 

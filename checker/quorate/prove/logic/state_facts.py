@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import assert_never
 
-from quorate.interpret.display import element_name
+from quorate.interpret.display import element_name, node_prefixes
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.transit import message_kinds_in
@@ -57,6 +57,8 @@ class FactWriter:
                 return next(e.values[value] for e in self.spec.enums if e.name == name)
             case ty.Sort():
                 return element_name(self.spec, sort, value)
+            case ty.Order(name) if prefix := node_prefixes(self.spec).get(name):
+                return f"{prefix}{value}"
             case ty.Int() | ty.Order() | ty.Quorum() | CollectionSort():
                 return self.objects.get((sort, value), str(value))
             case _:

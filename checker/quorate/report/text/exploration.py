@@ -51,6 +51,10 @@ from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_
 _ERRORS = {"undefined": "undefined operation", "range": "value out of its range"}
 _LIMITS = ("crashes", "timeouts", "partitions", "messages")
 _MAX_NAMES = 6
+_FALSE_LEMMA = (
+    "a false lemma breaks the proof, but the design may be right: correct the lemma, "
+    "or add `check without lemmas` to the instance to test the other properties"
+)
 
 PART_OF_A_PROOF = "the selected obligations hold, but this is not a proof of the spec"
 
@@ -69,8 +73,13 @@ def report(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW, witness: f
         style.paragraph(instance_title(verdict), "strong")
     ]
     blocks.append(paint_answer(answer(verdict), style))
-    if verdict.contributions or any(p not in traced for p in verdict.properties):
-        blocks.append(_property_table(verdict, style))
+    undecided = [] if view.full else _undecided_after_violation(verdict)
+    rows = [p for p in verdict.properties if p not in undecided]
+    if verdict.contributions or any(p not in traced for p in rows):
+        blocks.append(_property_table(rows, verdict, style))
+    if undecided:
+        names = abbreviate_names([p.name for p in undecided])
+        blocks.append("\n".join(_wrap_note(f"not decided: {names}", style, "warn")))
     counted = verdict.census.actions and verdict.census.states and not verdict.census.reduced
     if counted and (view.full or verdict.assurance is not Assurance.VIOLATED):
         blocks.append(_action_table(verdict, style))
@@ -414,6 +423,8 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
             return f"{result.name}: {result.message}"
         case _, "step" if result.trace is not None:
             return f"{result.name} is violated by step {len(result.trace.steps)}"
+        case _, "lemma":
+            return f"The lemma {result.name} is violated {when}".rstrip()
         case _:
             return f"{result.name} is violated {when}".rstrip()
 
@@ -483,9 +494,17 @@ def witness_lines(clause: Clause, style: Style, indent: int) -> Iterator[str]:
 # --- tables -----------------------------------------------------------------------------------------
 
 
-def _property_table(verdict: Verdict, style: Style) -> str:
+def _undecided_after_violation(verdict: Verdict) -> list[PropertyResult]:
+    """The results that are unknown, and have no run to show, when a violation has ended the search."""
+    if verdict.assurance is not Assurance.VIOLATED:
+        return []
+    unknown = (p for p in verdict.properties if word_of_property(p, verdict) is Word.UNKNOWN)
+    return [p for p in unknown if p.trace is None and not p.is_error]
+
+
+def _property_table(results: Sequence[PropertyResult], verdict: Verdict, style: Style) -> str:
     rows: list[list[Cell]] = []
-    for p in verdict.properties:
+    for p in results:
         if p.is_error:
             continue
         text, tone = status_cell(p, verdict)
@@ -586,6 +605,8 @@ def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
             continue
         tone: Tone = "plain" if expectation.met else "warn" if expectation.met is None else "bad"
         yield from _wrap_note(_expectation_text(expectation), style, tone)
+    if verdict.failures and all(p.kind == "lemma" for p in verdict.failures):
+        yield from (f"  {line}" for line in wrap_advice(_FALSE_LEMMA, style.width - 2))
     for note in verdict.notes:
         yield from (f"  {line}" for line in wrap_advice(printable(note), style.width - 2))
     if entries := unchecked(verdict):
