@@ -92,7 +92,7 @@ def test_the_formatter_keeps_named_arguments() -> None:
         ("Window(x, y)", "Window(high: y)", "`Window` needs a value for `low`"),
         ("Window(x, y)", "Window(low: x, high: y, 1)", "`Window` takes 2 arguments (`low`, `high`), got 3"),
         ("gap(0, 3)", "gap(0, low: 3)", "`gap` has no parameter `low`"),
-        ("Offer(1, _)", "Offer(low: 1)", "`Offer` needs a value for `high`"),
+        ("Offer(0, top)", "Offer(low: 1)", "`Offer` needs a value for `high`"),
         ("Offer(0, top) to n", "Offer(0, top, to: n) to n", "`Offer` gets `to` twice"),
         ("gap(0, 3)", "max(b: 0, a: 3)", "this argument cannot have a name"),
     ],

@@ -176,7 +176,7 @@ DECLARATIONS = {
     "state union: Int = 3": "1:7 union Q0101: `union` is a reserved word and cannot be used as a name",
     "quorum Q off A": "1:10 off Q0101: unexpected `off`: expected `of` after `Q`; the syntax is `quorum Quorum",
     "record R": "1:9 Q0101: the line ends too early: expected `(` after `R`",
-    "record R(a: Int b: Int)": "1:17 b Q0101: unexpected `b`: expected `,` or `)` after `Int`; the syntax is",
+    "record R(a: Int b: Int)": "1:17 b Q0101: unexpected `b`: expected `,`, `)` or `=` after `Int`; the syntax is",
     "message M(a: Int,)": "1:18 ) Q0101: unexpected `)`: expected a name after `,`",
     "message M to A from B": "1:16 from Q0101: unexpected `from`: expected the end of the line after `A`",
     "enum E = 3": "1:10 3 Q0101: unexpected `3`: expected a name after `=`",

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import PurePath
-from typing import Any
+from typing import Any, TypeGuard
 
 from quorate.interpret.abstract_steps import AbstractAttempt, closest_attempts, effect_value
 from quorate.interpret.closures import Env
@@ -321,6 +321,8 @@ class _Explainer:
     def text(self, expr: ir.Expr, env: Env, verdict: bool = True) -> str:
         """The source text with values in place of bound names, and with `not` before it if `verdict` is false."""
         domains = self.interpreter.domains(self.state)
+        if _is_compared_field(domains.spec, expr):
+            return f"{self._operand_text(expr.operand, env)}.{expr.field}"
         names: dict[str, str] = {}
         outer = free_uids(expr) & env.keys()  # `env` also has the last values of names that the expression itself binds
         for part in subterms(expr):
@@ -350,6 +352,13 @@ def _are_both_in_source(left: ir.Expr, right: ir.Expr) -> bool:
     first, second = sorted((left.span, right.span), key=lambda span: (span.line, span.column))
     apart = first.source != second.source or (first.end_line, first.end_column) <= (second.line, second.column)
     return apart or isinstance(right, ir.NoneValue)
+
+
+def _is_compared_field(spec: ir.Spec, expr: ir.Expr) -> TypeGuard[ir.FieldOf]:
+    """Whether this is a field that a comparison of records reads. The source has only the record."""
+    if not isinstance(expr, ir.FieldOf) or expr.span != expr.operand.span:
+        return False
+    return isinstance(expr.operand.type, types.Record) and types.union_decl(spec, expr.operand.type) is None
 
 
 def _depends_on_state(expr: ir.Expr) -> bool:

@@ -284,6 +284,7 @@ class Symbols:
     enums: dict[str, ir.EnumDecl] = field(default_factory=dict)
     records: dict[str, ir.RecordDecl] = field(default_factory=dict)
     messages: dict[str, ir.MessageDecl] = field(default_factory=dict)
+    message_defaults: dict[str, dict[str, s.ExprTree]] = field(default_factory=dict)  # by kind and field
     roles: dict[str, Role] = field(default_factory=dict)
     network: ir.Network | None = None
     other_networks: tuple[ir.Network, ...] = ()

@@ -57,6 +57,7 @@ class Declarations:
         for item in self._items_of_kind(s.QuorumItem):
             self._enter_quorum(item)
         self._enter_constants()
+        self._report_misplaced_defaults()
         self._enter_records()
         self._enter_messages()
         self._enter_network()
@@ -318,6 +319,16 @@ class Declarations:
             raise ElaborationFailed
         return tuple((name, type_) for name, (type_, _) in fields.items())
 
+    def _report_misplaced_defaults(self) -> None:
+        fields = [item.fields for item in self._items_of_kind(s.RecordItem)]
+        fields += (case for item in self._items_of_kind(s.EnumItem) for case in item.fields)
+        for each in chain(*fields):
+            if each.default is not None:
+                hint = f"delete the default, and give `{each.name.text}` in each value"
+                self.symbols.report.add(
+                    "Q0311", "only a field of a message can have a default", each.default.span, hint
+                )
+
     def _report_recursive_records(self) -> None:
         """Report records that contain themselves, and mark them and all records that contain them as broken."""
         records = self.symbols.records
@@ -361,6 +372,7 @@ class Declarations:
         )
         decl = ir.MessageDecl(item.name.text, item.name.span, fields, *ends)
         self.symbols.messages[decl.name] = self.symbols.names[decl.name] = decl
+        self.symbols.message_defaults[decl.name] = {f.name.text: f.default for f in item.fields if f.default}
 
     def _endpoint_type(self, word: s.Word | None) -> t.Type | None:
         if word is None:

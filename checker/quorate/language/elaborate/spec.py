@@ -41,7 +41,7 @@ from quorate.language.elaborate.statements import BodyElaborator, BodyKind
 from quorate.language.elaborate.steps import Steps
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.initial_states import InitialStates, has_any, initial_value_condition
-from quorate.language.elaborate.system.messages import report_misplaced_transit_reads
+from quorate.language.elaborate.system.messages import default_value, report_misplaced_transit_reads
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.node_faults import validate_fault_line
 from quorate.language.elaborate.system.old_connections import OldConnections
@@ -157,6 +157,10 @@ class _Elaborator:
         for definition in self.definitions:
             with self.report.continue_after_failure():
                 name_resolution.elaborate_definition(self.expressions, definition, definition.span)
+        for message in self.symbols.messages.values():  # also the defaults that no `send` uses
+            for name in self.symbols.message_defaults[message.name]:
+                with self.report.continue_after_failure():
+                    default_value(self.expressions, message, name)
         for procedure in self.procedures:
             with self.report.continue_after_failure():
                 self.bodies.elaborate_procedure(procedure, procedure.span)

@@ -132,6 +132,9 @@ def _diagnose_extend_role(failure: ParseFailure) -> Diagnostic | None:
 def _diagnose_temporal_operator(failure: ParseFailure) -> Diagnostic | None:
     """A temporal operator outside of `liveness` or within a formula, or a line of `liveness` without one."""
     start, line, index = failure.start, failure.line, failure.index
+    if start == "liveness_line" and failure.at_end and line[-1].text in ("always", "eventually"):
+        hint = "write the formula on this line, or on the next one with more indentation"
+        return Diagnostic("Q0113", f"`{line[-1].text}` needs a formula after it", line[-1].span, hint)
     if start == "liveness_line" and failure.at_end and "leads" in failure.expected:
         hint = "write `P leads to Q` or `eventually Q`; declare what is always true as an `invariant`"
         return Diagnostic("Q0113", "this line has no temporal operator", line[0].span.to(line[-1].span), hint)

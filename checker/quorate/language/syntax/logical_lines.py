@@ -214,6 +214,8 @@ _PAIRS = {"(": ")", "[": "]", "{": "}"}
 # depend on the context, see `_continues_line`.
 _GOES_ON_AFTER = BINARY | word_set("<=> => == != < <= > >= := = -> .. + - * / % , | : not where then")
 _GOES_ON_BEFORE = BINARY | word_set("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
+# These words can also be names, so they continue only a line of `liveness`, and only into one that is indented further.
+_BEFORE_TEMPORAL_OPERAND = word_set("always eventually initially assuming requiring leads")
 _REPLACE_TYPE = ["replace", "type"]
 _CLAUSE_HEADS = word_set("invariant lemma step reachable terminal liveness assume")
 _HEADS = _CLAUSE_HEADS | word_set("role on action timeout procedure after proof instance scenario if elif else")
@@ -230,6 +232,7 @@ class _PendingLine:
     """The current logical line, its open brackets, and its numbers of `if`, `then` and `else`."""
 
     line: LogicalLine
+    is_in_liveness: bool = False
     brackets: list[Lexeme] = field(default_factory=list)
     count: Counter[str] = field(default_factory=Counter)
 
@@ -239,12 +242,18 @@ def _logical_lines(rows: Iterable[_Row], diagnostics: list[Diagnostic]) -> Itera
     for row in rows:
         if not _continues_line(now, row):
             yield from _finish_line(now, diagnostics)
-            now = _PendingLine(LogicalLine(row.column))
+            now = _PendingLine(LogicalLine(row.column), row.column > 1 and _is_part_of_liveness(now))
         now.line.reported |= row.reported
         for lexeme in row.lexemes:
             _append_lexeme(now, lexeme, diagnostics)
         _drop_colon(now, diagnostics)
     yield from _finish_line(now, diagnostics)
+
+
+def _is_part_of_liveness(now: _PendingLine) -> bool:
+    """Whether the line is the head of a `liveness` property, or is in its block."""
+    words = [lexeme.text for lexeme in now.line.lexemes[:2]] if now.line.column == 1 else []
+    return now.is_in_liveness or words[:1] == ["liveness"] or words == ["replace", "liveness"]
 
 
 def _leading_keyword(line: list[Lexeme]) -> str:
@@ -272,6 +281,8 @@ def _continues_line(now: _PendingLine, row: _Row) -> bool:
     if last == "else" and len(line) > 1:
         return True
     if [lexeme.text for lexeme in line[-2:]] == ["leads", "to"]:
+        return True
+    if now.is_in_liveness and deeper and last in _BEFORE_TEMPORAL_OPERAND:
         return True
     match first:
         case "-":

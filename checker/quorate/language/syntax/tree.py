@@ -515,10 +515,11 @@ StatementTree: TypeAlias = (
 
 @frozen
 class Parameter(Tree):
-    """`b: Ballot`, a field of a record or message."""
+    """`b: Ballot`, a field of a record or message. That of a message can have a default: `b: Ballot = zero`."""
 
     name: Word
     type: TypeTree
+    default: ExprTree | None
 
 
 @frozen

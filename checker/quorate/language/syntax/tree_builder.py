@@ -113,6 +113,7 @@ class Builder(Transformer[Any, Any]):
         return part
 
     meets = after_names = parameter = clause = premise_line = after_steps = else_block = for_messages = _pass_through
+    default = _pass_through
     from_role = to_role = from_value = where = requiring = by = sent_from = sent_to = result = measure = _pass_through
 
     def _as_tuple(self, _span: Span, *parts: Any) -> Trees:
@@ -575,9 +576,10 @@ class Builder(Transformer[Any, Any]):
     ) -> s.Sent | s.SentDomain:  # fmt: skip
         if arguments is None and sender is None and receiver is None:
             return s.SentDomain(span, message, word == "flying")
-        arguments, sender = _extract_endpoint_argument("from", arguments, sender)
-        arguments, receiver = _extract_endpoint_argument("to", arguments, receiver)
-        return s.Sent(span, message, arguments, sender, receiver, word == "flying")
+        fields, sender = _extract_endpoint_argument("from", arguments, sender)
+        fields, receiver = _extract_endpoint_argument("to", fields, receiver)
+        names_only_ends = arguments and not fields  # `sent M(from: n)` is `sent M from n`
+        return s.Sent(span, message, None if names_only_ends else fields, sender, receiver, word == "flying")
 
 
 def _extract_endpoint_argument(

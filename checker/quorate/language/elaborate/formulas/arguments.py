@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -15,9 +15,16 @@ from quorate.support.frozen import frozen
 _Trees = tuple[s.ExprTree, ...]
 
 
+class LeftOut(s.Wildcard):
+    """An argument that is not written. In a pattern, it matches any value."""
+
+
 @frozen
 class Arguments:
-    """The arguments that `name` gets at `span`. With a `scope`, an error in them is followed by their own errors."""
+    """The arguments that `name` gets at `span`. With a `scope`, an error in them is followed by their own errors.
+
+    The `optional` ones can be `LeftOut`. In a pattern, all can, if one argument has a name.
+    """
 
     ex: Expressions
     name: str
@@ -25,6 +32,8 @@ class Arguments:
     span: Span
     scope: Scope | None = None
     notes: tuple[Note, ...] = ()
+    optional: Collection[str] = ()
+    is_pattern: bool = False
 
     def match_to_fields(self, fields: Sequence[tuple[str, t.Type]], owner: str | None = None) -> _Trees:
         """One argument for each field, in their order. `owner` is the enum of a case."""
@@ -48,7 +57,9 @@ class Arguments:
     def _match_to_names(self, names: Sequence[str], what: str) -> _Trees:
         """An argument without a name belongs to the name at its own position."""
         ex, has_labels = self.ex, any(self._labels())
-        if len(self.given) != len(names) and self.scope is not None:
+        optional = names if self.is_pattern and has_labels else self.optional
+        has_wrong_count = not len(names) - len(optional) <= len(self.given) <= len(names)
+        if has_wrong_count and self.scope is not None:
             ex.report_argument_errors(self.given, self.scope)
         found: dict[int, s.ExprTree] = {}
         for position, argument in enumerate(self.given):
@@ -60,14 +71,14 @@ class Arguments:
                 ex.report.error("Q0303", message, argument.span, hint, *self.notes)
             if position < len(names):
                 found[position] = argument.value if isinstance(argument, s.Labelled) else argument
-        missing = [name for position, name in enumerate(names) if position not in found]
-        if missing and has_labels:
+        missing = [name for position, name in enumerate(names) if position not in found and name not in optional]
+        if missing and (has_labels or optional):
             message = f"`{self.name}` needs a value for {', '.join(f'`{name}`' for name in missing)}"
-            hint = f"add `{', '.join(f'{name}: …' for name in missing)}`; in a pattern, `_` matches any value"
+            hint = f"add `{', '.join(f'{name}: …' for name in missing)}`"
             ex.report.error("Q0303", message, self.span, hint, *self.notes)
-        if len(self.given) != len(names):
+        if has_wrong_count:
             ex.fail_wrong_arity(self.name, names, len(self.given), self.span, *self.notes)
-        return tuple(found[position] for position in range(len(names)))
+        return tuple(found.get(position, LeftOut(self.span)) for position in range(len(names)))
 
     def _position_of_label(self, label: s.Word, names: Sequence[str], what: str) -> int:
         if label.text not in names:

@@ -12,7 +12,7 @@ from quorate.language import types as t
 from quorate.language.analyses.defaults import has_default
 from quorate.language.analyses.unbounded_types import unbounded_types_in
 from quorate.language.elaborate.context import NeedsType, Scope, SuggestedValue
-from quorate.language.elaborate.formulas import maps, members, operators, tested_options
+from quorate.language.elaborate.formulas import maps, members, operators, ordering, tested_options
 from quorate.language.elaborate.formulas.binders import bind_all, bind_one, binder_use
 from quorate.language.elaborate.formulas.coercions import read_type, short_text, strip_option
 from quorate.language.elaborate.formulas.copies import evaluate_partial_operands_first, share_operands
@@ -184,12 +184,23 @@ def elaborate_extremum(ex: Expressions, tree: s.Extremum, scope: Scope) -> ir.Ex
             else ex.infer_without_context(tree.key, scope_assuming(inner, tree.where))
         ),
     )
+    if ordering.is_ordered_record(ex, key.type):
+        _fail_record_key(ex, tree, binder, key)
     if not t.is_ordered(key.type):
         if tree.key is None and not isinstance(key.type, t.Set):
             hint = f"add an ordered key: `{tree.kind} {binder.name} in … by {binder.name}.…`"
             ex.report.error("Q0305", f"values of type `{t.show(key.type)}` are not ordered", key.span, hint)
-        operators.fail_unordered_type(ex, key.type, key.span)
+        ordering.require_order(ex, key.type, key.span)
     return ir.Extreme(type=read_type(binder.type), span=tree.span, kind=tree.kind, binder=binder, where=where, key=key)
+
+
+def _fail_record_key(ex: Expressions, tree: s.Extremum, binder: ir.Binder, key: ir.Expr) -> NoReturn:
+    """Report `max x in D` for records, which only `<` and `max(a, b)` compare."""
+    name, sign = binder.name, "<=" if tree.kind == "max" else ">="
+    own = name if tree.key is None else f"{name}.…"
+    message = f"`{tree.kind} {name} in …` cannot compare records of type `{t.show(key.type)}`"
+    hint = f"write `choose {name} in … where forall other in …: other{own.removeprefix(name)} {sign} {own}`"
+    ex.report.error("Q0305", message, key.span, hint)
 
 
 def elaborate_choose(ex: Expressions, tree: s.Choose, scope: Scope) -> ir.Expr:
@@ -307,12 +318,10 @@ def _elaborate_max_or_min(ex: Expressions, use: BuiltinCall, scope: Scope, wante
     left, right = use.arguments
     first, second = operators.elaborate_same_type_pair(ex, left, right, scope, wanted)
     first, second = (members.narrow_to_ordered(ex.symbols, each) for each in (first, second))
-    if not t.is_ordered(first.type):
-        operators.fail_unordered_type(ex, first.type, use.span)
     operator: ir.BinaryOperator = ">=" if use.name == "max" else "<="
 
     def chosen(a: ir.Expr, b: ir.Expr) -> ir.Expr:
-        test = ir.Binary(operator, a, b, type=t.Bool(), span=use.span)
+        test = ordering.compare_in_order(ex, a, operator, b, use.span)
         return ir.If(test, with_fresh_uids(a), with_fresh_uids(b), type=a.type, span=use.span)
 
     if all(tested_options.has_value(ex.symbols, each) for each in (first, second)):

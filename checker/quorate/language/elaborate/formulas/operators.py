@@ -21,6 +21,7 @@ from quorate.language.elaborate.formulas.coercions import (
     types_match,
 )
 from quorate.language.elaborate.formulas.expressions import Expressions
+from quorate.language.elaborate.formulas.ordering import compare_in_order
 from quorate.language.elaborate.formulas.positions import item_set, position_binder_and_item
 from quorate.language.elaborate.formulas.sequence_bounds import (
     convert_sequence_bound,
@@ -331,9 +332,7 @@ def _elaborate_comparison(ex: Expressions, left: s.ExprTree, operator: str, righ
         case "<" | "<=" | ">" | ">=":
             first, second = _comparison_operands(ex, left, right, scope)
             first, second = (members.narrow_to_ordered(ex.symbols, each) for each in (first, second))
-            if not t.is_ordered(first.type):
-                fail_unordered_type(ex, first.type, span, operator)
-            return ir.Binary(type=t.Bool(), span=span, operator=operator, left=first, right=second)
+            return compare_in_order(ex, first, operator, second, span)
         case _:
             raise AssertionError(operator)
 
@@ -346,19 +345,6 @@ def _comparison_operands(ex: Expressions, left: s.ExprTree, right: s.ExprTree, s
             message = f"`{short_text(other.span)}` is never none: its type is `{type_}`, not `{type_}?`"
             ex.report.error("Q0301", message, left.span.to(right.span), Risky("delete this comparison"))
     return first, second
-
-
-def fail_unordered_type(ex: Expressions, type_: t.Type, span: Span, operator: str = "") -> NoReturn:
-    """Report a comparison of values without an order."""
-    hint = "only integers, elements of an `order`, and options of these can be compared"
-    if isinstance(type_, t.Set | t.Quorum):
-        hint = "to compare sets, write `subset`"
-    elif isinstance(type_, t.Enum) and operator:
-        hint = "use a range or an `order` instead of the `enum`"
-    elif isinstance(type_, t.Record) and operator:
-        sign = operator[0]
-        hint = f"compare the fields in turn: `a.x {sign} b.x or a.x == b.x and a.y {operator} b.y`"
-    ex.report.error("Q0305", f"values of type `{t.show(type_)}` are not ordered", span, hint)
 
 
 def named_type_of(ex: Expressions, tree: s.ExprTree, scope: Scope) -> t.Type | None:

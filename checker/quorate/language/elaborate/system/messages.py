@@ -13,7 +13,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.context import ElaborationFailed, Scope, Symbols, TypeName
 from quorate.language.elaborate.formulas import binders
-from quorate.language.elaborate.formulas.arguments import Arguments
+from quorate.language.elaborate.formulas.arguments import Arguments, LeftOut
 from quorate.language.elaborate.formulas.coercions import lift_to_type, read_type
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.elaborate.formulas.tested_options import scope_assuming
@@ -169,7 +169,9 @@ def elaborate_sent(ex: Expressions, tree: s.Sent, scope: Scope) -> ir.Expr:
 
 def _elaborate_pattern(ex: Expressions, decl: ir.MessageDecl, tree: s.Sent, scope: Scope) -> tuple[ir.Expr | None, ...]:
     """The value that a pattern requires for each field of the message, or None."""
-    fields = None if tree.arguments is None else _field_arguments(ex, decl, tree.arguments, scope, tree.span)
+    fields = None
+    if tree.arguments is not None:
+        fields = _field_arguments(ex, decl, tree.arguments, scope, tree.span, is_pattern=True)
     ends: tuple[tuple[s.ExprTree | None, t.Type | None, Side], ...] = (
         (tree.sender, decl.sender, "from"),
         (tree.receiver, decl.receiver, "to"),
@@ -233,11 +235,17 @@ def elaborate_send(ex: Expressions, tree: s.SendStatement, scope: Scope) -> list
         binder, inner = binders.bind_one(ex, tree.each, scope, what)
         each = BroadcastReceivers(binder, ex.check_optional_boolean(tree.where, inner))
         inner = scope_assuming(inner, tree.where)
-    pairs = zip(
-        _field_arguments(ex, decl, tree.arguments, inner, tree.span), (type_ for _, type_ in decl.fields), strict=True
-    )
+    given = _field_arguments(ex, decl, tree.arguments, inner, tree.span)
+
+    def field_value(position: int) -> ir.Expr:
+        (name, type_), argument = decl.fields[position], given[position]
+        if not isinstance(argument, LeftOut):
+            return ex.check(argument, type_, inner)
+        return default_value(ex, decl, name)
+
     values, ends = ex.report.run_both(
-        lambda: ex.check_each(list(pairs), inner), lambda: _elaborate_endpoints(ex, tree, decl, scope, inner, each)
+        lambda: ex.report.run_for_each(field_value, range(len(given))),
+        lambda: _elaborate_endpoints(ex, tree, decl, scope, inner, each),
     )
     message = ir.Construct(type=t.Message(decl.name), span=tree.span, fields=(*values, *ends))
     role = scope.role
@@ -253,6 +261,16 @@ def elaborate_send(ex: Expressions, tree: s.SendStatement, scope: Scope) -> list
     waits = ex.check_boolean(where, replace(scope, names={"self": scope.names["self"]}))
     now = networking.send_statements(decl, *networking.copy_with_fresh_names(message, each), tree.span)
     return [ir.Choice(((waits, tuple(later)),), tuple(now), tree.span)]
+
+
+def default_value(ex: Expressions, decl: ir.MessageDecl, field: str) -> ir.Expr:
+    """The value that a field gets if a `send` leaves it out."""
+    scope = Scope()
+    value = ex.check(ex.symbols.message_defaults[decl.name][field], dict(decl.fields)[field], scope)
+    if (state := scope.reads.state) is not None:
+        hint = f"use a constant value, or delete the default and give `{field}` in each `send`"
+        ex.report.error("Q0409", "a default cannot depend on the state", state.at, hint, *state.notes)
+    return value
 
 
 def evaluate_messages_once(symbols: Symbols, statements: list[ir.Statement]) -> list[ir.Statement]:
@@ -363,13 +381,20 @@ def _fail_undeclared_endpoint(ex: Expressions, decl: ir.MessageDecl, end: Side, 
 
 
 def _field_arguments(
-    ex: Expressions, decl: ir.MessageDecl, given: Sequence[s.ExprTree], scope: Scope, span: Span
+    ex: Expressions,
+    decl: ir.MessageDecl,
+    given: Sequence[s.ExprTree],
+    scope: Scope,
+    span: Span,
+    *,
+    is_pattern: bool = False,
 ) -> tuple[s.ExprTree, ...]:
     """The argument for each field of a message."""
     for end in (each for each in given if isinstance(each, s.Labelled) and each.label.text in ("from", "to")):
         message = f"`{decl.name}` gets `{end.label.text}` twice"  # the parser has moved the first one
         ex.report.error("Q0303", message, end.span, Risky("delete one of the two"))
-    return Arguments(ex, decl.name, given, span, scope, (_declared_here_note(decl),)).match_to_fields(decl.fields)
+    notes, optional = (_declared_here_note(decl),), ex.symbols.message_defaults[decl.name]
+    return Arguments(ex, decl.name, given, span, scope, notes, optional, is_pattern).match_to_fields(decl.fields)
 
 
 def _declared_here_note(decl: ir.MessageDecl) -> tuple[str, Span]:

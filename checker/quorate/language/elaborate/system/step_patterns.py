@@ -86,7 +86,7 @@ class StepPatterns:
             self.ex.report.error("Q0303", message, pattern.span, Risky("delete the parentheses"))
         if pattern.arguments is None:
             return pattern, action
-        given = Arguments(self.ex, action.qualified, pattern.arguments, pattern.span)
+        given = Arguments(self.ex, action.qualified, pattern.arguments, pattern.span, is_pattern=True)
         return replace(pattern, arguments=given.match_to_parameters(action.parameters)), action
 
     def _pattern_conditions(

@@ -1,0 +1,136 @@
+"""Records of ordered fields compare like the tuples of their fields."""
+
+from __future__ import annotations
+
+import operator
+from itertools import product
+
+import pytest
+from quorate.cli import run
+from quorate.interpret.instance import instantiate
+from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter
+from quorate.verdict import Assurance
+
+from tests.language.typed import diagnostics, spec
+from tests.prove.proving import verdict
+
+TEXT = """
+spec Stamps
+sort Client
+order Node from zero
+enum Job = idle, busy(level: 0..1)
+record Stamp(version: 0..1, author: Node?)
+record Entry(stamp: Stamp?, size: 0..1)
+record Request(stamp: Stamp, client: Client)
+record Batch(first: Request)
+state nothing: Stamp? = none
+state last: Node = max n in Node
+action go({parameters})
+    require {formula}
+instance small
+    Client = 1
+    Node = 1
+"""
+STAMPS = [*product((0, 1), (None, 0))]
+VALUES = {"Stamp": STAMPS, "Stamp?": [None, *STAMPS], "Entry": [*product([None, *STAMPS], (0, 1))]}
+SIGNS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
+
+
+def steps(formula, parameters=""):
+    typed = spec(TEXT.format(formula=formula, parameters=parameters))
+    interpreter = Interpreter(instantiate(typed, typed.instances[0]))
+    (state,) = interpreter.initial()
+    return [step for step in interpreter.steps(state) if isinstance(step, EnabledStep | FailedStep)]
+
+
+def solutions(formula, parameters):
+    return {tuple(value for _, value in step.choices) for step in steps(formula, parameters)}
+
+
+def rank(value):
+    """Return a value that Python orders in the same way."""
+    return () if value is None else tuple(map(rank, value)) if isinstance(value, tuple) else (value,)
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(("type_", "sign"), [*product(VALUES, SIGNS)])
+def test_the_first_field_that_differs_decides(type_, sign):
+    expected = {(a, b) for a, b in product(VALUES[type_], repeat=2) if SIGNS[sign](rank(a), rank(b))}
+    assert solutions(f"a {sign} b", f"a, b in {type_}") == expected
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("sign", SIGNS)
+def test_a_record_is_compared_with_an_option(sign):
+    for left, right in (("Stamp", "Stamp?"), ("Stamp?", "Stamp")):
+        expected = {(a, b) for a, b in product(VALUES[left], VALUES[right]) if SIGNS[sign](rank(a), rank(b))}
+        assert solutions(f"a {sign} b", f"a in {left}, b in {right}") == expected
+
+
+@pytest.mark.parametrize("function", [max, min])
+def test_max_and_min_of_two_records(function):
+    expected = {(a, b, function(a, b, key=rank)) for a, b in product(VALUES["Stamp?"], repeat=2)}
+    assert solutions(f"c == {function.__name__}(a, b)", "a, b, c in Stamp?") == expected
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("formula", "outcome"),
+    [
+        ("nothing <= the nothing", [FailedStep]),
+        ("the nothing < nothing", [FailedStep]),
+        ("Stamp(0, none) < Stamp(1, (the nothing).author)", [FailedStep]),
+        ("Stamp(0, none) < Stamp(1, last.next)", []),
+        ("nothing <= Stamp(1, last.next)", []),
+        ("Stamp(1, last.next) > the nothing", []),
+        ("the nothing < Stamp(1, last.next)", [FailedStep]),
+    ],
+)
+def test_both_operands_are_evaluated_in_order(formula, outcome):
+    assert [type(step) for step in steps(formula)] == outcome
+
+
+@pytest.mark.parametrize(
+    ("formula", "parameters", "message", "hint"),
+    [
+        ("a < a", "a in Batch", "the field `first.client` is a `Client`", "declare `order Client`"),
+        ("max(a, a) == a", "a in Request?", "the field `client` is a `Client`", "declare `order Client`"),
+        ("a < a", "a in Job", "values of type `Job` are not ordered", "only integers"),
+        ("(max s in Stamp) == a", "a in Stamp", "`max s in …` cannot compare records", "other <= s`"),
+        ("(min e in Entry by e.stamp) == a", "a in Entry", "cannot compare records", "other.… >= e.…`"),
+    ],
+)
+def test_what_cannot_be_compared_is_an_error_with_a_fix(formula, parameters, message, hint):
+    (error,) = diagnostics(TEXT.format(formula=formula, parameters=parameters))
+    assert error.code == "Q0305" and message in error.message and hint in error.hint
+
+
+REGISTER = """\
+spec Register
+order Node
+order Version from zero
+record Stamp(version: Version, author: Node)
+state latest: Stamp? = none
+state seen: Set[Stamp] = {{}}
+action write(s in Stamp)
+    seen := seen union {{s}}
+    latest := {value}
+invariant Greatest
+    forall s in seen: s <= latest
+instance small
+    Node = 2
+    Version = 1
+"""
+
+
+@pytest.mark.every_commit
+def test_proofs_compare_records():
+    assert verdict(REGISTER.format(value="max(latest, s)")).assurance is Assurance.PROVED
+    by_version = "if latest == none or s.version > latest.version then s else latest"
+    assert verdict(REGISTER.format(value=by_version)).assurance is not Assurance.PROVED
+
+
+def test_a_report_names_the_fields_that_decide(tmp_path, capsys):
+    (file := tmp_path / "register.spec").write_text(REGISTER.format(value="s"))
+    run(["check", "--engine", "interpreter", str(file)])
+    assert "Stamp(0, 1).author > latest.author: latest.author = 0" in capsys.readouterr().out
