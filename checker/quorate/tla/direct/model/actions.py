@@ -8,7 +8,7 @@ from quorate.source import Span
 from quorate.tla.direct.model.graph import NAMES, Code, Node, all_reads
 from quorate.tla.direct.model.lowering import Env, Lowering, inner_quantifiers
 from quorate.tla.direct.model.statements import Mode
-from quorate.tla.errors import TooLarge
+from quorate.tla.errors import TooManyActions
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
 
@@ -27,11 +27,13 @@ class Actions:
     """Builds the `statement` for the next-state relation, with a label on each branch.
 
     `labels` has the number of each label. The branches end at the first conjunction below the whole relation.
+    `definitions` has the definition of each label, by its span.
     """
 
     def __init__(self, lowering: Lowering, relation: Closure) -> None:
         self._lowering, self._graph = lowering, lowering.graph
         self.labels: dict[Label, int] = {}
+        self.definitions: dict[Span | None, Definition] = {}
         label = Label("Next", relation.expr.span, ())
         self.statement = self._label_branches(relation.expr, lowering.env_of(relation), label, (), is_whole=True)
 
@@ -66,7 +68,7 @@ class Actions:
         }
 
     def _label_branches(self, e: Expr, env: Env, label: Label, arguments: tuple[Node, ...], *, is_whole: bool) -> Node:
-        """Return the statement for an action, with a `LABEL` around each branch. Raises TooLarge."""
+        """Return the statement for an action, with a `LABEL` around each branch. Raises a Refusal."""
         lowering, g = self._lowering, self._graph
         match e.op:
             case Op.CALL if _is_action(definition := lowering.resolve_operator(e, env).definition):
@@ -80,6 +82,7 @@ class Actions:
                         if isinstance(each, Node) and self._is_shown_argument(each)
                     }
                     label, arguments = Label(definition.name, definition.span, (*shown,)), (*shown.values(),)
+                    self.definitions[label.span] = definition
                 return self._label_branches(definition.body, inner, label, arguments, is_whole=is_whole and not given)
             case Op.OR:
                 return g.node(
@@ -103,7 +106,8 @@ class Actions:
                 )
                 return lowering.statements.sequence(parts)
         if self.labels.setdefault(label, len(self.labels)) >= _MAX_LABELS:
-            raise TooLarge(f"the model has more than {_MAX_LABELS:,} actions", e.span, "join some of them")
+            hint = "join some of them: `Step == TRUE /\\ (A \\/ B \\/ C)` is one action"
+            raise TooManyActions(f"the model has more than {_MAX_LABELS:,} actions", e.span, hint)
         return g.node(
             Code.LABEL, self._step_statement(e, env), g.node(Code.TUPLE, *arguments), detail=self.labels[label]
         )
