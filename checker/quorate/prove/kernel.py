@@ -29,9 +29,10 @@ from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import Path, control_paths_of
 from quorate.language.refinement.names import initial_property_name, name_in_refinement
 from quorate.prove.instance.queries import RunQuery, Statement, StatementKind
-from quorate.prove.liveness.claim import liveness_claims
+from quorate.prove.liveness.claim import claims_of
 from quorate.prove.liveness.orders import finite_only_properties
 from quorate.prove.liveness.rule import RequiredObligation, required_obligations
+from quorate.prove.liveness.unsupported import unsupported_reason
 from quorate.prove.logic import terms as t
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.obligations import Obligation, ProofPlan
@@ -99,8 +100,7 @@ def accept_proof(
     unattempted = {p.name for p in plan.spec.liveness} - {o.about for o in plan.obligations}
     answered = {r.obligation: r for r in results if r.status == "proved"}
     needs = {o: _premise_subjects(o, answered[o]) for o in plan.obligations if o in answered}
-    strong = {r.name: {r.strong.source} for r in plan.spec.rankings if r.strong is not None}
-    liveness = {p.name: conditions | strong.get(p.name, set()) for p in plan.spec.liveness}
+    liveness = {p.name: conditions | _strong_sources(plan.spec, p.name) for p in plan.spec.liveness}
     for o, premises in needs.items():
         premises |= liveness.get(o.about, set())  # a helpful step must be enabled in the spec, not only as a formula
     finite_only = {
@@ -129,6 +129,11 @@ def accept_proof(
         missing,
         frozenset(until_undefined & properties),
     )
+
+
+def _strong_sources(spec: ir.Spec, name: str) -> set[str]:
+    """Return the liveness properties that the proof of this one uses."""
+    return {r.strong.source for r in spec.rankings if r.name == name and r.strong is not None}
 
 
 def _premise_subjects(o: Obligation, answer: DischargeResult) -> set[str]:
@@ -265,18 +270,21 @@ class _PlanCheck:
 
     def check_liveness(self) -> None:
         """Check that each liveness property has no obligation, is refused, or has all that the proof rule demands."""
-        for p in self.spec.liveness:
-            planned = Counter(
-                RequiredObligation(o.kind, canonical_form(o.path)) for o in self.plan.obligations if o.about == p.name
+        attempted = [p for p in self.spec.liveness if any(o.about == p.name for o in self.plan.obligations)]
+        for p in attempted:
+            if any(o.kind == "refused" for o in self.obligations_by_clause[p.name, 0]):
+                continue
+            _require(not unsupported_reason(self.spec, p), "the proof rule does not apply to it", p.name)
+            _require(
+                not self.spec.has_abstract_network, "its network has other fair runs than the declared one", p.name
             )
-            if planned and RequiredObligation("refused") not in planned:
-                _require(
-                    required_obligations(self.spec, liveness_claims(self.spec)[p.name]) <= planned,
-                    "a goal is missing",
-                    p.name,
-                )
-        attempted = (r for r in self.spec.rankings if self.obligations_by_clause[r.name, 0])
-        _require_acyclic({(r.name, 0): {(r.strong.source, 0)} for r in attempted if r.strong is not None})
+            claims = claims_of(self.spec, p.name)
+            for i in range(len(p.clauses)):
+                own = self.obligations_by_clause[p.name, i]
+                planned = Counter(RequiredObligation(o.kind, canonical_form(o.path)) for o in own)
+                is_covered = i in claims and required_obligations(self.spec, claims[i]) <= planned
+                _require(is_covered, "a goal is missing", p.name)
+        _require_acyclic({(p.name, 0): {(x, 0) for x in _strong_sources(self.spec, p.name)} for p in attempted})
 
     def is_frame(self, path: Path, clause: _Clause) -> bool:
         """Whether the path writes nothing that the clause reads."""

@@ -25,6 +25,8 @@ from quorate.prove.failures.from_lists import retry_with_all_properties
 from quorate.prove.failures.inductive_part import retry_without_failed_properties
 from quorate.prove.inherited import Inheritance, inherit_invariants
 from quorate.prove.kernel import AcceptedProof, MissingWitness, accept_proof
+from quorate.prove.liveness.claim import claims_of
+from quorate.prove.liveness.interference import drop_unstable_steps
 from quorate.prove.liveness.orders import mark_orders_unbounded
 from quorate.prove.liveness.plan import add_liveness_obligations
 from quorate.prove.liveness.unsupported import unsupported_reason
@@ -134,6 +136,7 @@ def _run_proof(
         with options.profile.phase("witness"):
             has_start = starts.has_witness({})
         results = _discharge_plan(discharger, proof_plan, progress, partial(_explore_instances, spec, options))
+        proof_plan, results = drop_unstable_steps(proof_plan, results, partial(_discharge_again, discharger))
         results, rechecks = _export_and_recheck(results, discharger)
         with options.profile.phase("kernel"):
             accepted = accept_proof(proof_plan, results, inherited_proofs.proofs, _Witnesses(starts, has_start))
@@ -253,7 +256,8 @@ class _Witnesses:
     def missing_run_witness(self, property_: ir.Liveness) -> MissingWitness | None:
         from quorate.prove.witness.runs import find_missing_run_witness  # most proofs do not need the search
 
-        return find_missing_run_witness(self.starts, property_)
+        single = (replace(property_, clauses=(clause,)) for clause in property_.clauses)
+        return next(filter(None, (find_missing_run_witness(self.starts, each) for each in single)), None)
 
 
 def _prove_selected(
@@ -448,6 +452,8 @@ def _discharge_plan(
     def report(latest: DischargeResult | None = None) -> None:
         nonlocal decided
         decided += latest is not None
+        if latest is not None and latest.obligation.fair_step and latest.status != "proved":
+            latest = None  # the proof may not need this step
         progress(ProofProgress(decided, len(stated), None if latest is None else to_obligation_result(latest)))
 
     def retry(obligations: list[Obligation]) -> tuple[DischargeResult, ...]:
@@ -463,6 +469,18 @@ def _discharge_plan(
     if discharger.options.finds_inductive_part and not discharger.cut:
         results = retry_without_failed_properties(results, retry)
     return results
+
+
+def _discharge_again(first: Discharger, obligation: Obligation, is_brief: bool) -> DischargeResult:
+    """Discharge a variant of an obligation, whose failure is not reported. An interrupt cuts `first` short."""
+    if first.cut:
+        return DischargeResult(obligation, "unknown")
+    unexplained = replace(first.options.budget, shrink=0.0, explore=0.0)
+    options = replace(first.options, budget=unexplained, uses_scopes=first.options.uses_scopes and not is_brief)
+    second = Discharger(first.plan, options, first.cache.hints)
+    (result,) = second.run([obligation])
+    first.cut = second.cut
+    return result
 
 
 def _write_smtlib_files(target: Path, results: tuple[DischargeResult, ...]) -> None:
@@ -501,10 +519,11 @@ def spec_for_every_size(spec: ir.Spec, *, in_transit: bool = False) -> tuple[ir.
 
     The steps of that spec require these constraints. It keeps the declared network if it reads the messages in transit,
     or with `in_transit`. If nothing reads them, an induction knows nothing about them, and could not use their order or
-    number.
+    number. A proof of liveness keeps it too: a fair run of it need not be a fair run of the monotonic message set.
     """
     written = spec_with_proof_network(spec)
-    if in_transit or needs_declared_network(written):
+    proves_liveness = any(claims_of(spec, p.name) and not unsupported_reason(spec, p) for p in spec.liveness)
+    if in_transit or (proves_liveness and spec.has_transit) or needs_declared_network(written):
         written = with_total_maps(spec)
     constraints = classify_constraints(written) if spec.instances else Constraints()  # an abstract spec has lost them
     return constraints.apply_to(written), constraints

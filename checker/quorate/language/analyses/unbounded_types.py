@@ -13,7 +13,7 @@ from dataclasses import replace
 from quorate.bounds import Limit
 from quorate.language import ir
 from quorate.language import types as t
-from quorate.language.analyses.liveness import liveness_formulas
+from quorate.language.analyses.liveness import liveness_binders, liveness_formulas
 from quorate.language.traverse import (
     Body,
     binders,
@@ -89,6 +89,16 @@ def unbounded_type_errors(spec: ir.Spec) -> tuple[Diagnostic, ...]:
 def can_be_lemma(spec: ir.Spec, formula: ir.Expr) -> bool:
     """Whether a lemma with this formula would have none of these errors."""
     return not unbounded_types(spec) or not any(_MisuseFinder(spec).expression_errors(formula, 1))
+
+
+def ranking_bound_errors(spec: ir.Spec, ranking: ir.Ranking) -> Iterator[Diagnostic]:
+    """The same errors for a proof of liveness. They prevent only that proof, so the spec still loads."""
+    uses, own = _MisuseFinder(spec), replace(spec, actions=(), liveness=(), rankings=(ranking,))
+    for binder in liveness_binders(own):
+        what = f"`{binder.name}` cannot range over all of it"
+        yield from uses.error_for_first(uses.enumerated_unbounded_types(binder), what, binder.span, _RANGE_HINT)
+    for formula in liveness_formulas(own):
+        yield from uses.expression_errors(formula, 0)
 
 
 class _MisuseFinder:

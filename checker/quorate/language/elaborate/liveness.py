@@ -37,7 +37,7 @@ _HANDLERS = "handlers"
 class LivenessProperties:
     """The liveness properties of one file with their proofs, in order.
 
-    `scopes` has the bound names of each property that can have a proof.
+    `scopes` has the bound names of the clauses of each property.
     """
 
     items: tuple[s.Declaration, ...]
@@ -46,7 +46,7 @@ class LivenessProperties:
     steps: Steps
     declared: list[ir.Liveness] = field(default_factory=list)
     rankings: list[ir.Ranking] = field(default_factory=list)
-    scopes: dict[str, Scope] = field(default_factory=dict)
+    scopes: dict[str, list[Scope]] = field(default_factory=dict)
     _taken: dict[Span, tuple[s.Taken, Scope, Sequence[ir.Expr]]] = field(default_factory=dict)  # by clause
 
     def enter_all(self) -> None:
@@ -74,7 +74,7 @@ class LivenessProperties:
                     case s.TemporalClause():
                         clause, scope = self._elaborate_clause(line)
                         clauses.append(clause)
-                        self.scopes[item.name.text] = scope
+                        self.scopes.setdefault(item.name.text, []).append(scope)
                     case s.AssumingLine(_, condition):
                         assumed.append(self._elaborate_formula(condition, Scope(old=True)))
                     case s.AssumingRecurringLine(_, tree):
@@ -184,14 +184,16 @@ class LivenessProperties:
     def _enter_proof(self, item: s.ProofItem) -> None:
         name = item.name
         decl = self._resolve_property(name)
-        self._check_is_ranking(item, decl)
-        if (first := next((r for r in self.rankings if r.name == name.text), None)) is not None:
-            hint, note = "write all lines in one proof", ("the first one is here", first.span)
-            self.symbols.report.error("Q0202", f"`{name.text}` has two proofs", name.span, hint, note)
-        scope = self.scopes.get(name.text)
-        if scope is None:
+        self._check_is_ranking(item)
+        earlier, scopes = [r for r in self.rankings if r.name == name.text], self.scopes.get(name.text, [])
+        written = next(each for each in self.items if isinstance(each, s.LivenessItem) and each.name.text == decl.name)
+        if len(earlier) == sum(isinstance(line, s.TemporalClause) for line in written.lines) > 0:
+            message = f"`{name.text}` has {'two proofs' if len(earlier) == 1 else 'more proofs than clauses'}"
+            hint, note = "write all lines for a clause in one proof", ("the first one is here", earlier[0].span)
+            self.symbols.report.error("Q0202", message, name.span, hint, note)
+        if len(earlier) >= len(scopes):
             raise ElaborationFailed
-        ranking = ir.Ranking(name.text, name.span, ())
+        ranking, scope = ir.Ranking(name.text, name.span, (), clause=len(earlier)), scopes[len(earlier)]
         for line in item.ranking:
             with self.symbols.report.continue_after_failure():
                 ranking = self._add_ranking_line(line, ranking, scope)
@@ -207,8 +209,8 @@ class LivenessProperties:
         self.symbols.uses.record(word, "property")
         return known[word.text]
 
-    def _check_is_ranking(self, item: s.ProofItem, decl: ir.Liveness) -> None:
-        """Report a proof without a ranking, with parts of an inductive proof, or of several clauses."""
+    def _check_is_ranking(self, item: s.ProofItem) -> None:
+        """Report a proof without a ranking, or with parts of an inductive proof."""
         report, name = self.symbols.report, item.name
         inductive = (*item.step, *item.premises) or item.unfolded or item.induction
         if inductive or not item.ranking:
@@ -219,11 +221,6 @@ class LivenessProperties:
         if not any(isinstance(line, s.DecreasesLine | s.ByStrongLine) for line in item.ranking):
             hint = "add the sets that shrink until the goal is reached: `decreases {x in S | …}`"
             report.error("Q0425", f"the proof of `{name.text}` has no `decreases`", name.span, hint)
-        if len(decl.clauses) > 1:
-            note = ("this is the second clause", decl.clauses[1].span)
-            hint = "declare a liveness property for each clause"
-            message = f"`{name.text}` has several clauses, so it cannot have a proof"
-            report.error("Q0425", message, name.span, hint, note)
 
     def _add_ranking_line(self, line: s.RankingLine, ranking: ir.Ranking, scope: Scope) -> ir.Ranking:
         """The proof with one more line."""
@@ -296,7 +293,10 @@ class LivenessProperties:
         return ir.StrongStep(action.qualified, arguments, source.name, line.span)
 
     def _report_cycles(self) -> None:
-        sources = {r.name: [r.strong.source] if r.strong is not None else [] for r in self.rankings}
+        sources: dict[str, list[str]] = {r.name: [] for r in self.rankings}
+        for ranking in self.rankings:
+            if ranking.strong is not None:
+                sources[ranking.name].append(ranking.strong.source)
         spans = {r.name: r.span for r in self.rankings}
         for cycle in sort_topologically(sources)[1]:
             hint = f"{format_cycle(cycle, 'from')}: prove one of them with `decreases`"

@@ -448,16 +448,20 @@ class StrongStep:
 
 @frozen
 class Ranking(Declared):
-    """The proof of the liveness property `name`, which has a single clause. Its binders are free in the formulas here.
+    """The proof of one `clause` of the liveness property `name`. Its binders are free in the formulas here.
 
     From the premise to the goal, `condition` stays true (None: the premise, or `true` for `eventually`), and the sets
     never grow, in lexicographic order by inclusion. No formula reads ghost state.
+
+    `ignored` names the fair steps that the prover has chosen not to use. It is empty in a loaded spec.
     """
 
     sets: tuple[RankingSet, ...]
     condition: Expr | None = None
     least: tuple[Least, ...] = ()
     strong: StrongStep | None = None
+    clause: int = 0
+    ignored: tuple[str, ...] = ()
 
 
 @frozen

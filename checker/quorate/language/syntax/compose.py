@@ -407,7 +407,7 @@ class _DeclarationMerger:
             self.taken[wanted] = span
             self._warn_of_loss(new, [self.items[i] for i in positions], span)
             self.items[positions[0]] = self._unwrap_replacing_role(new) if isinstance(new, s.RoleItem) else new
-            if isinstance(new, s.AfterItem | s.GuardItem | s.FairChoiceItem):  # these can occur several times
+            if isinstance(new, s.AfterItem | s.GuardItem | s.FairChoiceItem | s.ProofItem):  # these can be repeated
                 self.items = [item for i, item in enumerate(self.items) if i not in positions[1:]]
 
     def _unwrap_replacing_role(self, role: s.RoleItem) -> s.RoleItem:

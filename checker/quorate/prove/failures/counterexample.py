@@ -30,7 +30,7 @@ from quorate.language.ir import build
 from quorate.prove.failures.deciding_reads import DecidingReads
 from quorate.prove.failures.from_lists import circular_premises
 from quorate.prove.failures.premises import exact_premises, satisfies_premises, scope_with_all_subsets
-from quorate.prove.liveness.claim import liveness_claims
+from quorate.prove.liveness.claim import claims_of
 from quorate.prove.liveness.counterexample import RankingInState
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import is_representative
@@ -115,7 +115,7 @@ def confirm_counterexample(
     try:
         if not satisfies_premises(plan, o, interpreter, state):
             return None
-        claim = liveness_claims(plan.spec).get(o.about)
+        claim = claims_of(plan.spec, o.about).get(o.clause)
         if claim is not None:
             domains = interpreter.instance.valuations[0].domains
             names = {b.uid: decoder.decode(domains, b.type, value) for b, value in o.names}

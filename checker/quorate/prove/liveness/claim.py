@@ -1,21 +1,27 @@
-"""A liveness property together with its proof."""
+"""A clause of a liveness property together with its proof."""
 
 from __future__ import annotations
 
 from quorate.language import ir
+from quorate.prove.liveness.fair_steps import with_usable_fair_steps
 from quorate.support.frozen import frozen
 
 
 @frozen
 class LivenessClaim:
-    """A liveness property with its only clause and its proof."""
+    """A liveness property with the proof of one of its clauses. The property is proved if each clause is."""
 
     liveness: ir.Liveness
     ranking: ir.Ranking
 
     @property
+    def name(self) -> str:
+        """`Name`, or `Name.2` for the second of several clauses."""
+        return self.liveness.name + (f".{self.ranking.clause + 1}" if len(self.liveness.clauses) > 1 else "")
+
+    @property
     def clause(self) -> ir.LeadsTo:
-        return self.liveness.clauses[0]
+        return self.liveness.clauses[self.ranking.clause]
 
     @property
     def condition(self) -> ir.Expr | None:
@@ -23,8 +29,16 @@ class LivenessClaim:
         condition = self.clause.premise if self.ranking.condition is None else self.ranking.condition
         return None if isinstance(condition, ir.Const) and condition.value else condition
 
+    def with_fair_steps(self, spec: ir.Spec) -> ir.Spec:
+        """The spec whose actions are the steps that this proof may call helpful."""
+        return with_usable_fair_steps(spec, self.liveness, self.ranking.ignored)
+
 
 def liveness_claims(spec: ir.Spec) -> dict[str, LivenessClaim]:
-    """The liveness properties that have a proof."""
-    rankings = {ranking.name: ranking for ranking in spec.rankings}
-    return {p.name: LivenessClaim(p, rankings[p.name]) for p in spec.liveness if p.name in rankings}
+    """The clauses that have a proof, by their names."""
+    return {claim.name: claim for p in spec.liveness for claim in claims_of(spec, p.name).values()}
+
+
+def claims_of(spec: ir.Spec, name: str) -> dict[int, LivenessClaim]:
+    """The clauses of one property that have a proof, by their positions."""
+    return {r.clause: LivenessClaim(p, r) for p in spec.liveness for r in spec.rankings if p.name == r.name == name}

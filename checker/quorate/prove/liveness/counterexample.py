@@ -178,9 +178,8 @@ class RankingInState:
     @cached_property
     def fair_interpreter(self) -> Interpreter:
         """The interpreter with only the fair steps that the proof can use."""
-        instance, excluded = self.interpreter.instance, self.claim.liveness.excluded
-        fair = tuple(a for a in instance.spec.actions if a.is_fair_alone and a.qualified not in excluded)
-        return Interpreter(replace(instance, spec=replace(instance.spec, actions=fair)))
+        instance = self.interpreter.instance
+        return Interpreter(replace(instance, spec=self.claim.with_fair_steps(instance.spec)))
 
     def is_fair(self, taken: EnabledStep | CutStep, state: State) -> bool:
         """Whether the condition of the step's fairness is true."""

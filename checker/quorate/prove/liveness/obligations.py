@@ -35,14 +35,14 @@ Facts = tuple[Assumption, ...]
 
 
 class RankingObligations:
-    """Generates the obligations for one property."""
+    """Generates the obligations for one clause."""
 
     def __init__(self, plan: ProofPlan, claim: LivenessClaim, others: Mapping[str, LivenessClaim]) -> None:
         self.plan, self.claim, self.others = plan, claim, others
         self.e = plan.evaluator
         self.sets = RankingSetFormulas(self.e)
         symbol = self.e.signature.unknown_value
-        names = {b.uid: symbol(b.type, BoundName(claim.liveness.name, b.name)) for b in claim.clause.binders}
+        names = {b.uid: symbol(b.type, BoundName(claim.name, b.name)) for b in claim.clause.binders}
         self.pre_state_env = Environment(names, plan.state.__getitem__)
         self.helpful = HelpfulSteps(self.e, self.progress_formula, frozenset(map(ty.Order, ending_orders(plan.spec))))
         self.obligations: list[Obligation] = []
@@ -64,14 +64,9 @@ class RankingObligations:
 
     @cached_property
     def fair_steps(self) -> tuple[FairAction, ...]:
-        """The fair steps that the proof uses. It does not use steps that the property assumes not to happen."""
-        spec = self.plan.spec
-        usable = [a for a in spec.actions if a.is_fair_alone and a.qualified not in self.claim.liveness.excluded]
-        return tuple(
-            FairAction(a, a.fairness, control_paths_of(spec, replace(a, ghost_updates=())))
-            for a in usable
-            if a.fairness
-        )
+        """The fair steps that the proof uses."""
+        spec = self.claim.with_fair_steps(self.plan.spec)
+        return tuple(FairAction(a, a.fairness, control_paths_of(spec, a)) for a in spec.actions if a.fairness)
 
     @cached_property
     def domain_facts(self) -> tuple[Assumption, ...]:
@@ -137,13 +132,15 @@ class RankingObligations:
         goal: Term,
         facts: Iterable[Assumption],
         path: Path | None = None,
+        fair_step: str = "",
     ) -> None:
         """Add an obligation. All invariants and lemmas that are not explicit can be used to prove it."""
-        name = f"{self.claim.liveness.name}: {text}"
+        name = f"{self.claim.name}: {text}"
         givens = tuple(fact for fact in (*self.plan.axioms, *facts) if fact.formula.op != "true")
         about = self.claim.liveness.name
         names = tuple((b, self.pre_state_env.locals[b.uid]) for b in self.claim.clause.binders)
         o = Obligation(name, kind, place, goal, givens, self.plan.offered, about, path=path, names=names)
+        o = replace(o, clause=self.claim.ranking.clause, fair_step=fair_step)
         self.obligations.append(replace(o, decided="form") if goal.op == "true" else o)
 
     def add_definedness(self) -> None:
@@ -262,9 +259,11 @@ class RankingObligations:
     def add_helpful_step_exists(self) -> None:
         """Add the obligation that a fair step is helpful until the goal is reached."""
         facts = (*self.waiting_state_facts, *self.least_element_facts())
-        goal = t.or_(*map(self.helpful_for_some_parameters, self.fair_steps))
-        place = self.claim.ranking.span
+        goal, place = self.some_step_is_helpful_formula(), self.claim.ranking.span
         self.add_obligation("helpful", "a fair step is enabled and makes the ranking smaller", place, goal, facts)
+
+    def some_step_is_helpful_formula(self) -> Term:
+        return t.or_(*map(self.helpful_for_some_parameters, self.fair_steps))
 
     def helpful_for_some_parameters(self, step: FairAction) -> Term:
         """The formula stating that the step is helpful for some parameters."""
@@ -364,7 +363,8 @@ class RankingObligations:
                 goal = t.or_(*smaller, self.helpful.helpful_formula(step, replace(here, state=after.state)))
             text = f"{step.action.qualified} stays helpful after {where}"
             place = self.claim.ranking.span
-            self.add_obligation("stays", text, place, goal, (*facts, Assumption("helpful", before)), path)
+            known = (*facts, Assumption("helpful", before))
+            self.add_obligation("stays", text, place, goal, known, path, step.action.qualified)
 
     # --- strong fairness
 

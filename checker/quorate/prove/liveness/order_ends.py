@@ -116,7 +116,7 @@ class OrderEndAnalysis:
         groups = [
             ([clause for p in spec.properties if p.kind == "assume" for clause in p.clauses], constants),
             ([*spec.initially], chosen),
-            ([each for p in proved for each in (*p.assumed, premise_of(spec, p.clauses[0]))], constants),
+            ([each for p in proved for each in (*p.assumed, *(premise_of(spec, c) for c in p.clauses))], constants),
         ]
         for group, names in groups:
             yield from ((_split_map_equation(part), True, names) for x in group for part in conjuncts(inlined(x)))

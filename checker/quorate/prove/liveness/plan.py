@@ -21,11 +21,8 @@ def add_liveness_obligations(plan: ProofPlan) -> ProofPlan:
     Raises SpecError (Q0902) if one of them contains an unsupported construct.
     """
     known = liveness_claims(plan.spec)
-    usable = [
-        known[p.name]
-        for p in plan.spec.liveness
-        if p.name not in plan.refused and not find_proof_obstacle(plan, p, known)
-    ]
+    provable = [p for p in plan.spec.liveness if p.name not in plan.refused and not find_proof_obstacle(plan, p)]
+    usable = [claim for claim in known.values() if claim.liveness in provable]
     if not usable:
         return plan
     plan = mark_orders_unbounded(plan, unbounded_orders(plan.spec))

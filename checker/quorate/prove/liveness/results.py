@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.interpret.spans import span_place as place_of
 from quorate.language import ir
@@ -29,10 +29,10 @@ def liveness_results(
     plan: ProofPlan, results: Sequence[DischargeResult], accepted: AcceptedProof
 ) -> Iterator[PropertyResult]:
     """The result of each liveness property."""
-    known, proved = liveness_claims(plan.spec), accepted.proved
+    proved = accepted.proved
     for p in plan.spec.liveness:
         status = Status.HOLDS if p.name in proved else Status.UNKNOWN
-        message = "" if p.name in proved else _explain_unproved(plan, p, known, results)
+        message = "" if p.name in proved else _explain_unproved(plan, p, results)
         if root := accepted.finite_only.get(p.name):
             message = f"it depends on {root}, {finite_only_properties(plan.spec)[root]}"
         if is_vacuous := accepted.missing_witnesses.get(p.name) in (MissingWitness.RUN, MissingWitness.FAIR_RUN):
@@ -44,20 +44,18 @@ def liveness_results(
 def _vacuity_message(spec: ir.Spec, p: ir.Liveness, missing_witness: MissingWitness) -> str:
     if missing_witness is MissingWitness.FAIR_RUN:
         return "it may be vacuous: no fair run satisfies its assumptions in the instances tried"
-    clause = p.clauses[0]
-    has_premise = clause.binders or clause.initially or not isinstance(clause.premise, ir.Const | None)
-    parts = ["its premise"] * bool(has_premise) + ["`assuming`"] * bool(p.assumed) or ["the assumptions"]
+    has_premise = any(c.binders or c.initially or not isinstance(c.premise, ir.Const | None) for c in p.clauses)
+    premise = "its premise" if len(p.clauses) == 1 else "the premise of one of its clauses"
+    parts = [premise] * has_premise + ["`assuming`"] * bool(p.assumed) or ["the assumptions"]
     missing = f"it may be vacuous: no run was found that satisfies {' and '.join(parts)}"
     if orders := " or ".join(sorted(OrderEndAnalysis(spec).spared_orders)):
         return f"{missing}, unless {orders} has an end; bound only the elements that runs use"
     return f"{missing}; declare a small instance that has such a run"
 
 
-def _explain_unproved(
-    plan: ProofPlan, p: ir.Liveness, known: Mapping[str, LivenessClaim], results: Sequence[DischargeResult]
-) -> str:
+def _explain_unproved(plan: ProofPlan, p: ir.Liveness, results: Sequence[DischargeResult]) -> str:
     """The reason why a property is not proved."""
-    if reason := find_proof_obstacle(plan, p, known):
+    if reason := find_proof_obstacle(plan, p):
         return reason
     failed = next((r for r in results if r.obligation.about == p.name and r.status != "proved"), None)
     if failed is None:
@@ -65,6 +63,13 @@ def _explain_unproved(
     what = "was not decided" if failed.status == "unknown" else "has a counterexample"
     if failed.obligation.kind == "helpful" and not all(a.is_fair_alone for a in fair_actions(plan.spec, p)):
         what += ", but proofs do not use `fair any`"
+    if failed.obligation.kind in _KINDS_NEEDING_ENABLED_STEP:
+        for is_fifo in sorted({network.kind == "fifo" for network in plan.spec.networks if network.fair}):
+            what += (
+                "; proofs do not use retries on `fair lossy, fifo` links"
+                if is_fifo
+                else "; on fair-lossy links, a handler helps only while one fair step keeps causing the same message"
+            )
     for order, span in (
         OrderEndAnalysis(plan.spec).observed_orders.items()
         if failed.obligation.kind in _KINDS_NEEDING_ENABLED_STEP
@@ -76,9 +81,11 @@ def _explain_unproved(
 
 def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator[str]:
     """The assumptions of the proofs: fair steps, unbounded orders, and finitely many elements."""
-    known = liveness_claims(plan.spec)
-    proved = [known[p.name] for p in found if p.status is Status.HOLDS]
-    yield from assumption_notes(plan.spec, [(claim.liveness, _usable_fair_actions(plan, claim)) for claim in proved])
+    names = {p.name for p in found if p.status is Status.HOLDS}
+    proved = [claim for claim in liveness_claims(plan.spec).values() if claim.liveness.name in names]
+    yield from assumption_notes(
+        plan.spec, [(p, _usable_fair_actions(plan, p)) for p in plan.spec.liveness if p.name in names]
+    )
     ends = OrderEndAnalysis(plan.spec)
     if proved and (orders := " and ".join(sorted(ends.unbounded - ends.observed_orders.keys()))):
         yield f"liveness is proved for {orders} without an end"
@@ -89,11 +96,11 @@ def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator
         yield f"liveness is proved for any finite number of elements of {', '.join(sorts)}"
 
 
-def _usable_fair_actions(plan: ProofPlan, claim: LivenessClaim) -> list[ir.ActionDecl]:
+def _usable_fair_actions(plan: ProofPlan, p: ir.Liveness) -> list[ir.ActionDecl]:
     """The fair steps that the proof can use."""
-    strong = claim.ranking.strong
-    alone = (action for action in fair_actions(plan.spec, claim.liveness) if action.is_fair_alone)
-    return [a for a in alone if strong is None or a.qualified == strong.action]
+    strong = [ranking.strong for ranking in plan.spec.rankings if ranking.name == p.name]
+    alone = (action for action in fair_actions(plan.spec, p) if action.is_fair_alone)
+    return [a for a in alone if any(step is None or step.action == a.qualified for step in strong)]
 
 
 def _ranked_sort_names(plan: ProofPlan, claim: LivenessClaim) -> Iterator[str]:

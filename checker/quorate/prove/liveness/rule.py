@@ -24,13 +24,14 @@ class RequiredObligation(NamedTuple):
 
 
 def required_obligations(spec: ir.Spec, claim: LivenessClaim) -> Counter[RequiredObligation]:
-    """The least number of obligations of each kind and path that prove a property without an obstacle.
+    """The least number of obligations of each kind and path that prove a clause without an obstacle.
 
     The proof also needs that all steps are defined and within their ranges, and a proof of the source of `by strong`.
     """
     found = Counter(map(RequiredObligation, _required_state_kinds(spec, claim)))
+    fair_steps = len(claim.with_fair_steps(spec).actions)
     for action in spec.actions:
-        kinds = list(_required_step_kinds(spec, claim, action))
+        kinds = list(_required_step_kinds(spec, claim, action, fair_steps))
         found.update(
             RequiredObligation(kind, path)
             for path in map(canonical_form, control_paths_of(spec, action))
@@ -63,7 +64,9 @@ def _required_state_kinds(spec: ir.Spec, claim: LivenessClaim) -> Iterator[Oblig
         yield from repeat("strong", len(liveness_claims(spec)[ranking.strong.source].liveness.assumed))
 
 
-def _required_step_kinds(spec: ir.Spec, claim: LivenessClaim, action: ir.ActionDecl) -> Iterator[ObligationKind]:
+def _required_step_kinds(
+    spec: ir.Spec, claim: LivenessClaim, action: ir.ActionDecl, fair_steps: int
+) -> Iterator[ObligationKind]:
     excluded, strong = claim.liveness.excluded, claim.ranking.strong
     if action.fairness and action.fairness.where and not Analysis(spec).is_total(action.fairness.where):
         yield "defined"
@@ -75,6 +78,6 @@ def _required_step_kinds(spec: ir.Spec, claim: LivenessClaim, action: ir.ActionD
         yield "stable"
     yield from repeat("ranking", len(claim.ranking.sets))
     if strong is None:
-        yield from repeat("stays", sum(fair.is_fair_alone and fair.qualified not in excluded for fair in spec.actions))
+        yield from repeat("stays", fair_steps)
     elif strong.action == action.qualified:
         yield "strong"

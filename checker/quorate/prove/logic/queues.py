@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial, reduce
 from itertools import combinations, product, zip_longest
 from typing import Generic, Protocol, TypeVar
 
@@ -75,15 +75,44 @@ class AddedMessage(Generic[M]):
 
 @frozen_by_identity
 class Lane(Generic[M]):
-    """The messages of one kind: so many `stored` ones, of which the first may be `taken`, and then the `added` ones."""
+    """The messages of one kind: so many `stored` ones, and then the `added` ones.
+
+    `taken` has the conditions that the first stored message is gone, that the second is gone too, and so on.
+    """
 
     stored: Term = ZERO
-    taken: Term = t.FALSE
+    taken: tuple[Term, ...] = ()
     added: tuple[AddedMessage[M], ...] = ()
+
+    @property
+    def gone(self) -> Term:
+        """The number of stored messages that are taken."""
+        return reduce(partial(t.arithmetic, "add"), map(number_if, self.taken)) if self.taken else ZERO
+
+    @property
+    def first_number(self) -> Term:
+        """The number of the first stored message that is not taken."""
+        return reduce(lambda number, each: t.ite(each[1], t.integer(each[0]), number), enumerate(self.taken, 2), ONE)
+
+    def is_first_added(self, index: int) -> Term:
+        """Whether this added message is the first of the lane."""
+        earlier = (each.present for each in self.added[:index])
+        return t.and_(self.added[index].present, t.lt(self.stored, self.first_number), t.not_(t.or_(*earlier)))
+
+    def without_first(self, condition: Term) -> Lane[M]:
+        """The lane without its first message if the condition is true, which implies that it has one."""
+        is_stored = t.and_(condition, t.le(self.first_number, self.stored)) if self.added else condition
+        pairs = zip((*self.taken, t.FALSE), (t.TRUE, *self.taken), strict=True)
+        taken = (t.or_(own, t.and_(previous, is_stored)) for own, previous in pairs)
+        added = (
+            replace(each, present=t.and_(each.present, t.not_(t.and_(condition, self.is_first_added(i)))))
+            for i, each in enumerate(self.added)
+        )
+        return Lane(self.stored, tuple(taken), tuple(added))
 
     def length(self, added: int | None = None) -> Term:
         """The number of messages, with all added ones or the first few."""
-        found = t.arithmetic("sub", self.stored, number_if(self.taken))
+        found = t.arithmetic("sub", self.stored, self.gone)
         for each in self.added[:added]:
             found = t.arithmetic("add", found, number_if(each.present))
         return found
@@ -166,7 +195,7 @@ def copies_in_lane(signature: QueueSignature[M], queue: QueueV[M], kind: str) ->
     """The messages of a lane, with a new variable."""
     lane = queue.lanes[kind]
     if queue.store is not None:
-        i, gone = signature.fresh_variable(t.INT), number_if(lane.taken)
+        i, gone = signature.fresh_variable(t.INT), lane.gone
         present, some = t.and_(t.lt(gone, i), t.le(i, lane.stored)), t.lt(gone, lane.stored)
         message = signature.queued_message(queue, kind, i)
         yield QueuedCopy(kind, (i,), present, some, message, t.arithmetic("sub", i, gone), queue.age(kind, i))
@@ -215,7 +244,8 @@ def ite_queue(condition: Term, a: QueueV[M], b: QueueV[M], choose: Callable[[Ter
 
     def lane(x: Lane[M], y: Lane[M]) -> Lane[M]:
         both = tuple(added(*pair) for pair in zip_longest(x.added, y.added))
-        return Lane(pick(x.stored, y.stored), pick(x.taken, y.taken), both)
+        taken = tuple(pick(*pair) for pair in zip_longest(x.taken, y.taken, fillvalue=t.FALSE))
+        return Lane(pick(x.stored, y.stored), taken, both)
 
     def pick(x: Term, y: Term) -> Term:
         """`ite`, which is simplified: an update of one queue of a map leaves most parts as they are."""

@@ -90,7 +90,7 @@ class TransitTranslator:
             case ir.Dequeue(queue):
                 whole = self._queue_value(queue)
                 return replace(
-                    whole, lanes={k: replace(x, taken=_starts_with_kind(whole, k)) for k, x in whole.lanes.items()}
+                    whole, lanes={k: x.without_first(_starts_with_kind(whole, k)) for k, x in whole.lanes.items()}
                 )
             case ir.Heads():
                 return SetV(partial(self._is_head, expr))
@@ -183,8 +183,13 @@ class TransitTranslator:
     def _is_head(self, expr: ir.Heads, message: SymbolicValue) -> Term:
         (link,) = self._matching_links(expr.channels, {**_fields(message), "to": self._operand(expr.receiver)})
         leads = _starts_with_kind(link.queue, expr.kind)
-        head = self.signature.queued_message(link.queue, expr.kind, ONE)
-        return t.and_(link.exists, leads, self._match_formula(expr.kind, _fields(head), message))
+        lane = link.queue.lanes[expr.kind]
+        firsts = [(lane.is_first_added(i), each.message) for i, each in enumerate(lane.added)]
+        if link.queue.store is not None:
+            is_stored = t.le(lane.first_number, lane.stored) if firsts else t.TRUE
+            firsts.append((is_stored, self.signature.queued_message(link.queue, expr.kind, lane.first_number)))
+        matches = (t.and_(is_first, self._match_formula(expr.kind, _fields(x), message)) for is_first, x in firsts)
+        return t.and_(link.exists, leads, t.or_(*matches))
 
     def _translate_ahead(self, first: ir.InTransit, second: ir.InTransit) -> Term:
         early, late, found = self._given_fields(first), self._given_fields(second), []
@@ -235,10 +240,12 @@ class TransitTranslator:
             return t.total(*_eliminate_fixed_variables((*link.variables, *more), where, number_if(where, number)))
 
         if link.queue.store is not None:
-            each, head = (term(self.signature.queued_message(link.queue, kind, number)) for number in (i, ONE))
+            each = term(self.signature.queued_message(link.queue, kind, i))
             is_stored = t.and_(t.le(ONE, i), t.le(i, lane.stored))
-            stored = summed(t.TRUE, lane.stored) if each == ONE else summed(is_stored, each, i)
-            found = t.arithmetic("sub", stored, summed(lane.taken, head))
+            found = summed(t.TRUE, lane.stored) if each == ONE else summed(is_stored, each, i)
+            for number, is_taken in enumerate(lane.taken, start=1):
+                head = term(self.signature.queued_message(link.queue, kind, t.integer(number)))
+                found = t.arithmetic("sub", found, summed(is_taken, head))
         return reduce(partial(t.arithmetic, "add"), (summed(x.present, term(x.message)) for x in lane.added), found)
 
 
@@ -296,11 +303,18 @@ def _fields(message: SymbolicValue) -> _Fields:
 
 def _starts_with_kind(queue: QueueV[SymbolicValue], kind: str) -> Term:
     """Whether the queue begins with a message of this kind."""
-    if queue.store is None or any(lane.added or lane.taken is not t.FALSE for lane in queue.lanes.values()):
-        raise NotInLogic("proofs do not support a step that takes a message from a queue that it has changed")
-    has = {other: t.le(ONE, lane.stored) for other, lane in queue.lanes.items()}
-    age, others = queue.age(kind, ONE), (other for other in has if other != kind)
-    return t.and_(has[kind], *(t.implies(has[x], is_older(kind, age, x, queue.age(x, ONE))) for x in others))
+    has = {other: t.le(lane.first_number, lane.stored) for other, lane in queue.lanes.items()}
+    stored_first = t.FALSE
+    if queue.store is not None:
+        ages = {other: queue.age(other, lane.first_number) for other, lane in queue.lanes.items()}
+        others = (t.implies(has[x], is_older(kind, ages[kind], x, ages[x])) for x in has if x != kind)
+        stored_first = t.and_(has[kind], *others)
+    rivals = [(other, x) for other, lane in queue.lanes.items() if other != kind for x in lane.added]
+    added_first = (
+        t.and_(own.present, *(t.implies(x.present, is_older(kind, own.age, other, x.age)) for other, x in rivals))
+        for own in queue.lanes[kind].added
+    )
+    return t.or_(stored_first, t.and_(t.not_(t.or_(*has.values())), t.or_(*added_first)))
 
 
 def _make_guarded_quantifier(kind: _Kind, variables: Sequence[Term], where: Term, claim: Term) -> Term:

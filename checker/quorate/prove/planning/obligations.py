@@ -77,6 +77,8 @@ class Obligation:
 
     If hints have changed the formulas, `unguided` is the obligation without them, which follows from this one. Only
     that one has counterexamples. `folded`: the definitions that are unknown symbols here.
+
+    `fair_step`: the step that it shows to stay helpful.
     """
 
     name: str
@@ -95,6 +97,7 @@ class Obligation:
     unguided: Obligation | None = field(default=None, repr=False)
     folded: tuple[str, ...] = ()
     initial: bool = False
+    fair_step: str = ""
 
     @property
     def facts(self) -> tuple[Assumption, ...]:

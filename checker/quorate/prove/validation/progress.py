@@ -24,7 +24,10 @@ class Helpfulness(Enum):
 
 @frozen
 class RankingValues:
-    """A property for these values of its `names`. All methods raise EvaluationError, CutOff and TooCostly."""
+    """A clause for these values of its `names`. The actions of the `reference` are the fair steps of its proof.
+
+    All methods raise EvaluationError, CutOff and TooCostly.
+    """
 
     claim: LivenessClaim
     reference: ReferenceInterpreter
@@ -81,10 +84,8 @@ class RankingValues:
     # --- steps
 
     @property
-    def fair_actions(self) -> list[int]:
-        """The numbers of the fair actions that the proof can use."""
-        numbered, excluded = enumerate(self.reference.spec.actions), self.claim.liveness.excluded
-        return [i for i, action in numbered if action.is_fair_alone and action.qualified not in excluded]
+    def fair_actions(self) -> range:
+        return range(len(self.reference.spec.actions))
 
     def action_index(self, action: str) -> int:
         return [each.qualified for each in self.reference.spec.actions].index(action)

@@ -48,11 +48,13 @@ class RankingRules(ValidationRules):
         super().__init__(plan, sampler, one_test, text)
         self.claims = liveness_claims(plan.spec)
         self.liveness_obligations: dict[tuple[str, int], list[Obligation]] = defaultdict(list)
-        """The obligations by their property and the identity of their path."""
+        """The obligations by the name of their claim and the identity of their path."""
+        names = {(claim.liveness.name, claim.ranking.clause): name for name, claim in self.claims.items()}
         for o in plan.obligations:
-            if o.about in self.claims and o.kind != "refused":
-                self.liveness_obligations[o.about, id(o.path)].append(o)
+            if (o.about, o.clause) in names and o.kind != "refused":
+                self.liveness_obligations[names[o.about, o.clause], id(o.path)].append(o)
         self.planned = [claim for name, claim in self.claims.items() if (name, id(None)) in self.liveness_obligations]
+        self.fair_specs = {claim.name: claim.with_fair_steps(plan.spec) for claim in self.planned}
         self.shared = {id(fact) for fact in (*plan.axioms, *plan.ranges, *plan.initial)}
 
     def compare_as_initial_state(self) -> None:
@@ -78,13 +80,13 @@ class RankingRules(ValidationRules):
         if not self.planned:
             return
         claim = self.chance.choice(self.planned)
-        name, own = claim.liveness.name, self.liveness_obligations[claim.liveness.name, id(step and step.path)]
+        name, own = claim.name, self.liveness_obligations[claim.name, id(step and step.path)]
         with (
             self.meter.limit_work(_OBLIGATIONS_PER_TEST * self.work_per_test),
             suppress(EvaluationError, CutOff, NoValue),
         ):
             names = self._draw_bindings(claim.clause.binders, {}, partial(BoundName, name))
-            progress = RankingValues(claim, self.reference, names)
+            progress = RankingValues(claim, self.reference.with_steps_of(self.fair_specs[name]), names)
             if step is None:
                 self._compare_definedness(progress, [o for o in own if o.kind == "defined"])
                 with self.meter.limit_work(self.work_per_test):
@@ -249,7 +251,7 @@ class RankingRules(ValidationRules):
             )
 
         def stays_helpful(fair: int) -> tuple[bool, bool]:
-            parameters = self.spec.actions[fair].parameters
+            parameters = p.reference.spec.actions[fair].parameters
             names = self._draw_bindings(parameters, {}, FairParameter)
             helps = partial(p.classify_helpfulness, fair, tuple(names[b.uid] for b in parameters))
             stays = p.loses_element(claim.ranking.sets, before, after) or helps(after) is not Helpfulness.NO

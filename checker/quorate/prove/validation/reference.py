@@ -7,6 +7,7 @@ step in random order, so that a few steps can be had without all of them.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeAlias
 
@@ -42,6 +43,15 @@ class ReferenceInterpreter:
         self._expressions: dict[int, tuple[ir.Expr, Eval]] = {}
         self._domains: dict[int, tuple[ir.Binder, Eval]] = {}
         self._actions: dict[int, tuple[Sequence[Eval], CompiledBody]] = {}
+        self._variants: dict[int, ReferenceInterpreter] = {}
+
+    def with_steps_of(self, spec: ir.Spec) -> ReferenceInterpreter:
+        """The interpreter for the same states, with the actions and procedures of a derived spec."""
+        if id(spec) not in self._variants:
+            variant = ReferenceInterpreter(replace(self.instance, spec=spec), self._evaluator.sampler)
+            variant._real_ends = self._real_ends
+            self._variants[id(spec)] = variant
+        return self._variants[id(spec)]
 
     def value(self, expr: ir.Expr, state: State, names: Env | None = None, old: State | None = None) -> Value:
         """The value of an expression outside of steps. Raises EvaluationError."""

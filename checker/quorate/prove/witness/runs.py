@@ -62,7 +62,7 @@ class _SearchOutcome(Enum):
 
 
 def find_missing_run_witness(starts: InitialStateSearch, property_: ir.Liveness) -> MissingWitness | None:
-    """What is missing from a witness for the property, in a spec that has an initial state; None if there is one."""
+    """What is missing from a witness for a property with one clause, in a spec that has an initial state, or None."""
     search, spec = _RunSearch(starts, property_), starts.plan.spec
     instances, guessed = declared_proposals(spec), small_proposals(spec, {})
     if any(search.outcome_for(each) in (_SearchOutcome.FAIR_RUN, _SearchOutcome.RUN) for each in instances):
@@ -258,8 +258,12 @@ def _contains_last_element(domains: Domains, order: str, type_: ty.Type, value: 
             parts = ((item, each) for each in (value[:-1] if key == own else value))
         case ty.Seq(index, item):
             parts = chain([(index, len(value))], ((item, each) for each in value))
-        case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Enum() | ty.Quorum() | ty.Bag() | ty.Queue():
-            return True  # the first have no element of an order, and proofs of liveness have no bag or queue
+        case ty.Bag(item):
+            parts = ((item, message) for message, _ in value)
+        case ty.Queue():
+            parts = ((ty.Message(kind), message) for kind, message in value)
+        case ty.Bool() | ty.Int() | ty.Range() | ty.Sort() | ty.Enum() | ty.Quorum():
+            return True  # these have no element of an order
         case _:
             assert_never(type_)
     return any(_contains_last_element(domains, order, *each) for each in parts)
