@@ -51,11 +51,9 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
     Engine.HUNT: _unused(F.VIEW, F.LIVENESS, F.RECURRENCE, F.SLOW, F.FAIR_LOSSY, F.SYMMETRY),
     Engine.PROVER: {
         **_unused(F.DEADLOCK, F.SYMMETRY, F.CONSTRAINT, F.STEP_CONSTRAINT, F.LIMIT, F.VIEW),
-        **_each("proofs of liveness do not support a `fair lossy` network", F.FAIR_LOSSY),
         **_each("proofs do not support `assuming always eventually`", F.RECURRENCE),
         **_each("proofs do not support `assuming slow`", F.SLOW),
-        **_each("proofs of liveness need", F.LIVENESS, F.BAG, F.FIFO, F.ROUNDS, F.BREAKING, F.FLYING, F.PEEK),
-        **_each("proofs of liveness need", F.LIVENESS, F.QUEUE_ORDER),
+        **_each("proofs of liveness do not support `synchronous`", F.LIVENESS, F.ROUNDS),
     },
     Engine.BOUNDED: {
         **_each("bounded model checking does not support sparse maps", F.SPARSE_MAP),

@@ -58,6 +58,12 @@ def test_proved_rankings_hold() -> None:
 
 
 @pytest.mark.slow
+def test_proved_rankings_hold_on_each_network() -> None:
+    campaign = compare(seed=0, specs=5, kind="requests")
+    assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.refused
+
+
+@pytest.mark.slow
 def test_engines_agree_on_fair_lossy_links() -> None:
     campaign = compare(seed=1, specs=12, kind="links")
     assert campaign.outcomes["violated"] and not campaign.refused and not campaign.unsupported.total()

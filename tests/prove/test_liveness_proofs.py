@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 from quorate.prove.liveness.plan import add_liveness_obligations
 from quorate.prove.planning.obligations import plan_obligations
@@ -65,28 +63,24 @@ def test_property_without_a_ranking_is_not_proved() -> None:
     assert "no `proof` with `decreases`" in why(LAMP + "liveness GoesOn\n    eventually on\n", "GoesOn")
 
 
-@pytest.mark.parametrize("network", ["lossy, reordering", "fifo", "synchronous"])
-def test_other_networks_are_refused(network: str) -> None:
-    """A fair run of these need not be a fair run of the network that proofs use."""
-    text = f"""
+def test_a_synchronous_network_is_refused() -> None:
+    text = """
 spec Ping
 sort Node
 message Ping from Node to Node
-network {network}
+network synchronous
 role Node
     durable on: Bool = false
     action start
         send Ping to self
     on Ping(m)
-        {"" if network == "synchronous" else "fair"}
         on := true
 liveness GoesOn
     forall n in Node: sent Ping from n leads to n.on
 proof GoesOn
-    decreases {{b in Bool | b and not n.on}}
+    decreases {b in Bool | b and not n.on}
 """
-    text = re.sub(r"\n +\n", "\n", text)
-    assert "network lossy, duplicating, reordering" in why(text, "GoesOn")
+    assert "do not support `synchronous`" in why(text, "GoesOn")
 
 
 def test_assumptions_that_are_never_true_prove_nothing() -> None:

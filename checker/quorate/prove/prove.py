@@ -275,6 +275,7 @@ def _prove_selected(
     discharger = Discharger(plan, replace(options, budget=brief), cache)
     try:
         results = _discharge_plan(discharger, plan, progress, lambda: None)
+        plan, results = drop_unstable_steps(plan, results, partial(_discharge_again, discharger))
     finally:
         cache.save()
     results, recheck_notes = _export_and_recheck(results, discharger)

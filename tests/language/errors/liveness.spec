@@ -109,9 +109,6 @@ invariant NeverMany
 #   help: `eventually` can only start a line of a `liveness` property; within it, write `P leads to Q`
 
 proof Served
-#     ^^^^^^ Q0425: `Served` has several clauses, so it cannot have a proof
-#   help: declare a liveness property for each clause
-#   note: this is the second clause | forall n in Node where n in waiting: eventually n not in waiting
     decreases waiting
 proof Left
 #     ^^^^ Q0413: the proof of `Left` is circular
