@@ -5,9 +5,13 @@ Each proved design has broken twins, which `check` refutes, and which the same r
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
+from quorate.language import ir
 from quorate.language.load import reload
 from quorate.prove.kernel import InvalidProof, accept_proof
+from quorate.prove.liveness.conditions import find_proof_obstacle
 from quorate.prove.liveness.plan import add_liveness_obligations
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.prove.prove import build_full_plan
@@ -210,9 +214,6 @@ def test_a_broken_twin_is_not_proved(text: str) -> None:
     assert goal_of(verdict(text, timeout=0.5, portfolio=False)).status is Status.UNKNOWN
 
 
-STRONG = (
-    "liveness Asks\n    true leads to sent Answer\nproof Asks\n    decreases {b in Bool | not sent Answer}\nliveness"
-)
 REFUSED = {
     "`i` cannot range over all of it": replaced(COUNTER, ("i in 0..k", "i in Count")),
     "this formula cannot range over all of it": replaced(COUNTER, ("i > n", "(exists j in Count: j > n + i)")),
@@ -220,15 +221,6 @@ REFUSED = {
         CLAUSES, ("proof Goal\n    decreases {b in Bool | not done}\n", "")
     ),
     "the premise of one of its clauses": replaced(CLAUSES, ("on != {} leads", "done and not done leads")),
-    "`by strong` cannot use `Client.on Answer`": replaced(
-        RETRY,
-        ("liveness", STRONG),
-        ("eventually Client", "forall m in Answer: eventually Client"),
-        (
-            "decreases {b in Bool | not Client.done}",
-            "by strong Client.on Answer(Client, m) from Asks",
-        ),
-    ),
     "proofs do not use retries on `fair lossy, fifo` links": replaced(RETRY, ("duplicating, reordering", "fifo")),
 }
 
@@ -239,6 +231,14 @@ def test_the_result_names_what_a_proof_lacks(reason: str) -> None:
     result = goal_of(verdict(REFUSED[reason], timeout=0.5))
     assert result.status is Status.UNKNOWN
     assert reason in result.message
+
+
+def test_strong_fairness_of_a_handler_needs_its_message_in_transit() -> None:
+    plan = plan_obligations(spec(replaced(RETRY, ("eventually", "always eventually"))))
+    (ranking,) = plan.spec.rankings
+    strong = replace(ranking, strong=ir.StrongStep("Client.on Answer", (), "Goal", ranking.span))
+    plan = replace(plan, spec=replace(plan.spec, rankings=(strong,)))
+    assert "`by strong` cannot use `Client.on Answer`" in find_proof_obstacle(plan, plan.spec.liveness[0])
 
 
 def test_a_failed_proof_shows_only_the_unstable_steps_that_it_needs() -> None:
