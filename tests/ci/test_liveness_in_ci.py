@@ -57,6 +57,7 @@ instance one
 LEMMA = "lemma PingMeansAsked\n    sent Ping => Client.asked\n"
 RANKING = "proof Arrives\n    decreases {b in Bool | not Server.got}\n"
 UNCHECKED = RETRY + "    check NoPhantom, Got\n"
+UNPROVABLE = replaced(RETRY, ("eventually Server.got", "eventually taken Client.retry"))
 DELIVERED = replaced(RETRY, ("fair lossy, duplicating, reordering", "lossy, duplicating, reordering\nfair handlers"))
 PROVED = JobLimits(assurance="proved")
 
@@ -105,7 +106,7 @@ def judge(text: str, name: str, **settings) -> Callable[..., Result]:
 
 @pytest.mark.slow
 def test_ci_proves_safety_and_says_that_liveness_is_only_checked(capsys: pytest.CaptureFixture[str]) -> None:
-    Path("a.spec").write_text(RETRY)
+    Path("a.spec").write_text(UNPROVABLE)
     Path("quorate.toml").write_text("deny-warnings = true\n")
     for _ in ("first", "cached"):
         assert run(["ci", "--json", "o.json"]) == 0
@@ -114,8 +115,7 @@ def test_ci_proves_safety_and_says_that_liveness_is_only_checked(capsys: pytest.
     jsonschema.validate(json.loads(Path("o.json").read_text()), json.loads(SCHEMA.read_text()))
     assert run(["ci", "--assurance", "proved"]) == 4
     ran = capsys.readouterr()
-    assert "do not support a `fair lossy` network" in ran.out and "ranking" not in ran.err
-    assert "with `fair handlers`, which does not test retries" in " ".join(ran.out.split())
+    assert "do not support `taken`" in ran.out and "ranking" not in ran.err
     assert "assume more" not in out
 
 
@@ -198,7 +198,7 @@ def test_liveness_that_no_job_is_about_has_a_result(text: str, settings: dict, o
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ["prove", "infer"])
 def test_no_ranking_is_advised_where_none_can_help(command: str, capsys: pytest.CaptureFixture[str]) -> None:
-    Path("a.spec").write_text(RETRY)
+    Path("a.spec").write_text(UNPROVABLE)
     assert run([command, "a.spec"]) == 4
     ran = capsys.readouterr()
     assert ran.err.endswith("To check Arrives in an instance: quorate check a.spec\n")
@@ -208,8 +208,9 @@ def test_no_ranking_is_advised_where_none_can_help(command: str, capsys: pytest.
 @pytest.mark.parametrize(
     ("edits", "is_advised"),
     [
-        ([], False),
-        ([("fair lossy, duplicating, ", "")], False),
+        ([], True),
+        ([("fair lossy, duplicating, ", "")], True),
+        ([("fair lossy, duplicating, reordering", "synchronous")], False),
         ([("fair lossy", "lossy"), ("eventually Server.got", "eventually taken Client.retry")], False),
         ([("fair lossy", "lossy")], True),
     ],

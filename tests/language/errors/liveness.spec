@@ -140,7 +140,7 @@ proof Left
 #   note: the step is declared here | action leave(n in Node)
 proof Left
 #     ^^^^ Q0202: `Left` has two proofs
-#   help: write all lines in one proof
+#   help: write all lines for a clause in one proof
 #   note: the first one is here | proof Left
     decreases waiting
 proof Ready
