@@ -37,7 +37,7 @@ _HANDLERS = "handlers"
 class LivenessProperties:
     """The liveness properties of one file with their proofs, in order.
 
-    `scopes` has the bound names of the clauses of each property.
+    `scopes` has the bound names of each clause, for the properties whose clauses have no errors.
     """
 
     items: tuple[s.Declaration, ...]
@@ -64,6 +64,7 @@ class LivenessProperties:
 
     def _enter_property(self, item: s.LivenessItem) -> None:
         clauses: list[ir.LeadsTo] = []
+        scopes: list[Scope] = []
         assumed: list[ir.Expr] = []
         excluded: list[str] = []
         recurring: list[ir.Recurrence] = []
@@ -74,7 +75,7 @@ class LivenessProperties:
                     case s.TemporalClause():
                         clause, scope = self._elaborate_clause(line)
                         clauses.append(clause)
-                        self.scopes.setdefault(item.name.text, []).append(scope)
+                        scopes.append(scope)
                     case s.AssumingLine(_, condition):
                         assumed.append(self._elaborate_formula(condition, Scope(old=True)))
                     case s.AssumingRecurringLine(_, tree):
@@ -85,7 +86,10 @@ class LivenessProperties:
                         excluded.append(qualified_step_name(step))
                     case s.AssumingSlowLine():
                         slow += self._elaborate_slow_steps(line)
-        if not any(isinstance(line, s.TemporalClause) for line in item.lines):
+        written = sum(isinstance(line, s.TemporalClause) for line in item.lines)
+        if len(scopes) == written:
+            self.scopes[item.name.text] = scopes
+        if not written:
             message = f"`{item.name.text}` has only assumptions"
             hint = "add a line such as `P leads to Q` or `eventually Q`"
             self.symbols.report.add("Q0424", message, item.name.span, hint)
@@ -183,16 +187,15 @@ class LivenessProperties:
 
     def _enter_proof(self, item: s.ProofItem) -> None:
         name = item.name
-        decl = self._resolve_property(name)
+        self._resolve_property(name)
         self._check_is_ranking(item)
-        earlier, scopes = [r for r in self.rankings if r.name == name.text], self.scopes.get(name.text, [])
-        written = next(each for each in self.items if isinstance(each, s.LivenessItem) and each.name.text == decl.name)
-        if len(earlier) == sum(isinstance(line, s.TemporalClause) for line in written.lines) > 0:
+        if not (scopes := self.scopes.get(name.text)):
+            raise ElaborationFailed
+        earlier = [r for r in self.rankings if r.name == name.text]
+        if len(earlier) == len(scopes):
             message = f"`{name.text}` has {'two proofs' if len(earlier) == 1 else 'more proofs than clauses'}"
             hint, note = "write all lines for a clause in one proof", ("the first one is here", earlier[0].span)
             self.symbols.report.error("Q0202", message, name.span, hint, note)
-        if len(earlier) >= len(scopes):
-            raise ElaborationFailed
         ranking, scope = ir.Ranking(name.text, name.span, (), clause=len(earlier)), scopes[len(earlier)]
         for line in item.ranking:
             with self.symbols.report.continue_after_failure():

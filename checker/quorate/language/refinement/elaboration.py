@@ -44,7 +44,7 @@ class Refinements:
         for each in self.found:
             properties.declared += each.properties
             liveness.declared += each.liveness
-            liveness.scopes |= {p.name: _scope_of_binders(p.clauses[0].binders) for p in each.liveness}
+            liveness.scopes |= {p.name: [_scope_of_binders(c.binders) for c in p.clauses] for p in each.liveness}
 
     def _enter_mappings(self) -> None:
         """Elaborate each refinement. After an error, uses of the names of its properties are not reported."""
