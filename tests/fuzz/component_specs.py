@@ -35,7 +35,9 @@ def outer_text(inner: ir.Spec, file: str, alias: str, rng: Random) -> str:
     types = {item.name.text: item for item in items if isinstance(item, s.SortItem | s.OrderItem)}
     conditional = {name for name, role in roles.items() if any(fault.where for fault in _faults(role))}
     bound = [name for name in sorted({*types, *roles} - conditional) if rng.random() < 0.6]
-    numbers = [c.name for c in inner.constants if re.search(rf"^constant {c.name}: (Int|Bool)$", inner.source.text, re.M)]
+    numbers = [
+        c.name for c in inner.constants if re.search(rf"^constant {c.name}: (Int|Bool)$", inner.source.text, re.M)
+    ]
     constants = [name for name in numbers if rng.random() < 0.6]
     lines = ["spec Outer", f"component {alias} of {file}", *(f"    {name} = {name}" for name in bound + constants)]
     lines += [types[name].span.text for name in bound if name in types]

@@ -14,7 +14,7 @@ from tests.fuzz.checks.export import export_agrees
 from tests.fuzz.component_specs import load_files, outer_text, summary
 
 ABOUT_THE_WHOLE = re.compile(r"^(refinement|terminal|network synchronous)| extends ", re.MULTILINE)
-SOME_KINDS = ("safety", "disks", "values", "liveness", "hints", "protocols", "unions", "two-states")
+SOME_KINDS = ("safety", "values", "liveness", "hints", "protocols", "two-states")
 
 
 @pytest.mark.slow

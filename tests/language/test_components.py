@@ -129,6 +129,8 @@ def error_of(text: str, **others: str) -> Diagnostic:
     return raised.value.diagnostics[0]
 
 
+@pytest.mark.slow
+@pytest.mark.every_commit
 def test_a_component_that_is_used_twice_has_the_states_and_verdicts_of_the_spec_written_out() -> None:
     states, results = explore(load(TWICE))
     plain = {re.sub(r"(\w)::(\w+)", lambda name: name[2] + name[1].upper(), key): each for key, each in results.items()}
@@ -176,11 +178,6 @@ def test_each_component_keeps_its_network() -> None:
     assert [(each.messages, each.kind) for each in spec.other_networks] == [(("a::Ask",), "bag"), (("b::Ask",), "fifo")]
 
 
-def test_a_bound_constant_must_be_in_its_type() -> None:
-    spec = load(replaced(TWICE, ("most = 2", "most = 0"), ("Node = 2", "Node = 1")))
-    assert "violated" in explore(spec)[1].values()
-
-
 ORDERED = "spec In\norder T from zero\nsort S\nquorum Q of S\nsingle role One\n"
 OUTER = "spec Top\nsort A\nsort B\norder U\nquorum R of B\ncomponent c of inner\n"
 
@@ -201,7 +198,11 @@ OUTER = "spec Top\nsort A\nsort B\norder U\nquorum R of B\ncomponent c of inner\
 )
 def test_a_wrong_binding_is_an_error(line: str, place: str, message: str, hint: str) -> None:
     error = error_of(f"{OUTER}    {line}\n", inner=ORDERED)
-    assert error.span is not None and (error.code, error.span.source.name, error.span.text) == ("Q0222", "top.spec", place)
+    assert error.span is not None and (error.code, error.span.source.name, error.span.text) == (
+        "Q0222",
+        "top.spec",
+        place,
+    )
     assert message in error.message and hint in (error.hint or "")
 
 
@@ -210,13 +211,13 @@ def test_a_wrong_binding_is_an_error(line: str, place: str, message: str, hint: 
     [
         ("    fault crash\n", "    fault stop\n", "Q0222", "Node", "add `fault crash` to `role Node`"),
         ("component b", "component a", "Q0202", "a", "`a` is declared twice"),
-        ("most = 2", "most = if count then 1 else 2", "Q0409", "if count then 1 else 2", "must be constant"),
+        ("most = 2", "most = 0", "Q0222", "0", "use a number from 1 to 2"),
         ("b::Server.count", "b.Server.count", "Q0201", "b", "`b` is a component: write its names with `::`"),
         ("require a::count", "require a::most + c::count", "Q0201", "c::count", "unknown name `c::count`"),
         ("b::Server.count > 0", "asked", "Q0201", "asked", "did you mean `a::asked`?"),
         ("extend action b::ask", "extend action b::aks", "Q0219", "extend action b::aks", "`extend action b::ask`"),
         ("instance small", "instance a::small", "Q0222", "a::small", "write `a_small`"),
-        ("    b::most = 1\n", "    most = 1\n", "Q0201", "most", "b::most"),
+        ("    b::most = 1\n", "    most = 1\n", "Q0210", "most", "b::most"),
     ],
 )
 def test_bad_use_is_an_error_in_the_outer_spec(old: str, new: str, code: str, place: str, text: str) -> None:
@@ -263,7 +264,9 @@ LOCAL_WORDS = {
 def test_each_word_of_a_copied_declaration_is_renamed_or_local() -> None:
     """A new construct that names a declaration needs an entry in `MEANINGS`, or the outer spec could capture it."""
     todo, seen, words = list(COPIED_ITEMS), {s.Word, s.ReplaceItem, s.ExtendItem}, set()
-    annotations = {name: str(value) for name, value in vars(s).items() if name.endswith(("Tree", "Line", "Declaration"))}
+    annotations = {
+        name: str(value) for name, value in vars(s).items() if name.endswith(("Tree", "Line", "Declaration"))
+    }
     while todo:
         if (tree := todo.pop()) in seen:
             continue

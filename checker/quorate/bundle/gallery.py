@@ -30,6 +30,7 @@ _STARTERS = {
 
 _GROUPS = {
     "Services": "services/*",
+    "Components": "components/*",
     "Locks and mutual exclusion": "bakery* chubby* dining_* lease lock_* peterson* ricart_* spin_* ticket_* token_*",
     "Atomic commit": "two_phase_* three_phase_*",
     "Consensus and broadcast": "paxos* fast_* flexible_* multi_* floodset* byzantine_* reliable_* signed_* tender*",
@@ -86,7 +87,7 @@ class Example:
         return found if (_SPECS / found.file).exists() else None
 
     def bases(self) -> tuple[Example, ...]:
-        """The specs that this one extends, directly or through others."""
+        """The specs that this one extends or uses, directly or through others."""
         from quorate.language.load import load
 
         return tuple(_example_at(source.name) for source in load(_SPECS / self.file).spec.bases)

@@ -10,7 +10,18 @@ from quorate.bundle.manual import ManualPage, render_for_terminal
 NAME = "reference"
 TITLE = "The whole language and its traps in one text, for a coding assistant"
 
-_TOPICS = ("types", "expressions", "steps", "messages", "faults", "properties", "liveness", "instances", "extending")
+_TOPICS = (
+    "types",
+    "expressions",
+    "steps",
+    "messages",
+    "faults",
+    "properties",
+    "liveness",
+    "instances",
+    "extending",
+    "components",
+)
 CHAPTERS = (
     ManualPage("docs/language.md"),
     ManualPage("docs/cheat-sheet.md"),

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import string
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from quorate.language.elaborate.formulas.collections import BUILTIN_FUNCTIONS, OVERRIDABLE_FUNCTIONS
 from quorate.language.name_uses import Alternatives, Entity
@@ -60,6 +61,8 @@ def completions(workspace: Workspace, source: Source, line: int, column: int) ->
     probe = _probe_source(source, line, before)
     index = workspace.with_text(source.name, probe.text).index(source.name)
     found = [*starters, *_name_completions(index, line, before, role, first and part == "statement")]
+    if qualifier := re.search(r"(\w+::)+$", before):
+        found = [replace(c, text=c.text.removeprefix(qualifier[0])) for c in found if c.text.startswith(qualifier[0])]
     return list({completion.text: completion for completion in found}.values())
 
 
@@ -71,7 +74,7 @@ def _enclosing_part(source: Source, line: int, before: str) -> tuple[str | None,
     """The kind of part that can start on this line, by its indentation, and the role that contains it."""
     depth, heads = _indent_width(before), list[list[str]]()
     for text in reversed(source.lines[: line - 1]):
-        found = re.findall(r"\w+", _MODIFIERS.sub("", text.partition("#")[0].strip()))
+        found = re.findall(r"\w+(?:::\w+)*", _MODIFIERS.sub("", text.partition("#")[0].strip()))
         if found and _indent_width(text) < depth:
             depth = _indent_width(text)
             heads.insert(0, found)
@@ -138,7 +141,9 @@ def _name_completions(index: Index, line: int, before: str, role: str, statement
         return _to_completions(
             index, allowed.names, {name: Entity("name", name, allowed.owner) for name in allowed.names}
         )
-    if typed := span.text.partition(_UNKNOWN)[0]:  # the start of the name of a step, such as `Server.`
+    if typed := re.sub(
+        r"(\w+::)+$", "", span.text.partition(_UNKNOWN)[0]
+    ):  # the start of the name of a step, such as `Server.`
         return [Completion(name.removeprefix(typed), "action") for name in allowed.names if name.startswith(typed)]
     return _to_completions(index, [*allowed.names, *_other_starters(index, allowed, visible, statement)], visible)
 

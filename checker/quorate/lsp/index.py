@@ -78,7 +78,9 @@ class Index:
         # The elaborator also resolves names that it has generated.
         written = {span: entity for span, entity in self.uses.entities.items() if _is_written(span, entity)}
         written = {span: entity for span, entity in written.items() if "." not in entity.name}
-        return written | roles | declared | dict((*self._refined_names(), *self._left_out_names(), *self._bound_names()))
+        return (
+            written | roles | declared | dict((*self._refined_names(), *self._left_out_names(), *self._bound_names()))
+        )
 
     def _bound_names(self) -> Iterator[tuple[Span, Entity]]:
         """The types in the lines of components, which the elaborator does not see."""

@@ -12,7 +12,8 @@ _BLOCK = re.compile(
     r"^(?:<!-- (?P<how>file|added to): (?P<name>\S+\.spec) -->\n)?```(?P<language>\w*)[^\n]*\n(?P<text>.*?)^```$",
     re.MULTILINE | re.DOTALL,
 )
-_HEAD = re.compile(r"^spec +(?P<name>\w+)(?P<extends> +extends\b)?", re.MULTILINE)
+_HEAD = re.compile(r"^spec +(?P<name>\w+)", re.MULTILINE)
+_NAMES_FILES = re.compile(r"^(spec +\w+ +extends|component)\b", re.MULTILINE)
 _IN_GALLERY = re.compile(r"^\| \[[\w/*]+\]\((?P<example>[\w/]+)\.spec\)", re.MULTILINE)
 
 
@@ -25,8 +26,8 @@ def link_fragment(name: str, text: str, files: Mapping[str, str] | None = None) 
 def add_try_links(page: str, address: str, parent: str = "") -> str:
     """A Markdown page with a "Try it" link after each spec, to the playground at `address`.
 
-    A block after `<!-- added to: NAME -->` opens the whole file so far. A spec can extend earlier specs of the page,
-    and those of its `parent` page.
+    A block after `<!-- added to: NAME -->` opens the whole file so far. A spec can extend or use earlier specs of the
+    page, and those of its `parent` page.
     """
     files: dict[str, str] = {}
 
@@ -39,7 +40,7 @@ def add_try_links(page: str, address: str, parent: str = "") -> str:
         text = (files[block["name"]] if block["how"] == "added to" else "") + block["text"]
         head = _HEAD.search(text)
         name = block["name"] or _file_name(head["name"] if head else "Example")
-        to = link_fragment(name, text, files if head and head["extends"] else None)
+        to = link_fragment(name, text, files if _NAMES_FILES.search(text) else None)
         files[name] = text
         return f"```quorate\n{block['text']}```\n\n{link(to)}\n"  # for Pygments, `spec` is the language of RPM
 

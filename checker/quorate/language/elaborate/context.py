@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
+from itertools import chain
 from typing import Literal, NoReturn, TypeVar
 
 from quorate.language import ir
@@ -402,6 +403,16 @@ class Symbols:
         self.names[word.text] = symbol
         return True
 
+    def find_clashing_symbol(self, word: s.Word, members: Mapping[str, Member]) -> Symbol | None:
+        """The top-level symbol or member with which a new bound name, member or step clashes.
+
+        A component is valid alone, and hides the values of the spec around it. It cannot hide a type, which its own
+        types may be bound to.
+        """
+        found = members.get(word.text) or self.names.get(word.text)
+        is_hidden = word.span.source.qualifier and "::" not in word.text
+        return None if is_hidden and not isinstance(self.names.get(word.text), TypeName | ir.MessageDecl) else found
+
     def report_if_reserved(self, word: s.Word) -> bool:
         """Report a reserved name, and return whether it is one."""
         if word.text in RESERVED:
@@ -456,7 +467,10 @@ class Symbols:
         if self._hints <= MAX_HINTS:
             self.uses.alternatives[span] = allowed
             twins = (name for name in allowed.names if name.lower() == word.text.lower())
-            near = next(twins, None) or most_similar(word.text, allowed.names)
+            qualified = (name for name in allowed.names if name.endswith(f"::{word.text}"))
+            near = next(chain(twins, qualified), None) or most_similar(word.text, allowed.names)
+        if inside := next((name for name in allowed.names if name.startswith(f"{word.text}::")), None):
+            near, otherwise = None, f"`{word.text}` is a component: write its names with `::`, as in `{inside}`"
         hint = f"did you mean `{near}`?" if near else otherwise or None
         error = Diagnostic(code, message, word.span, hint, notes, fixes=replacing(span, near, safe=False))
         misspelt = near is not None and near.lower() == word.text.lower() and near not in RESERVED
@@ -549,6 +563,11 @@ class Scope:
     @property
     def members(self) -> dict[str, Member]:
         return {} if self.role is None else self.role.members
+
+    @property
+    def local_names(self) -> set[str]:
+        """The names that come before the top-level ones."""
+        return {*self.names, *self.members}
 
     @property
     def node(self) -> ir.Expr:

@@ -285,7 +285,7 @@ class _Elaborator:
 
     def _enter_member(self, role: Role, tree: s.VariableItem | s.DefineItem | s.ActionItem) -> None:
         member, word = self._make_symbol(tree, role), tree.name
-        first = role.members.get(word.text) or self.symbols.names.get(word.text)
+        first = role.members.get(word.text) or self.symbols.find_clashing_symbol(word, {})
         if first is not None:
             self.symbols.report_duplicate(word, first.span)
         elif self.symbols.report_if_reserved(word):
@@ -400,9 +400,9 @@ class _Elaborator:
 
 
 def _variable_and_definition_names(file: s.File) -> frozenset[str]:
-    """The names of variables and definitions, in roles and at top level."""
+    """The names of variables and definitions, in roles and at top level, except those that a component hides."""
     trees = (tree for tree in _items_and_role_members(file) if isinstance(tree, s.VariableItem | s.DefineItem))
-    return frozenset(tree.name.text for tree in trees)
+    return frozenset(tree.name.text for tree in trees if "::" in tree.name.text or not tree.span.source.qualifier)
 
 
 def _action_and_property_names(file: s.File) -> dict[str, str]:

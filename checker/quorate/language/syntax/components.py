@@ -31,7 +31,9 @@ _ALLOWED_KINDS = {
     "order": ("order",),
     "quorum": ("quorum",),
 }
-"""For each kind of type in a component, the kinds that it can stand for."""
+"""For each kind of type in a component, the kinds that it can stand for. A `role` is a sort with a role."""
+
+_KEYWORDS = {"role": "sort"}
 
 
 def instantiate_component(item: s.ComponentItem, alone: s.File) -> s.Component:
@@ -134,7 +136,9 @@ def _line_errors(item: s.ComponentItem, alone: s.File) -> Iterator[Diagnostic]:
             yield Diagnostic("Q0222", f"`{name.text}` is bound twice", name.span, Risky("delete one line"), (note,))
         elif kinds[name.text] != "constant" and not isinstance(line.value, s.Name):
             message = f"the {kinds[name.text]} `{name.text}` must be bound to the name of a type"
-            hint = f"name a type of this spec, or delete the line and set `{item.name.text}::{name.text}` in an instance"
+            hint = (
+                f"name a type of this spec, or delete the line and set `{item.name.text}::{name.text}` in an instance"
+            )
             yield Diagnostic("Q0222", message, line.value.span, hint)
         seen.setdefault(name.text, name.span)
 
@@ -144,7 +148,9 @@ def _round_errors(item: s.ComponentItem, alone: s.File) -> Iterator[Diagnostic]:
         if isinstance(network, s.NetworkItem) and any(flag.text == "synchronous" for flag in network.flags):
             message = f"`{item.file.text}` cannot be a component, because its rounds would apply to all nodes"
             note = ("its network is synchronous", network.span)
-            yield Diagnostic("Q0222", message, item.file.span, f"write `extends {item.file.text}` after `spec`", (note,))
+            yield Diagnostic(
+                "Q0222", message, item.file.span, f"write `extends {item.file.text}` after `spec`", (note,)
+            )
 
 
 def binding_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic]:
@@ -155,11 +161,12 @@ def binding_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic
         if kind == "constant" or not isinstance(value, s.Name):
             continue
         wanted = [name for name, other in outer.items() if other in _ALLOWED_KINDS[kind]]
-        keyword = "sort" if kind == "role" else kind
+        keyword = _KEYWORDS.get(kind, kind)
         if value.text in wanted:
             yield from _requirement_errors(component, line.name.text, value, whole)
         elif value.text in outer:
-            message = f"the {kind} `{line.name.text}` cannot be bound to the {outer[value.text]} `{value.text}`"
+            other = _KEYWORDS.get(outer[value.text], outer[value.text])
+            message = f"the {kind} `{line.name.text}` cannot be bound to the {other} `{value.text}`"
             article = "an" if kind == "order" else "a"
             yield Diagnostic("Q0222", message, value.span, f"name {article} {keyword} of this spec, or delete the line")
         else:

@@ -3,7 +3,7 @@
 Later stages see a single file. A spec inherits all declarations of its bases except instances. Its own declarations are
 added, or take the place of inherited ones if they are marked `replace`, or add lines to inherited steps with `extend`.
 If there are two bases, the second is applied as if it extended the first. If both replace the same declaration, the
-spec must replace it again.
+spec must replace it again. The declarations of its components come before its own, so it can change them in the same ways.
 """
 
 from __future__ import annotations
@@ -21,10 +21,11 @@ from typing import TypeAlias, cast
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import declare_invariants
 from quorate.language.syntax.captured_words import captured_word_diagnostics
+from quorate.language.syntax.components import binding_errors, component_name_errors, instantiate_component, note_use
 from quorate.language.syntax.deprecated import resolve_deprecated_names
 from quorate.language.syntax.extended_steps import extend_step, extension_mismatch_errors
 from quorate.language.syntax.inherited_proofs import remove_uninherited_parts
-from quorate.language.syntax.parser import parse, parse_head, parse_refinements, read_source
+from quorate.language.syntax.parser import parse, parse_head, parse_named_files, read_source
 from quorate.language.syntax.visible_names import VisibleNames
 from quorate.source import SUFFIXES, Diagnostic, Risky, Severity, Source, Span, SpecError, has_spec_suffix, most_similar
 from quorate.support.frozen import frozen
@@ -33,27 +34,27 @@ from quorate.support.nesting import stack_limit
 Reader: TypeAlias = Callable[[str], Source]
 """Returns the text of a file. Raises SpecError if the file cannot be read."""
 
+MAX_COMPONENTS = 100  # of one spec, with those within components
+
 
 def sources_with_dependencies(path: str | PathLike[str]) -> tuple[Source, ...]:
-    """The source of a spec, followed by those of all specs that it extends, the nearest first, or refines.
+    """The source of a spec, followed by those of all specs that it extends, the nearest first, uses or refines.
 
-    Parses only the first declaration and the refinements of each file, so it is fast enough to compute cache keys.
+    Parses only the lines that name files, so it is fast enough to compute cache keys.
     Raises SpecError like `read_source`, and with Q0214 or Q0215 if a base is missing or the extension is cyclic.
     """
-    return with_abstract_specs(source_with_bases(read_source(path), read_source), read_source)
+    return with_named_files(source_with_bases(read_source(path), read_source), read_source)
 
 
-def with_abstract_specs(known: Sequence[Source], read: Reader) -> tuple[Source, ...]:
-    """The sources, followed by those that they refine, directly or not, with their bases. Skips unreadable ones."""
+def with_named_files(known: Sequence[Source], read: Reader) -> tuple[Source, ...]:
+    """The sources, followed by those that they use or refine, directly or not, with their bases. Skips unreadable ones."""
     found = list(known)
     for source in found:
-        for item in parse_refinements(source):
+        for word in parse_named_files(source):
             with suppress(SpecError):
                 paths = set(map(_path, found))
                 found += [
-                    new
-                    for new in source_with_bases(read(base_file(item.abstract, source)), read)
-                    if _path(new) not in paths
+                    new for new in source_with_bases(read(base_file(word, source)), read) if _path(new) not in paths
                 ]
     return tuple(found)
 
@@ -99,17 +100,23 @@ def _read_base(word: s.Word, before: list[Source], read: Reader) -> Source:
         around = " extends ".join(f"`{Path(source.name).stem}`" for source in before)
         hint: str = Risky(f"{around} extends `{word.text}`: remove one of these `extends`")
         raise SpecError([Diagnostic("Q0215", f"`{word.text}` extends itself through other specs", word.span, hint)])
+    return _read_named_file(word, before[-1], read, "base", "extended")
+
+
+def _read_named_file(word: s.Word, source: Source, read: Reader, noun: str, verb: str) -> Source:
+    """The source of a base or a component. Raises SpecError with Q0214."""
+    name = base_file(word, source)
     try:
         return read(name)
     except SpecError as error:
-        hint = f"the base must be the file `{name}`: its path starts at the directory of this spec"
+        hint = f"the {noun} must be the file `{name}`: its path starts at the directory of this spec"
         if (first := error.diagnostics[0]).code in ("Q0703", "Q0726"):
             hint = first.hint or hint
         elif first.code == "Q0701":
-            command = ["quorate", "examples", word.text, "--out", str(Path(before[-1].name).parent)]
+            command = ["quorate", "examples", word.text, "--out", str(Path(source.name).parent)]
             hint += f"; if it is an example, `{shlex.join(command)}` copies it"
         found = [
-            Diagnostic("Q0214", f"`{word.text}` cannot be extended: {d.message}", word.span, hint)
+            Diagnostic("Q0214", f"`{word.text}` cannot be {verb}: {d.message}", word.span, hint)
             for d in error.diagnostics
         ]
         raise SpecError(found) from None
@@ -128,14 +135,14 @@ def base_file(word: s.Word, source: Source) -> str:
 
 
 def compose(source: Source, read: Reader = read_source) -> tuple[s.File, tuple[Diagnostic, ...]]:
-    """One syntax tree for the source and all its bases, with the errors in all of them.
+    """One syntax tree for the source and all its bases and components, with the errors in all of them.
 
     Raises SpecError with Q0214 or Q0215 if a base is missing or the extension is cyclic, and with the syntax errors if
-    one of them is in an `extends` or in the `invariants` of the source.
+    one of them is in an `extends` or in the `invariants` of the source. Also raises it for errors in components.
     """
     _, *bases = source_with_bases(source, read)
     file, problems = combine_parsed_files(
-        [*(parse_base(base.name, base.text) for base in reversed(bases)), parse(source)]
+        [*(parse_base(base.name, base.text) for base in reversed(bases)), parse(source)], read
     )
     return declare_invariants(file), problems
 
@@ -148,15 +155,26 @@ def parse_base(name: str, text: str) -> tuple[s.File, tuple[Diagnostic, ...]]:
 
 def combine_parsed_files(
     parsed: Sequence[tuple[s.File, tuple[Diagnostic, ...]]],
+    read: Reader = read_source,
+    using: tuple[Source, ...] = (),
 ) -> tuple[s.File, tuple[Diagnostic, ...]]:
-    """Merge parsed files into one, and return it with its errors. Each base comes before the spec that extends it."""
+    """Merge parsed files into one, and return it with its errors. Each base comes before the spec that extends it.
+
+    `read` returns the sources of components. `using` has those whose lines have led to these files.
+    """
     texts = tuple(file.source for file, _ in reversed(parsed))
     problems = [problem for _, found in parsed for problem in found]
     if any(file.head is None and "extends" in file.broken for file, _ in parsed):
         raise SpecError(problems)
     lines = _lineages_by_path([file for file, _ in parsed])
     written = resolve_deprecated_names([file for file, _ in parsed], lines, problems)
+    if errors := [*component_name_errors(written)]:
+        raise SpecError([*problems, *errors])
+    written = [_with_components(file, read, using) for file in written]
+    components = tuple(each for file in written for each in file.components)
     files, whole = _inherit_and_merge(written, lines, problems)
+    if errors := [error for each in components for error in binding_errors(each, whole)]:
+        raise SpecError([*problems, *errors])
 
     def alone(file: s.File) -> s.File:
         bases = lines[_path(file.source)] - {_path(file.source)}
@@ -164,9 +182,52 @@ def combine_parsed_files(
 
     problems += _replacement_conflict_errors(files, lines)
     problems += _lost_member_warnings(files, lines)
-    visible = VisibleNames(written, alone)
+    visible = VisibleNames(written, alone, components)
     problems += captured_word_diagnostics(files, visible)
-    return replace(whole, bases=texts[1:], sees=visible.sees), tuple(problems)
+    used = {source.name: source for each in components for source in (each.alone.source, *each.alone.bases)}
+    bases = (*texts[1:], *(source for name, source in used.items() if all(name != text.name for text in texts)))
+    return replace(whole, bases=bases, sees=visible.sees, components=components), tuple(problems)
+
+
+def _with_components(file: s.File, read: Reader, using: tuple[Source, ...]) -> s.File:
+    """The file with the declarations of its components before its own."""
+    components: list[s.Component] = []
+    for item in file.items:
+        if isinstance(item, s.ComponentItem):
+            components.append(instantiate_component(item, _compose_component(item, read, using)))
+            if len(using) + _count_components(components) > MAX_COMPONENTS:
+                raise SpecError([_too_many_components_error(item)])
+    added = (item for each in components for item in each.qualified.items)
+    return replace(file, items=(*added, *file.items), components=tuple(components))
+
+
+def _count_components(components: Sequence[s.Component]) -> int:
+    return sum(1 + _count_components(each.alone.components) for each in components)
+
+
+def _too_many_components_error(item: s.ComponentItem) -> Diagnostic:
+    message = f"a spec can have at most {MAX_COMPONENTS} components, with those within components"
+    return Diagnostic("Q0222", message, item.name.span, "model many equal services as the nodes of one role")
+
+
+def _compose_component(item: s.ComponentItem, read: Reader, using: tuple[Source, ...]) -> s.File:
+    """The spec that a component names, with its own bases and components. Raises SpecError if it has errors."""
+    source = _read_named_file(item.file, item.span.source, read, "component", "used")
+    paths = [_canonical_path(each.name) for each in using]
+    if (path := _canonical_path(source.name)) in paths:
+        around = " uses ".join(f"`{_stem(each)}`" for each in (*using[paths.index(path) :], source))
+        hint = Risky(f"{around}: remove one of these components")
+        raise SpecError([Diagnostic("Q0215", f"`{item.file.text}` is a component of itself", item.file.span, hint)])
+    if len(using) >= MAX_COMPONENTS:
+        raise SpecError([_too_many_components_error(item)])
+    try:
+        parsed = [parse_base(each.name, each.text) for each in reversed(source_with_bases(source, read))]
+        alone, problems = combine_parsed_files(parsed, read, (*using, source))
+        if errors := [each for each in problems if each.severity is Severity.ERROR]:
+            raise SpecError(errors)
+    except SpecError as error:
+        raise SpecError(error.diagnostics if using else note_use(error.diagnostics, item)) from None
+    return alone
 
 
 def _inherit_and_merge(
@@ -176,9 +237,8 @@ def _inherit_and_merge(
     files = remove_uninherited_parts(written, lambda base, source: _lineage_of_base(base, source, lines), problems)
     whole, last = s.File(files[0].source, ()), _extends_clause(files[-1])
     for file in files:
-        whole = _apply_extension(
-            whole, file, _Extension(_extends_clause(file), lines[_path(file.source)], last), problems
-        )
+        extension = _Extension(_extends_clause(file), lines[_path(file.source)], last, file.components)
+        whole = _apply_extension(whole, file, extension, problems)
     return files, whole
 
 
@@ -282,10 +342,16 @@ class _Extension:
     head: s.Extends | None
     line: frozenset[str]
     last: s.Extends | None  # the clause of the file that is being loaded
+    components: tuple[s.Component, ...]
+
+    @property
+    def origins(self) -> list[s.Word]:
+        """The names of the bases and components, whose declarations the file can change."""
+        return [*(self.head.bases if self.head is not None else ()), *(each.item.name for each in self.components)]
 
     def is_in_lineage(self, item: s.Tree) -> bool:
-        """Whether the declaration comes from this file or one of its bases, not from an unrelated base."""
-        return _path(item.span.source) in self.line
+        """Whether the declaration comes from this file, its bases or a component, not from an unrelated base."""
+        return bool(item.span.source.qualifier) or _path(item.span.source) in self.line
 
 
 def _merge_declarations(
@@ -318,8 +384,20 @@ class _DeclarationMerger:
                 self._add_role(item)
             case s.ExtendItem():
                 self._extend_step(item)
+            case s.HandlerItem(message=s.Word(text="restart"), parameter=None):
+                self._add_restart(item)
             case _:
                 self.items.append(item)
+
+    def _add_restart(self, item: s.HandlerItem) -> None:
+        """Adds `on restart`. A node that a component shares runs the lines of both."""
+        for position in self._positions_with_same_key(item)[:1]:
+            first = self.items[position]
+            if isinstance(first, s.HandlerItem) and (first.span.source.qualifier or item.span.source.qualifier):
+                lines = (s.InheritedStatement(item.message.span), *item.body)
+                self.items[position] = extend_step(first, s.ExtendItem(item.span, "on", item.message, (), lines))
+                return
+        self.items.append(item)
 
     def _add_role(self, role: s.RoleItem) -> None:
         """Adds the members to those that the role has in the base."""
@@ -337,7 +415,8 @@ class _DeclarationMerger:
             message = f"this file declares the role `{role.name.text}` twice"
             self._report("Q0218", message, role.span, "join the two declarations", ("the first is here", base.span))
         self.items[position] = whole
-        self.taken[declaration_key(role)] = role.span
+        if not role.span.source.qualifier:
+            self.taken[declaration_key(role)] = role.span
 
     def _extend_step(self, item: s.ExtendItem) -> None:
         wanted = declaration_key(item)
@@ -357,7 +436,7 @@ class _DeclarationMerger:
 
     def _missing_step_hint(self, item: s.ExtendItem) -> str:
         """A hint for the extension of a step that the base does not have here."""
-        if self.extension.head is None:
+        if not self.extension.origins:
             return "write the lines into the step itself, or start the file with `spec Name extends base`"
         if self._positions_with_same_key(item):
             return "this file declares it: write the lines into the step itself"
@@ -393,11 +472,11 @@ class _DeclarationMerger:
         shown = _format_key(wanted)
         positions = self._positions_with_same_key(new)
         other = _declaration_kind(self.items[positions[0]]) if positions else ""
-        if self.extension.head is None:
+        if not self.extension.origins:
             message = f"`{shown}` replaces nothing: this spec does not extend another"
             self._report("Q0216", message, span, "delete `replace`, or start the file with `spec Name extends base`")
         elif not positions or (_declaration_kind(new) == "liveness") != (other == "liveness"):
-            bases = " or ".join(f"`{word.text}`" for word in self.extension.head.bases)
+            bases = " or ".join(f"`{word.text}`" for word in self.extension.origins)
             message = f"`{shown}` replaces nothing: there is no such {_declaration_kind(new)} in {bases}"
             hint = f"it is declared as `{other}`: write `replace {other} {shown}`"
             self._report("Q0216", message, span, hint if other else Risky("delete `replace`, or correct the name"))
@@ -459,7 +538,9 @@ def _extensible_parts(item: AnyDeclaration) -> Iterator[s.Tree]:
 
 
 def _are_in_same_file(one: AnyDeclaration, other: AnyDeclaration) -> bool:
-    return _path(one.span.source) == _path(other.span.source)
+    """Whether both come from one file, and from one use of it as a component."""
+    first, second = one.span.source, other.span.source
+    return _path(first) == _path(second) and first.qualifier == second.qualifier
 
 
 def _format_key(wanted: Key) -> str:

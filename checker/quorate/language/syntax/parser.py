@@ -39,7 +39,7 @@ MAX_BYTES = 4 * 1024 * 1024
 MAX_DEPTH = 100  # nesting of operations and statements; later stages recurse over the tree
 MAX_ERRORS = 100  # reported for one file
 _GRAMMAR_FILE = Path(__file__).with_name("grammar.lark")
-_REFINEMENT = re.compile(r"^(replace\s+)?refinement\b", re.MULTILINE)
+_NAMES_FILE = re.compile(r"^(component|(replace\s+)?refinement)\b", re.MULTILINE)
 
 
 def read_source(path: str | os.PathLike[str]) -> Source:
@@ -112,13 +112,13 @@ def parse_head(source: Source) -> s.SpecHead | None:
     return tree if isinstance(tree, s.SpecHead) else None
 
 
-def parse_refinements(source: Source) -> list[s.RefinementItem]:
-    """The refinements that a source declares, without their blocks."""
-    lines = read_lines(source)[0] if _REFINEMENT.search(source.text) else ()
-    heads = (LogicalLine(line.column, line.lexemes) for line in lines if _keyword(line) == "refinement")
+def parse_named_files(source: Source) -> list[s.Word]:
+    """The files that a source names in its refinements and components."""
+    lines = read_lines(source)[0] if _NAMES_FILE.search(source.text) else ()
+    heads = (LogicalLine(line.column, line.lexemes) for line in lines if _keyword(line) in ("refinement", "component"))
     trees = (_parse_unit([head], "item", _ParseErrors([])) for head in heads)
     items = (tree.item if isinstance(tree, s.ReplaceItem) else tree for tree in trees)
-    return [item for item in items if isinstance(item, s.RefinementItem)]
+    return [item.file if isinstance(item, s.ComponentItem) else item.abstract for item in items if item is not None]
 
 
 def _head_problems(source: Source, lines: tuple[LogicalLine, ...]) -> Iterator[Diagnostic]:

@@ -584,13 +584,24 @@ def elaborate_definition(ex: Expressions, definition: Definition, use: Span) -> 
             parameters, body = _elaborate_recursive_body(ex, definition, parameters, result, scope)
         else:
             body = ex.infer_without_context(item.body, scope) if result is None else ex.check(item.body, result, scope)
-        if item.is_constant and (state := definition.reads.state) is not None:
-            message = f"the constant `{item.name.text}` cannot depend on the state"
-            ex.report.error("Q0409", message, state.at, "use numbers, constants and sorts", *state.notes)
+        if item.is_constant:
+            _check_bound_constant(ex, definition, result)
         role = definition.role.name if definition.role is not None else ""
         ex.symbols.uses.record(item.name, owner=role, type_=body.type)
         definition.decl = ir.DefinitionDecl(definition.qualified, definition.span, parameters, body.type, body)
     return definition.decl
+
+
+def _check_bound_constant(ex: Expressions, definition: Definition, type_: t.Type | None) -> None:
+    """Report a value for a constant of a component that reads the state, or is a number outside its range."""
+    name, value = definition.item.name.text, definition.item.body
+    if (state := definition.reads.state) is not None:
+        message = f"the constant `{name}` cannot depend on the state"
+        ex.report.error("Q0409", message, state.at, "use numbers, constants and sorts", *state.notes)
+    match type_, value:
+        case t.Range(ir.Const(value=low), ir.Const(value=high)), s.Number(_, number) if not low <= number <= high:
+            message = f"the constant `{name}` cannot be {number}"
+            ex.report.error("Q0222", message, value.span, f"use a number from {low} to {high}")
 
 
 def _elaborate_recursive_body(
