@@ -1,8 +1,8 @@
 # A store that refuses writes with old fencing tokens, for use as a component.
 #
 # After Kleppmann, "Designing Data-Intensive Applications" (2017), chapter 8. Alone, a client may
-# write with any token. Bind `Client`, `Token` and `Value`, and extend the action `write` with a guard
-# that says where the token comes from.
+# write with any token. Bind `Client`, `Token` and `Value`, and extend the action `write` with a
+# guard that says where the token comes from.
 
 spec FencedStore
 

@@ -1,7 +1,8 @@
 # Workers that take a lease to write data and its index, built from three components.
 #
-# The design uses the lease service once and the fenced store twice. A worker writes to each store with
-# the token of its lease. The stores can differ for a while, but never about the writer for one token.
+# The design uses the lease service once and the fenced store twice. A worker writes to each store
+# with the token of its lease. The stores can differ for a while, but never about the writer for one
+# token.
 
 spec IndexedData
 
@@ -38,6 +39,9 @@ invariant OneWriterPerEpoch
 reachable BothWritten
     in_step
 
+reachable StaleWrite
+    exists w in sent data::Write: w.token < data::Store.fence
+
 lemma WritesHaveLeases
     forall w in sent data::Write: sent leases::Grant(w.token) to w.from
     forall w in sent index::Write: sent leases::Grant(w.token) to w.from
@@ -50,4 +54,4 @@ instance small
     Worker = 2
     Row = 1
     Epoch = 3
-    expect states 505
+    expect states 1008

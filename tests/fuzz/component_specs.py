@@ -1,7 +1,7 @@
 """A random spec as the component of another one, which must then behave in the same way.
 
-The outer spec binds some of its types and constants. It also declares the names that the component binds or gives to the
-members of its roles, so that a captured name shows.
+The outer spec binds some of its types and constants. It also declares the names that the component binds or gives to
+the members of its roles, so that a captured name shows.
 """
 
 from __future__ import annotations

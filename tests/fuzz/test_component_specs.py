@@ -14,6 +14,7 @@ from tests.fuzz.checks.export import export_agrees
 from tests.fuzz.component_specs import load_files, outer_text, summary
 
 ABOUT_THE_WHOLE = re.compile(r"^(refinement|terminal|network synchronous)| extends ", re.MULTILINE)
+REACHABLE = re.compile(r"^reachable .*\n(    .*\n)*", re.MULTILINE)  # a component comes without these
 SOME_KINDS = ("safety", "values", "liveness", "hints", "protocols", "two-states")
 
 
@@ -23,7 +24,7 @@ def test_a_component_behaves_as_it_does_alone(kind: str) -> None:
     texts = [text for number in range(20) if not ABOUT_THE_WHOLE.search(text := KINDS[kind][0](0, number))]
     assert texts or kind not in SOME_KINDS
     for number, text in enumerate(texts[: 5 if THOROUGH else 1]):
-        case = Case(text)
+        case = Case(REACHABLE.sub("", text))
         wanted = summary(case.written.verdict)
         outer = outer_text(case.spec, "inner", "c", Random(f"{kind} {number}"))
         case.spec = load_files({"inner": text, "outer": outer}, "outer")

@@ -47,7 +47,10 @@ def parsed_words(source: Source, monkeypatch: pytest.MonkeyPatch) -> dict[tuple[
 
     def terminal(*arguments: Any) -> Any:
         leaf = original(*arguments)
-        found[leaf.span.line, leaf.span.column, leaf.text] = None if leaf.type == "STEP_PART" else leaf.type != "NAME"
+        column = leaf.span.column
+        for word in leaf.text.split("::"):
+            found[leaf.span.line, column, word] = None if leaf.type == "STEP_PART" else leaf.type != "NAME"
+            column += len(f"{word}::")
         return leaf
 
     monkeypatch.setattr(parser._Grammar, "classify_symbol", terminal)

@@ -43,6 +43,8 @@ invariant Behind
     Server.count > 0 => asked and exists c in Client: c.count >= Server.count
 invariant Low
     Server.count < 2
+reachable Full
+    Server.count == 2
 """
 TWICE = """spec Twice
 sort Node
@@ -212,6 +214,9 @@ def test_a_wrong_binding_is_an_error(line: str, place: str, message: str, hint: 
         ("    fault crash\n", "    fault stop\n", "Q0222", "Node", "add `fault crash` to `role Node`"),
         ("component b", "component a", "Q0202", "a", "`a` is declared twice"),
         ("most = 2", "most = 0", "Q0222", "0", "use a number from 1 to 2"),
+        ("most = 2", "most = -1", "Q0222", "-1", "use a number from 1 to 2"),
+        ("count: Bool = false", "count: Set[a::Client] = {}", "Q0205", "a::Client", "bound to `Node`: write `Node`"),
+        ("Node\nstate", "a::Client\nstate", "Q0222", "a::Client", "bound to `Node`: write `Node`"),
         ("b::Server.count", "b.Server.count", "Q0201", "b", "`b` is a component: write its names with `::`"),
         ("require a::count", "require a::most + c::count", "Q0201", "c::count", "unknown name `c::count`"),
         ("b::Server.count > 0", "asked", "Q0201", "asked", "did you mean `a::asked`?"),

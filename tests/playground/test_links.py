@@ -23,7 +23,14 @@ def links(page: str, kind: str) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    "page", ["docs/tutorial.md", "docs/language.md", "docs/language/extending.md", "docs/language/liveness.md"]
+    "page",
+    [
+        "docs/tutorial.md",
+        "docs/language.md",
+        "docs/language/extending.md",
+        "docs/language/liveness.md",
+        "docs/language/components.md",
+    ],
 )
 def test_additions_and_extensions_come_with_the_earlier_blocks(page: str) -> None:
     shown = [block for block in blocks(ROOT / page) if block.language == "spec" or block.mark.endswith(".spec")]

@@ -35,7 +35,7 @@ class LivenessOutline:
 class Outline:
     """The instances of a spec with their positions, and whether it has lemmas or proofs.
 
-    `sources` has the names and digests of the spec and all specs that it extends. `hunted` names the instances that
+    `sources` has the names and digests of the spec and all specs that it needs. `hunted` names the instances that
     expect a violation `by hunt`.
     """
 

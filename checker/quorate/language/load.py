@@ -19,7 +19,7 @@ from quorate.language.passes.sparse_maps.selection import has_sparse_maps, rewri
 from quorate.language.refinement.abstract_specs import load_abstract_specs, unchecked_liveness_errors
 from quorate.language.syntax.added_invariants import named_invariants, with_invariants
 from quorate.language.syntax.ambiguous_words import ambiguous_word_errors
-from quorate.language.syntax.components import note_use
+from quorate.language.syntax.components import hint_bound_type, note_use
 from quorate.language.syntax.compose import Reader, compose
 from quorate.language.syntax.parser import parse, parse_expression, read_source
 from quorate.language.syntax.tree import File
@@ -101,7 +101,8 @@ def load_composed(
             *unchecked_liveness_errors(spec, abstracts),
         )
     if spec is None or syntax_errors or errors or unloaded:
-        own_errors = sorted({*syntax_errors, *errors}, key=lambda diagnostic: diagnostic.order)
+        hinted = {hint_bound_type(error, file.components) for error in (*syntax_errors, *errors)}
+        own_errors = sorted(hinted, key=lambda diagnostic: diagnostic.order)
         assert own_errors or unloaded, "a part of the spec was left out without an error"
         raise SpecError((*unloaded, *(_with_extension_note(diagnostic, file) for diagnostic in own_errors)))
     spec = replace(spec, oversized=expanded_size_errors(spec))

@@ -141,9 +141,8 @@ def _name_completions(index: Index, line: int, before: str, role: str, statement
         return _to_completions(
             index, allowed.names, {name: Entity("name", name, allowed.owner) for name in allowed.names}
         )
-    if typed := re.sub(
-        r"(\w+::)+$", "", span.text.partition(_UNKNOWN)[0]
-    ):  # the start of the name of a step, such as `Server.`
+    typed = re.sub(r"(\w+::)+$", "", span.text.partition(_UNKNOWN)[0])
+    if typed:  # the start of the name of a step, such as `Server.`
         return [Completion(name.removeprefix(typed), "action") for name in allowed.names if name.startswith(typed)]
     return _to_completions(index, [*allowed.names, *_other_starters(index, allowed, visible, statement)], visible)
 

@@ -30,7 +30,7 @@ def _complete_example_name(_: click.Context, __: click.Parameter, incomplete: st
     "-o", "--out", type=click.Path(path_type=Path), default="specs", metavar="DIR", help="Copy to DIR; default: specs."
 )
 def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
-    """List the example specs, or copy each NAME together with the specs that it extends.
+    """List the example specs, or copy each NAME together with the specs that it extends or uses.
 
     In the directory `specs`, the copies have the paths that the manual uses. No file is overwritten. If you have
     another version of a base, the copies go to a subdirectory with the name of the example. An example of a service

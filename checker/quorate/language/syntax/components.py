@@ -1,7 +1,7 @@
 """Components: the declarations that a `component` adds to a spec, and the errors in its use.
 
-A component is a copy of a whole spec with qualified names. A bound type is replaced by the type of the outer spec, and a
-bound constant becomes a definition. The copy is then merged like a base, so later stages see a single file.
+A component is a copy of a whole spec with qualified names. A bound type is replaced by the type of the outer spec, and
+a bound constant becomes a definition. The copy is then merged like a base, so later stages see a single file.
 """
 
 from __future__ import annotations
@@ -67,6 +67,20 @@ def note_use(diagnostics: Iterable[Diagnostic], item: s.ComponentItem) -> list[D
     return [each if note in each.notes else replace(each, notes=(*each.notes, note)) for each in diagnostics]
 
 
+def hint_bound_type(diagnostic: Diagnostic, components: Iterable[s.Component]) -> Diagnostic:
+    """An error at the qualified name of a bound type, with the name that the type has instead."""
+    if (span := diagnostic.span) is None:
+        return diagnostic
+    for component in components:
+        for line in component.item.lines:
+            is_type = _kinds(component.alone.items)[line.name.text] != "constant"
+            if is_type and span.text == f"{component.item.name.text}::{line.name.text}" != line.value.span.text:
+                name = line.value.span.text
+                hint = f"`{line.name.text}` is bound to `{name}`: write `{name}`"
+                return replace(diagnostic, hint=hint, fixes=replacing(span, name, safe=False))
+    return diagnostic
+
+
 def covers_step(line: Span, step: str, declared: Span) -> bool:
     """Whether a line about many steps, such as `fair handlers`, applies to the step with this qualified name.
 
@@ -85,7 +99,7 @@ def _copied_items(alone: s.File) -> Iterator[s.Declaration]:
         match item:
             case s.NetworkItem(messages=()):
                 yield from [replace(item, messages=others)] if others else []
-            case s.PropertyItem(_, "terminal"):
+            case s.PropertyItem(_, "terminal" | "reachable"):  # the outer spec decides which states remain
                 pass
             case s.ProofItem(_, name) if name.text.partition(".")[0] in refinements:
                 pass

@@ -3,7 +3,7 @@
 Later stages see a single file. A spec inherits all declarations of its bases except instances. Its own declarations are
 added, or take the place of inherited ones if they are marked `replace`, or add lines to inherited steps with `extend`.
 If there are two bases, the second is applied as if it extended the first. If both replace the same declaration, the
-spec must replace it again. The declarations of its components come before its own, so it can change them in the same ways.
+spec must replace it again. The declarations of its components come before its own, so it can change them too.
 """
 
 from __future__ import annotations
@@ -21,7 +21,13 @@ from typing import TypeAlias, cast
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import declare_invariants
 from quorate.language.syntax.captured_words import captured_word_diagnostics
-from quorate.language.syntax.components import binding_errors, component_name_errors, instantiate_component, note_use
+from quorate.language.syntax.components import (
+    binding_errors,
+    component_name_errors,
+    hint_bound_type,
+    instantiate_component,
+    note_use,
+)
 from quorate.language.syntax.deprecated import resolve_deprecated_names
 from quorate.language.syntax.extended_steps import extend_step, extension_mismatch_errors
 from quorate.language.syntax.inherited_proofs import remove_uninherited_parts
@@ -47,7 +53,7 @@ def sources_with_dependencies(path: str | PathLike[str]) -> tuple[Source, ...]:
 
 
 def with_named_files(known: Sequence[Source], read: Reader) -> tuple[Source, ...]:
-    """The sources, followed by those that they use or refine, directly or not, with their bases. Skips unreadable ones."""
+    """The sources, followed by the readable ones that they use or refine, directly or not, with their bases."""
     found = list(known)
     for source in found:
         for word in parse_named_files(source):
@@ -172,9 +178,10 @@ def combine_parsed_files(
         raise SpecError([*problems, *errors])
     written = [_with_components(file, read, using) for file in written]
     components = tuple(each for file in written for each in file.components)
+    before_merge = tuple(problems)  # a wrong binding also makes the merge fail
     files, whole = _inherit_and_merge(written, lines, problems)
-    if errors := [error for each in components for error in binding_errors(each, whole)]:
-        raise SpecError([*problems, *errors])
+    if errors := [hint_bound_type(error, components) for each in components for error in binding_errors(each, whole)]:
+        raise SpecError([*before_merge, *errors])
 
     def alone(file: s.File) -> s.File:
         bases = lines[_path(file.source)] - {_path(file.source)}

@@ -1,7 +1,7 @@
 """The declarations of a component under their names in the spec that uses it, such as `leases::Grant`.
 
-Bound names and the fields of records and messages stay as they are. So do the members of a role that the component keeps
-for itself, because the name of the role already tells them apart.
+Bound names and the fields of records and messages stay as they are. So do the members of a role that the component
+keeps for itself, because the name of the role already tells them apart.
 """
 
 from __future__ import annotations

@@ -598,8 +598,15 @@ def _check_bound_constant(ex: Expressions, definition: Definition, type_: t.Type
     if (state := definition.reads.state) is not None:
         message = f"the constant `{name}` cannot depend on the state"
         ex.report.error("Q0409", message, state.at, "use numbers, constants and sorts", *state.notes)
-    match type_, value:
-        case t.Range(ir.Const(value=low), ir.Const(value=high)), s.Number(_, number) if not low <= number <= high:
+    match value:
+        case s.Number(_, number):
+            pass
+        case s.Unary(_, "-", s.Number(_, negated)):
+            number = -negated
+        case _:
+            return
+    match type_:
+        case t.Range(ir.Const(value=low), ir.Const(value=high)) if not low <= number <= high:
             message = f"the constant `{name}` cannot be {number}"
             ex.report.error("Q0222", message, value.span, f"use a number from {low} to {high}")
 
