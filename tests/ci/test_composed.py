@@ -56,8 +56,10 @@ def result(file: str, cache: VerdictCache, *baseline: str) -> Result:
     return job_result(settings, job, JobVerdict(verdict), cached=known is not None)
 
 
-def test_a_change_in_an_extended_file_invalidates_the_verdict(project: Project) -> None:
+@pytest.mark.parametrize("middle", ["spec Middle extends base\n", "spec Middle\ncomponent c of base\n"])
+def test_a_change_in_a_base_or_component_invalidates_the_verdict(project: Project, middle: str) -> None:
     """The cache key used to cover only the extending file, so the old verdict was "cached, holds"."""
+    project.write("middle.spec", middle)
     cache = VerdictCache(project.root / "cache")
     assert result("top.spec", cache).outcome is Outcome.PASSED
     project.write("base.spec", WRONG)

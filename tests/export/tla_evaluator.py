@@ -67,7 +67,7 @@ def configuration(text: str) -> dict[str, Any]:
 
 def _constant(text: str) -> Any:
     words = {"TRUE": True, "FALSE": False}
-    python = re.sub(r'"\w*"|\w+', lambda m: f"value({m[0].strip(chr(34))!r}, {m[0][0] == chr(34)})", text)
+    python = re.sub(r'"[\w:]*"|\w+', lambda m: f"value({m[0].strip(chr(34))!r}, {m[0][0] == chr(34)})", text)
     python = python.replace("{", "frozenset([").replace("}", "])")
 
     def value(word: str, quoted: bool) -> Any:

@@ -6,6 +6,7 @@ import re
 from dataclasses import fields
 
 import pytest
+from quorate.export.tla import export
 from quorate.language import ir
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.components import COPIED_ITEMS
@@ -178,6 +179,15 @@ def test_each_component_keeps_its_network() -> None:
     spec = load(TWICE + "message Own from Node to Node\nnetwork fifo\nreplace network lossy, fifo for b::Ask\n")
     assert spec.network is not None and spec.network.kind == "fifo"
     assert [(each.messages, each.kind) for each in spec.other_networks] == [(("a::Ask",), "bag"), (("b::Ask",), "fifo")]
+
+
+def test_the_elements_of_a_component_have_names_in_instances_and_in_the_export() -> None:
+    inner = "spec In\nsort Key\nconstant home: Key\nsingle role Store\n    durable at: Key = home\n"
+    text = "spec Top\nsort Client\ncomponent c of inner\n"
+    spec = load(text + "instance small\n    Client = 1\n    c::Key = 2\n    c::home = c::k1\n", inner=inner)
+    (module,) = export(spec, spec.instances)
+    (configuration,) = module.configurations.values()
+    assert "c__home = c__Key_1\n" in configuration and "::" not in configuration
 
 
 ORDERED = "spec In\norder T from zero\nsort S\nquorum Q of S\nsingle role One\n"

@@ -107,6 +107,8 @@ class _Literals:
                 return str(value)
             case ty.Sort():
                 name = element_name(domains.spec, type_, value)
+                if "::" in name:  # of a component
+                    name = self.names.fresh_name(f"{self.names['type', type_.name]}_{value}", ())
                 return name if self.elements is None else self.elements.declare_element(name)
             case ty.Enum(name):
                 return f'"{domains.enumerators(name)[value]}"'

@@ -39,7 +39,8 @@ def _shortest_unique_prefix(name: str, others: list[str]) -> str:
     if lower in lower_others:
         found = name
     else:
-        alone = (k for k in range(1, len(lower)) if not any(o.startswith(lower[:k]) for o in lower_others))
+        ends = (k for k in range(1, len(lower)) if lower[k - 1] != ":")  # `c:0` would not be a name
+        alone = (k for k in ends if not any(o.startswith(lower[:k]) for o in lower_others))
         found = lower[: next(alone, len(lower))]
     return f"{found}_" if found[-1].isdigit() or found[-1] == "_" else found
 
