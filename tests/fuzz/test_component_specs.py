@@ -6,6 +6,7 @@ import re
 from random import Random
 
 import pytest
+from quorate.source import SpecError
 
 from tests.catalogue import THOROUGH
 from tests.fuzz.campaign import KINDS
@@ -15,7 +16,7 @@ from tests.fuzz.component_specs import load_files, outer_text, summary
 
 ABOUT_THE_WHOLE = re.compile(r"^(refinement|terminal|network synchronous)| extends ", re.MULTILINE)
 REACHABLE = re.compile(r"^reachable .*\n(    .*\n)*", re.MULTILINE)  # a component comes without these
-SOME_KINDS = ("safety", "values", "liveness", "hints", "protocols", "two-states")
+SOME_KINDS = ("safety", "values", "liveness", "hints", "protocols", "two-states", "networks")
 
 
 @pytest.mark.slow
@@ -25,10 +26,20 @@ def test_a_component_behaves_as_it_does_alone(kind: str) -> None:
     assert texts or kind not in SOME_KINDS
     for number, text in enumerate(texts[: 5 if THOROUGH else 1]):
         case = Case(REACHABLE.sub("", text))
-        wanted = summary(case.written.verdict)
+        exports = export_agrees in KINDS[kind][1]
+        wanted = outcome(case, exports)
         outer = outer_text(case.spec, "inner", "c", Random(f"{kind} {number}"))
         case.spec = load_files({"inner": text, "outer": outer}, "outer")
         (case.decl,) = case.spec.instances
-        assert summary(check_few(case.spec, case.decl)) == wanted, outer
-        if export_agrees in KINDS[kind][1]:
-            assert export_agrees(case) is None, outer
+        assert outcome(case, exports) == wanted, outer
+
+
+def outcome(case: Case, exports: bool) -> list[object]:
+    """The summary of the check, then the code of the error if the instance or its export is refused."""
+    found: list[object] = []
+    try:
+        found.append(summary(check_few(case.spec, case.decl)))
+        assert not exports or export_agrees(case) is None, case.spec.source.text
+    except SpecError as error:
+        found.append(error.diagnostics[0].code)
+    return found

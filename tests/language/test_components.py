@@ -183,6 +183,7 @@ def test_each_component_keeps_its_network() -> None:
 
 def test_the_elements_of_a_component_have_names_in_instances_and_in_the_export() -> None:
     inner = "spec In\nsort Key\nconstant home: Key\nsingle role Store\n    durable at: Key = home\n"
+    inner += "    action move(k in Key)\n        at := k\n"
     text = "spec Top\nsort Client\ncomponent c of inner\n"
     spec = load(text + "instance small\n    Client = 1\n    c::Key = 2\n    c::home = c::k1\n", inner=inner)
     (module,) = export(spec, spec.instances)

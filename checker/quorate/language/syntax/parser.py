@@ -118,7 +118,8 @@ def parse_named_files(source: Source) -> list[s.Word]:
     heads = (LogicalLine(line.column, line.lexemes) for line in lines if _keyword(line) in ("refinement", "component"))
     trees = (_parse_unit([head], "item", _ParseErrors([])) for head in heads)
     items = (tree.item if isinstance(tree, s.ReplaceItem) else tree for tree in trees)
-    return [item.file if isinstance(item, s.ComponentItem) else item.abstract for item in items if item is not None]
+    naming = (item for item in items if isinstance(item, s.ComponentItem | s.RefinementItem))
+    return [item.file if isinstance(item, s.ComponentItem) else item.abstract for item in naming]
 
 
 def _head_problems(source: Source, lines: tuple[LogicalLine, ...]) -> Iterator[Diagnostic]:
