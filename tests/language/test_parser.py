@@ -254,8 +254,8 @@ DECLARATIONS = {
     "timeout t\n    skip": "ActionItem[timeout; t; ; SkipStatement[]]",
     "procedure p()\n    skip": "ActionItem[procedure; p; ; SkipStatement[]]",
     "action a(x, y in S, z in T)\n    skip": "ActionItem[action; a; Binding[x, y; S], Binding[z; T]; SkipStatement[]]",
-    "define d = a": "DefineItem[d; ; a; -; -]",
-    "define d(x in S) =\n    a": "DefineItem[d; Binding[x; S]; a; -; -]",
+    "define d = a": "DefineItem[d; ; a; -; -; False]",
+    "define d(x in S) =\n    a": "DefineItem[d; Binding[x; S]; a; -; -; False]",
     "after a\n    skip": "AfterItem[a; ; SkipStatement[]]",
     "after R.a(n, x)\n    skip": "AfterItem[R, a; n, x; SkipStatement[]]",
     "after R.on M(n, m)\n    skip": "AfterItem[R, on, M; n, m; SkipStatement[]]",
@@ -466,6 +466,9 @@ def test_the_example_has_every_kind_of_tree() -> None:
         "ExtensionStatement",
         "DeprecatedItem",
         "FormerNameItem",
+        "ComponentItem",
+        "ComponentLine",
+        "MemberWord",
     }
 
 
