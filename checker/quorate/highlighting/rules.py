@@ -33,7 +33,8 @@ class TokenRule:
 def rules() -> tuple[TokenRule, ...]:
     """The rules in order. At each place of the text, the first rule that matches applies."""
     starts = {
-        start: allowed_keywords(start) for start in ("item", "member", "statement", "premise_line", "instance_line")
+        start: allowed_keywords(start)
+        for start in ("item", "member", "statement", "premise_line", "instance_line", "scenario_line")
     }
     operators = BINARY | PREFIX | CONDITIONAL | word_set("elif where")
     after_operands = BINARY | word_set("then else where")
@@ -42,7 +43,7 @@ def rules() -> tuple[TokenRule, ...]:
         deprecated"""
     )
     modifiers = "(?:deprecated +)?(?:(?:replace|extend) +)?(?:(?:explicit|single) +)?"
-    declarations = (starts["item"] | starts["member"]) - unnamed
+    declarations = (starts["item"] | starts["member"] | {"scenario"}) - unnamed
     lines = frozenset().union(*starts.values(), word_set("assuming always eventually")) - operators
     inside = all_keywords() - operators - VALUES - TYPES - word_set("extend sum fold reach choose")
     last = word_set("any deadlock errors fair hunt lemmas proof step steps symmetry sync")
@@ -50,10 +51,11 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(r"(#.*)", ("comment",)),
         TokenRule(r"^( +)(proof)( +)(of)(?= +\w)", ("blank", "keyword", "blank", "keyword")),
         TokenRule(
-            rf"^( *)({modifiers}(?:{_alternation(declarations)}))( +)([A-Za-z]\w*)",
+            rf"^( *)({modifiers}(?:{_alternation(declarations)}))( +)([A-Za-z]\w*(?:::\w+)*)",
             ("blank", "declaration", "blank", "declared"),
         ),
         TokenRule(rf"^( *)({_alternation(lines)})(?= *(?:#|$)| +[\w({{-])", ("blank", "keyword")),
+        TokenRule(r"(?<!\w)(\w+)(::)", ("name", "symbol")),
         TokenRule(rf"(?<![\w.])({_alternation(operators)})(?![\w:])", ("operator",)),
         TokenRule(rf"(?<![\w.])({_alternation(VALUES)})(?![\w:])", ("value",)),
         TokenRule(r"(?<!\w)([A-Z]\w*)", ("type",)),
@@ -66,7 +68,7 @@ def rules() -> tuple[TokenRule, ...]:
         TokenRule(r"(?<= without )(proof)(?=,)", ("keyword",)),
         TokenRule(r"(?<=\S after )(sync)(?!\w)", ("keyword",)),
         TokenRule(r"(?<![\w.])(sum|fold|reach|choose)(?= +\w+(?: +in\b|,))", ("keyword",)),
-        TokenRule(r"(?<=\.)(on)(?= +[A-Z])", ("keyword",)),
+        TokenRule(r"(?<=\.)(on)(?= +(?:[A-Z]|\w+::))", ("keyword",)),
         TokenRule(r"(?<!\w)([0-9][0-9_]*)", ("number",)),
         TokenRule(r"(?<!\w)([a-z_]\w*)", ("name",)),
         TokenRule(r"(\.\./|[-+*/%<>=!:|?.,(){}\[\]])", ("symbol",)),

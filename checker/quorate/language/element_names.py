@@ -1,4 +1,4 @@
-"""The names of elements in instances and traces: `a0`, `a1`, … for a sort `Acceptor`."""
+"""The names of elements in instances and traces: `a0`, `a1`, … for a sort `Acceptor`, or an order with a role."""
 
 from __future__ import annotations
 
@@ -16,6 +16,20 @@ def element_prefixes(sorts: Iterable[str]) -> Mapping[str, str]:
 
 
 @lru_cache(maxsize=64)
+def ordered_node_prefixes(sorts: tuple[str, ...], orders: tuple[str, ...]) -> Mapping[str, str]:
+    """The prefixes for `orders` that have a role. They differ from those of the sorts, which do not depend on them."""
+    among_all, taken = element_prefixes((*sorts, *orders)), set(element_prefixes(sorts).values())
+    found = {}
+    for order in orders:
+        prefix = among_all[order]
+        while prefix in taken:
+            prefix += "_"
+        found[order] = prefix
+        taken.add(prefix)
+    return found
+
+
+@lru_cache(maxsize=64)
 def _cached_prefixes(names: tuple[str, ...]) -> Mapping[str, str]:
     return {name: _shortest_unique_prefix(name, [other for other in names if other != name]) for name in names}
 
@@ -25,7 +39,8 @@ def _shortest_unique_prefix(name: str, others: list[str]) -> str:
     if lower in lower_others:
         found = name
     else:
-        alone = (k for k in range(1, len(lower)) if not any(o.startswith(lower[:k]) for o in lower_others))
+        ends = (k for k in range(1, len(lower)) if lower[k - 1] != ":")  # `c:0` would not be a name
+        alone = (k for k in ends if not any(o.startswith(lower[:k]) for o in lower_others))
         found = lower[: next(alone, len(lower))]
     return f"{found}_" if found[-1].isdigit() or found[-1] == "_" else found
 

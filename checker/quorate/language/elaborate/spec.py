@@ -41,7 +41,7 @@ from quorate.language.elaborate.statements import BodyElaborator, BodyKind
 from quorate.language.elaborate.steps import Steps
 from quorate.language.elaborate.system.disks import Disks
 from quorate.language.elaborate.system.initial_states import InitialStates, has_any, initial_value_condition
-from quorate.language.elaborate.system.messages import report_misplaced_transit_reads
+from quorate.language.elaborate.system.messages import default_value, report_misplaced_transit_reads
 from quorate.language.elaborate.system.network import Networking
 from quorate.language.elaborate.system.node_faults import validate_fault_line
 from quorate.language.elaborate.system.old_connections import OldConnections
@@ -157,6 +157,10 @@ class _Elaborator:
         for definition in self.definitions:
             with self.report.continue_after_failure():
                 name_resolution.elaborate_definition(self.expressions, definition, definition.span)
+        for message in self.symbols.messages.values():  # also the defaults that no `send` uses
+            for name in self.symbols.message_defaults[message.name]:
+                with self.report.continue_after_failure():
+                    default_value(self.expressions, message, name)
         for procedure in self.procedures:
             with self.report.continue_after_failure():
                 self.bodies.elaborate_procedure(procedure, procedure.span)
@@ -281,7 +285,7 @@ class _Elaborator:
 
     def _enter_member(self, role: Role, tree: s.VariableItem | s.DefineItem | s.ActionItem) -> None:
         member, word = self._make_symbol(tree, role), tree.name
-        first = role.members.get(word.text) or self.symbols.names.get(word.text)
+        first = role.members.get(word.text) or self.symbols.find_clashing_symbol(word, {})
         if first is not None:
             self.symbols.report_duplicate(word, first.span)
         elif self.symbols.report_if_reserved(word):
@@ -396,9 +400,9 @@ class _Elaborator:
 
 
 def _variable_and_definition_names(file: s.File) -> frozenset[str]:
-    """The names of variables and definitions, in roles and at top level."""
+    """The names of variables and definitions, in roles and at top level, except those that a component hides."""
     trees = (tree for tree in _items_and_role_members(file) if isinstance(tree, s.VariableItem | s.DefineItem))
-    return frozenset(tree.name.text for tree in trees)
+    return frozenset(tree.name.text for tree in trees if "::" in tree.name.text or not tree.span.source.qualifier)
 
 
 def _action_and_property_names(file: s.File) -> dict[str, str]:

@@ -48,11 +48,11 @@ _KEYWORDS = {
     "item": word_set(
         """spec sort order quorum enum record message network constant assume state ghost role action timeout procedure
         define after fair strongly invariant lemma step reachable terminal liveness proof instance replace extend
-        initially refinement explicit folded private single type deprecated shared"""
+        initially refinement explicit folded private single type deprecated shared component"""
     ),
     "member": word_set("durable volatile ghost on action timeout procedure define fault buffered send replace extend"),
     "statement": word_set("fair strongly require let pick send sync if elif else skip assert"),
-    "instance_line": word_set("check allow expect constraint view engine"),
+    "instance_line": word_set("check allow expect constraint view engine scenario"),
     "premise_line": word_set("from unfolding induction decreases while least by"),
 }
 _PLACES = {
@@ -132,6 +132,9 @@ def _diagnose_extend_role(failure: ParseFailure) -> Diagnostic | None:
 def _diagnose_temporal_operator(failure: ParseFailure) -> Diagnostic | None:
     """A temporal operator outside of `liveness` or within a formula, or a line of `liveness` without one."""
     start, line, index = failure.start, failure.line, failure.index
+    if start == "liveness_line" and failure.at_end and line[-1].text in ("always", "eventually"):
+        hint = "write the formula on this line, or on the next one with more indentation"
+        return Diagnostic("Q0113", f"`{line[-1].text}` needs a formula after it", line[-1].span, hint)
     if start == "liveness_line" and failure.at_end and "leads" in failure.expected:
         hint = "write `P leads to Q` or `eventually Q`; declare what is always true as an `invariant`"
         return Diagnostic("Q0113", "this line has no temporal operator", line[0].span.to(line[-1].span), hint)
@@ -384,6 +387,7 @@ _SYNTAX_EXAMPLES = {
     "send": "`send Promise(m.ballot, voted) to m.from`",
     "skip": "`skip`, alone",
     "initially": "`initially x <= y` or `initially send Token to first`; in `liveness`, `initially P: eventually Q`",
+    "component": "`component leases of lease_service`, with lines such as `Client = Node` below",
     "refinement": "`refinement Implements of abstract_file`, with lines such as `x = value` below",
     "constraint": "`constraint length(queue) <= 2`",
     "view": "`view produced - consumed` or `view without count, Server.history`",

@@ -84,7 +84,7 @@ def read_head(source: Source) -> LogicalLine | None:
 
 _MARK = "\ufeff"  # byte order mark
 _LEXEME = re.compile(
-    r"""(?P<word>[A-Za-z_][A-Za-z0-9_]*)
+    r"""(?P<word>[A-Za-z_][A-Za-z0-9_]*(?:::[A-Za-z_][A-Za-z0-9_]*)*)
       | (?P<number>[0-9][A-Za-z0-9_]*)
       | (?P<alias><<>>|\[\]<>|~>|===|!==|=<(?!=)|<>|/=|\|\|)
       | (?P<symbol><=>|=>|==|!=|<=|>=|:=|->|\.\./?|/(?![/*\\])|[-+*%<>=:,.?|(){}\[\]])
@@ -97,7 +97,7 @@ _LEXEME = re.compile(
 )
 _DIRECTORY = r"(?<![\w./-])(?P<directory>(?:\.\./)*(?:(?!\.\./)[A-Za-z0-9_.-]+/)+|(?:\.\./)+)(?![/*])"
 _LEXEME_OR_DIRECTORY = re.compile(f"{_DIRECTORY}|{_LEXEME.pattern}", _LEXEME.flags)
-_NAMES_FILES = re.compile(r"\ufeff?(spec|(replace\s+)?refinement)\s+\w+\s+(extends|of)\b")
+_NAMES_FILES = re.compile(r"\ufeff?(spec|component|(replace\s+)?refinement)\s+\w+\s+(extends|of)\b")
 _LONGEST_HEAD = 50  # lines
 
 
@@ -139,7 +139,7 @@ def _lex_row(source: Source, number: int, diagnostics: list[Diagnostic]) -> _Row
 
 
 def _may_contain_file_paths(source: Source, number: int) -> bool:
-    """Whether the line is an `extends` or the head of a refinement, or continues one. There, `/` does not divide."""
+    """Whether the line begins or continues an `extends`, a component or a refinement. There, `/` does not divide."""
     for above in range(number, max(0, number - _LONGEST_HEAD), -1):
         code = source.line(above).partition("#")[0].rstrip()
         if above < number and code and not code.endswith(","):
@@ -214,9 +214,11 @@ _PAIRS = {"(": ")", "[": "]", "{": "}"}
 # depend on the context, see `_continues_line`.
 _GOES_ON_AFTER = BINARY | word_set("<=> => == != < <= > >= := = -> .. + - * / % , | : not where then")
 _GOES_ON_BEFORE = BINARY | word_set("<=> => == != < <= > >= := = -> .. + * / % , | : ) ] } where")
+# These words can also be names, so they continue only a line of `liveness`, and only into one that is indented further.
+_BEFORE_TEMPORAL_OPERAND = word_set("always eventually initially assuming requiring leads")
 _REPLACE_TYPE = ["replace", "type"]
 _CLAUSE_HEADS = word_set("invariant lemma step reachable terminal liveness assume")
-_HEADS = _CLAUSE_HEADS | word_set("role on action timeout procedure after proof instance if elif else")
+_HEADS = _CLAUSE_HEADS | word_set("role on action timeout procedure after proof instance scenario if elif else")
 # Keywords that start a declaration or statement if a word follows them. Such a line ends an unclosed bracket.
 _LINE_START_KEYWORDS = word_set(
     """spec sort order quorum enum record message network constant assume state ghost durable volatile fault role
@@ -230,6 +232,7 @@ class _PendingLine:
     """The current logical line, its open brackets, and its numbers of `if`, `then` and `else`."""
 
     line: LogicalLine
+    is_in_liveness: bool = False
     brackets: list[Lexeme] = field(default_factory=list)
     count: Counter[str] = field(default_factory=Counter)
 
@@ -239,12 +242,18 @@ def _logical_lines(rows: Iterable[_Row], diagnostics: list[Diagnostic]) -> Itera
     for row in rows:
         if not _continues_line(now, row):
             yield from _finish_line(now, diagnostics)
-            now = _PendingLine(LogicalLine(row.column))
+            now = _PendingLine(LogicalLine(row.column), row.column > 1 and _is_part_of_liveness(now))
         now.line.reported |= row.reported
         for lexeme in row.lexemes:
             _append_lexeme(now, lexeme, diagnostics)
         _drop_colon(now, diagnostics)
     yield from _finish_line(now, diagnostics)
+
+
+def _is_part_of_liveness(now: _PendingLine) -> bool:
+    """Whether the line is the head of a `liveness` property, or is in its block."""
+    words = [lexeme.text for lexeme in now.line.lexemes[:2]] if now.line.column == 1 else []
+    return now.is_in_liveness or words[:1] == ["liveness"] or words == ["replace", "liveness"]
 
 
 def _leading_keyword(line: list[Lexeme]) -> str:
@@ -272,6 +281,8 @@ def _continues_line(now: _PendingLine, row: _Row) -> bool:
     if last == "else" and len(line) > 1:
         return True
     if [lexeme.text for lexeme in line[-2:]] == ["leads", "to"]:
+        return True
+    if now.is_in_liveness and deeper and last in _BEFORE_TEMPORAL_OPERAND:
         return True
     match first:
         case "-":

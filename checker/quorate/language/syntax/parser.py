@@ -26,7 +26,7 @@ from quorate.language.syntax.errors import explain_parse_failure
 from quorate.language.syntax.failure import ParseFailure
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, word_set
 from quorate.language.syntax.logical_lines import Lexeme, LogicalLine, read_head, read_lines
-from quorate.language.syntax.soft_keywords import is_used_as_name
+from quorate.language.syntax.soft_keywords import is_step_name, is_used_as_name
 from quorate.language.syntax.tree_builder import Builder, Leaf
 from quorate.source import Diagnostic, Source, Span, SpecError, did_you_mean, has_spec_suffix, is_module
 from quorate.support import prebuilt
@@ -39,7 +39,7 @@ MAX_BYTES = 4 * 1024 * 1024
 MAX_DEPTH = 100  # nesting of operations and statements; later stages recurse over the tree
 MAX_ERRORS = 100  # reported for one file
 _GRAMMAR_FILE = Path(__file__).with_name("grammar.lark")
-_REFINEMENT = re.compile(r"^(replace\s+)?refinement\b", re.MULTILINE)
+_NAMES_FILE = re.compile(r"^(component|(replace\s+)?refinement)\b", re.MULTILINE)
 
 
 def read_source(path: str | os.PathLike[str]) -> Source:
@@ -112,13 +112,14 @@ def parse_head(source: Source) -> s.SpecHead | None:
     return tree if isinstance(tree, s.SpecHead) else None
 
 
-def parse_refinements(source: Source) -> list[s.RefinementItem]:
-    """The refinements that a source declares, without their blocks."""
-    lines = read_lines(source)[0] if _REFINEMENT.search(source.text) else ()
-    heads = (LogicalLine(line.column, line.lexemes) for line in lines if _keyword(line) == "refinement")
+def parse_named_files(source: Source) -> list[s.Word]:
+    """The files that a source names in its refinements and components."""
+    lines = read_lines(source)[0] if _NAMES_FILE.search(source.text) else ()
+    heads = (LogicalLine(line.column, line.lexemes) for line in lines if _keyword(line) in ("refinement", "component"))
     trees = (_parse_unit([head], "item", _ParseErrors([])) for head in heads)
     items = (tree.item if isinstance(tree, s.ReplaceItem) else tree for tree in trees)
-    return [item for item in items if isinstance(item, s.RefinementItem)]
+    naming = (item for item in items if isinstance(item, s.ComponentItem | s.RefinementItem))
+    return [item.file if isinstance(item, s.ComponentItem) else item.abstract for item in naming]
 
 
 def _head_problems(source: Source, lines: tuple[LogicalLine, ...]) -> Iterator[Diagnostic]:
@@ -180,13 +181,14 @@ _INNER = {
     "item": dict.fromkeys(("action", "timeout", "procedure", "after", "extend"), "statement")
     | dict.fromkeys(("invariant", "lemma", "step", "reachable", "terminal", "assume"), "clause")
     | {"role": "member", "liveness": "liveness_line", "proof": "premise_line", "instance": "instance_line"}
-    | {"initially": "initial_line", "refinement": "refinement_line"},
+    | {"initially": "initial_line", "refinement": "refinement_line", "component": "component_line"},
     "member": dict.fromkeys(("on", "action", "timeout", "procedure", "extend"), "statement"),
     "statement": dict.fromkeys(("if", "elif", "else"), "statement"),
+    "instance_line": {"scenario": "scenario_line"},
 }
 _STUBS = {
     "statement": ["skip"], "clause": ["true"], "liveness_line": ["eventually", "true"], "premise_line": ["from", "it"],
-    "initial_line": ["true"],
+    "initial_line": ["true"], "scenario_line": ["assert", "true"],
 }  # fmt: skip
 
 
@@ -369,7 +371,7 @@ def _find_too_deep_node(tree: object) -> Span | None:
 
 _STARTS = [
     "item", "member", "statement", "clause", "liveness_line", "premise_line", "instance_line", "initial_line",
-    "refinement_line",
+    "refinement_line", "component_line", "scenario_line",
 ]  # fmt: skip
 # Words that can be names of fields only.
 _RESERVED = BINARY | PREFIX | CONDITIONAL | word_set("elif where")
@@ -387,6 +389,11 @@ class _Grammar:
         """The symbol as a terminal. A word is a keyword where the parser accepts that keyword, otherwise a name."""
         leaf = symbols[position].leaf
         match leaf.type:
+            case "word" | "number" | "symbol" if "STEP_PART" in choices:
+                is_keyword = self.terminals.get(leaf.text) in choices and not is_step_name(
+                    leaf, symbols[position + 1].leaf
+                )
+                return Leaf(self.terminals[leaf.text] if is_keyword else "STEP_PART", leaf.text, leaf.span)
             case "word" if "LABEL" in choices and symbols[position + 1].leaf.text == ":":
                 return Leaf("LABEL", leaf.text, leaf.span)
             case "word" if leaf.text not in self.terminals:

@@ -113,6 +113,7 @@ class Builder(Transformer[Any, Any]):
         return part
 
     meets = after_names = parameter = clause = premise_line = after_steps = else_block = for_messages = _pass_through
+    default = _pass_through
     from_role = to_role = from_value = where = requiring = by = sent_from = sent_to = result = measure = _pass_through
 
     def _as_tuple(self, _span: Span, *parts: Any) -> Trees:
@@ -122,7 +123,7 @@ class Builder(Transformer[Any, Any]):
         _as_tuple
     )
     case = initial_lines = step_patterns = refinement_lines = mapped = property_names = proof_by = _as_tuple
-    premise_lines = hints = _as_tuple
+    premise_lines = hints = scenario_lines = component_lines = _as_tuple
 
     def _true_if_present(self, _span: Span) -> bool:
         return True
@@ -135,6 +136,8 @@ class Builder(Transformer[Any, Any]):
     # --- declarations -------------------------------------------------------------------------------
 
     spec_head = s.SpecHead
+    component = s.ComponentItem
+    component_line = s.ComponentLine
     replace = s.ReplaceItem
     deprecated = s.DeprecatedItem
     former_name = s.FormerNameItem
@@ -397,6 +400,20 @@ class Builder(Transformer[Any, Any]):
     def expect_unreachable(self, span: Span, name: s.Word) -> s.ExpectLine:
         return s.ExpectLine(span, "unreachable", name, None)
 
+    scenario = s.ScenarioBlock
+    asserted = s.AssertLine
+
+    def possible_step(self, span: Span, step: str) -> s.StepLine:
+        return s.StepLine(span, step, is_blocked=False)
+
+    def blocked_step(self, span: Span, step: str) -> s.StepLine:
+        return s.StepLine(span, step, is_blocked=True)
+
+    @all_symbols
+    def step_text(self, _span: Span, *parts: Leaf) -> str:
+        """The name of a step, whatever blanks and line breaks it is written with."""
+        return re.sub(r"(?<=[(\[{.]) | (?=[)\]}.,:])|(?<=\w) (?=\()", "", " ".join(part.text for part in parts))
+
     # --- statements ---------------------------------------------------------------------------------
 
     require = s.RequireStatement
@@ -559,9 +576,10 @@ class Builder(Transformer[Any, Any]):
     ) -> s.Sent | s.SentDomain:  # fmt: skip
         if arguments is None and sender is None and receiver is None:
             return s.SentDomain(span, message, word == "flying")
-        arguments, sender = _extract_endpoint_argument("from", arguments, sender)
-        arguments, receiver = _extract_endpoint_argument("to", arguments, receiver)
-        return s.Sent(span, message, arguments, sender, receiver, word == "flying")
+        fields, sender = _extract_endpoint_argument("from", arguments, sender)
+        fields, receiver = _extract_endpoint_argument("to", fields, receiver)
+        names_only_ends = arguments and not fields  # `sent M(from: n)` is `sent M from n`
+        return s.Sent(span, message, None if names_only_ends else fields, sender, receiver, word == "flying")
 
 
 def _extract_endpoint_argument(
