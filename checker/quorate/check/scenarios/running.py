@@ -86,7 +86,7 @@ class _Runner:
                     result,
                     status=Status.UNKNOWN if end.run is None else Status.VIOLATED,
                     place=place,
-                    trace=end.run and self._trace_of(end.run),
+                    trace=None if end.run is None else self._trace_of(end.run),
                     clauses=end.clauses,
                     message=f"line {place.line}: {end.message}",
                 )
@@ -163,7 +163,8 @@ class _Runner:
                     yield run, step
 
     def _obstacles(self, pattern: StepPattern, state: State) -> list[Obstacle]:
-        driver, found = Driver(self._interpreter.instance), []
+        driver = Driver(self._interpreter.instance)
+        found: list[Obstacle] = []
         for number in pattern.actions:
             with suppress(SpecError):  # the action has no such choice in this state
                 found += explain_action(driver, state, number, pattern.text).obstacles
