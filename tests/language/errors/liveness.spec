@@ -109,9 +109,6 @@ invariant NeverMany
 #   help: `eventually` can only start a line of a `liveness` property; within it, write `P leads to Q`
 
 proof Served
-#     ^^^^^^ Q0425: `Served` has several clauses, so it cannot have a proof
-#   help: declare a liveness property for each clause
-#   note: this is the second clause | forall n in Node where n in waiting: eventually n not in waiting
     decreases waiting
 proof Left
 #     ^^^^ Q0413: the proof of `Left` is circular
@@ -143,7 +140,7 @@ proof Left
 #   note: the step is declared here | action leave(n in Node)
 proof Left
 #     ^^^^ Q0202: `Left` has two proofs
-#   help: write all lines in one proof
+#   help: write all lines for a clause in one proof
 #   note: the first one is here | proof Left
     decreases waiting
 proof Ready
