@@ -66,10 +66,20 @@ def test_a_scenario_that_a_bound_stops_is_no_success(door, options, capsys):
     assert "not decided: OnlyOnce" in capsys.readouterr().out
 
 
-def test_other_sizes_and_the_export_say_that_they_leave_a_scenario_out(door, capsys):
+@pytest.mark.parametrize(
+    ("setting", "code", "says"),
+    [("Guest=3", 0, "holds on all runs"), ("most=2", 1, "must be blocked"), ("Guest=1", 4, "does not fit")],
+)
+def test_a_scenario_runs_in_the_instance_that_an_option_has_changed(door, setting, code, says, capsys):
+    guests = ("timeout enter\n", "sort Guest\nconstant most: 0..2\ntimeout enter(guest in Guest)\n")
+    text = replaced(DOOR, guests, ("entries < 1", "entries < most"), UNCHECKED) + "    Guest = 2\n    most = 1\n"
+    door.write_text(text + "    scenario OnlyOnce\n        enter(g1)\n        blocked enter\n")
+    assert run(["check", "door.spec", "--set", setting]) == code
+    assert says in capsys.readouterr().out
+
+
+def test_the_export_says_that_it_leaves_a_scenario_out(door):
     door.write_text(DOOR + SCENARIO)
-    assert run(["check", "door.spec", "--set", "timeouts=1"]) == 0
-    assert "`scenario OnlyOnce` is not run" in capsys.readouterr().out
     assert run(["export", "door.spec"]) == 0
     assert "The scenario OnlyOnce is left out" in Path("Door_one.cfg").read_text()
 

@@ -17,16 +17,6 @@ def written_scenarios(spec: ir.Spec, instance: str) -> tuple[s.ScenarioBlock, ..
     return tuple(line for line in lines if isinstance(line, s.ScenarioBlock))
 
 
-def scenarios_to_run(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[s.ScenarioBlock, ...]:
-    """The scenarios of an instance. There are none if its sizes or values were changed from outside the file."""
-    is_as_written = any(each.name == decl.name and _settings(each) == _settings(decl) for each in spec.instances)
-    return written_scenarios(spec, decl.name) if is_as_written else ()
-
-
-def _settings(decl: ir.InstanceDecl) -> object:
-    return decl.sizes, decl.quorums, decl.constants, decl.limits
-
-
 @lru_cache(maxsize=1)
 def _instances_in(source: Source) -> tuple[s.InstanceItem, ...]:
     return tuple(item for item in parse(source)[0].items if isinstance(item, s.InstanceItem))

@@ -43,10 +43,13 @@ _MAX_OBSTACLES = 3
 def run_scenarios(
     spec: ir.Spec, decl: ir.InstanceDecl, scenarios: Sequence[s.ScenarioBlock], budget: Budget
 ) -> tuple[PropertyResult, ...]:
-    """Return a result for each scenario. Raises SpecError if one misspells a step, and Stopped."""
+    """Return a result for each scenario. Raises SpecError if one misspells a step, and Stopped.
+
+    In an instance that was changed from outside the file, such a scenario is unknown: its node or value may be gone.
+    """
     with guard_recursion(spec):
         runner = _Runner(spec, decl, budget)
-        return tuple(map(runner.run, scenarios))
+        return tuple(map(runner.run if decl in spec.instances else runner.run_if_valid, scenarios))
 
 
 class _NotPassed(Exception):
@@ -91,6 +94,14 @@ class _Runner:
                     message=f"line {place.line}: {end.message}",
                 )
         return result
+
+    def run_if_valid(self, scenario: s.ScenarioBlock) -> PropertyResult:
+        try:
+            return self.run(scenario)
+        except SpecError as error:
+            message = f"it does not fit the changed instance: {error.diagnostics[0].message}"
+            place = span_place(scenario.name.span)
+            return PropertyResult(scenario.name.text, "scenario", Status.UNKNOWN, place, message=message)
 
     def _pattern_of(self, line: s.StepLine) -> StepPattern:
         pattern = StepPattern(self._interpreter, line, self._read)

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from quorate.interpret.spans import span_place
 from quorate.language import ir
-from quorate.language.scenarios import scenarios_to_run, written_scenarios
+from quorate.language.scenarios import written_scenarios
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict
 from quorate.verdict.agenda import Item, Topic
@@ -15,7 +15,7 @@ from quorate.verdict.agenda import Item, Topic
 
 def scenario_agenda(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Item, ...]:
     """Return the items of an instance that no search decides."""
-    names = (scenario.name for scenario in scenarios_to_run(spec, decl))
+    names = (scenario.name for scenario in written_scenarios(spec, decl.name))
     return tuple(Item(Topic.PROPERTY, name.text, span_place(name.span)) for name in names)
 
 
@@ -23,10 +23,8 @@ def check_with_scenarios(
     spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget, search: Callable[[], Verdict]
 ) -> Verdict:
     """Run the scenarios of an instance and then its `search`. Raises SpecError if a scenario has an error."""
-    if not (scenarios := scenarios_to_run(spec, decl)):
-        verdict, dropped = search(), written_scenarios(spec, decl.name)
-        notes = (f"`scenario {each.name.text}` is not run: sizes were set from outside the file" for each in dropped)
-        return replace(verdict, notes=(*verdict.notes, *notes))
+    if not (scenarios := written_scenarios(spec, decl.name)):
+        return search()
     from quorate.check.scenarios.running import run_scenarios
 
     results = run_scenarios(spec, decl, scenarios, budget)
