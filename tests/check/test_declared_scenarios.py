@@ -102,6 +102,7 @@ def test_a_true_scenario_holds(lines):
         ("n0 ask(n1); n1 advance; n1 on Ask", 2, "is not possible", "m.term >= term"),
         ("n1 on Ask", 0, "no Ask to receive", None),
         ("toss; blocked win", 2, "must be blocked, but step 2 is `win`", None),
+        ("n0 advance; blocked n0 jump; win", 1, "`win` is not possible", "coin"),
         ("toss; assert not coin", 1, "the assertion is false", "not coin"),
         ("n0 ask(n1); n1 on Ask(term: 0) from n0; assert n1.peer == n1", 2, "is false", "n1.peer == n1"),
         ("n0 ask(n1); blocked n1 on Ask with chosen = n1", 2, "must be blocked", None),
@@ -124,6 +125,7 @@ def test_a_failure_has_the_run_so_far_and_the_false_guard(lines, steps, says, cl
         ("n0 ask; n1 ask", "timeouts <= 1"),
         ("n0 advance; blocked n0 advance", "end of Term"),
         ("n0 advance; blocked n0 jump", "give a value for `t`"),
+        ("n0 advance; blocked n0 jump; toss; win", "give a value for `t`"),
         ("raise(1); blocked raise", "Count <= 1"),
     ],
 )

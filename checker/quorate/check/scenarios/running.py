@@ -85,7 +85,7 @@ class _Runner:
                     runs = self._take_step(patterns[line], runs)
             except _NotPassed as end:
                 place = span_place(line.span)
-                return replace(
+                result = replace(
                     result,
                     status=Status.UNKNOWN if end.run is None else Status.VIOLATED,
                     place=place,
@@ -93,6 +93,9 @@ class _Runner:
                     clauses=end.clauses,
                     message=f"line {place.line}: {end.message}",
                 )
+                # An undecided `blocked` changes no run, so it need not hide a later failure.
+                if end.run is not None or not (isinstance(line, s.StepLine) and line.is_blocked):
+                    break
         return result
 
     def run_if_valid(self, scenario: s.ScenarioBlock) -> PropertyResult:
