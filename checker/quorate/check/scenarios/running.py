@@ -43,10 +43,13 @@ _MAX_OBSTACLES = 3
 def run_scenarios(
     spec: ir.Spec, decl: ir.InstanceDecl, scenarios: Sequence[s.ScenarioBlock], budget: Budget
 ) -> tuple[PropertyResult, ...]:
-    """Return a result for each scenario. Raises SpecError if one misspells a step, and Stopped."""
+    """Return a result for each scenario. Raises SpecError if one misspells a step, and Stopped.
+
+    In an instance that was changed from outside the file, such a scenario is unknown: its node or value may be gone.
+    """
     with guard_recursion(spec):
         runner = _Runner(spec, decl, budget)
-        return tuple(map(runner.run, scenarios))
+        return tuple(map(runner.run if decl in spec.instances else runner.run_if_valid, scenarios))
 
 
 class _NotPassed(Exception):
@@ -82,15 +85,26 @@ class _Runner:
                     runs = self._take_step(patterns[line], runs)
             except _NotPassed as end:
                 place = span_place(line.span)
-                return replace(
+                result = replace(
                     result,
                     status=Status.UNKNOWN if end.run is None else Status.VIOLATED,
                     place=place,
-                    trace=end.run and self._trace_of(end.run),
+                    trace=None if end.run is None else self._trace_of(end.run),
                     clauses=end.clauses,
                     message=f"line {place.line}: {end.message}",
                 )
+                # An undecided `blocked` changes no run, so it need not hide a later failure.
+                if end.run is not None or not (isinstance(line, s.StepLine) and line.is_blocked):
+                    break
         return result
+
+    def run_if_valid(self, scenario: s.ScenarioBlock) -> PropertyResult:
+        try:
+            return self.run(scenario)
+        except SpecError as error:
+            message = f"it does not fit the changed instance: {error.diagnostics[0].message}"
+            place = span_place(scenario.name.span)
+            return PropertyResult(scenario.name.text, "scenario", Status.UNKNOWN, place, message=message)
 
     def _pattern_of(self, line: s.StepLine) -> StepPattern:
         pattern = StepPattern(self._interpreter, line, self._read)
@@ -163,7 +177,8 @@ class _Runner:
                     yield run, step
 
     def _obstacles(self, pattern: StepPattern, state: State) -> list[Obstacle]:
-        driver, found = Driver(self._interpreter.instance), []
+        driver = Driver(self._interpreter.instance)
+        found: list[Obstacle] = []
         for number in pattern.actions:
             with suppress(SpecError):  # the action has no such choice in this state
                 found += explain_action(driver, state, number, pattern.text).obstacles
