@@ -29,6 +29,9 @@ def start(profile: Path) -> Any:
     options.binary_location = str(BROWSER)
     for flag in ("headless", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "disable-component-update"):
         options.add_argument(f"--{flag}")
+    for flag in ("disable-background-networking", "disable-quic", "disable-sync", "no-first-run"):
+        options.add_argument(f"--{flag}")
+    options.add_argument("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")  # tests stay on this machine
     options.add_argument(f"--user-data-dir={profile}")
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
     return webdriver.Chrome(options=options, service=Service(DRIVER))

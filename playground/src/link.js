@@ -2,6 +2,7 @@
 // `quorate/playground/links.py` writes the same format.
 import { gallery } from "./generated.json";
 
+const DRAFT = "quorate-draft";
 const MOST_BYTES = 4 * 2 ** 20;
 const FILE_NAME = /^(\w[\w-]*\/)*\w[\w-]*\.(spec|quorate)$/; // it becomes part of a command that people paste
 
@@ -32,6 +33,25 @@ export async function fromFragment(fragment) {
     throw new Error("it is incomplete, damaged or too large");
   }
   return { name, text, files: { ...files }, instance };
+}
+
+/** Keeps an edited spec, or null, until the link has it. A page that reloads cannot wait for the compression. */
+export function saveDraft(spec) {
+  try {
+    sessionStorage.setItem(DRAFT, JSON.stringify({ link: location.href, spec }));
+  } catch (error) {
+    console.debug(error); // the storage is forbidden or full
+  }
+}
+
+/** The spec that has been edited since the current link was made, or null. */
+export function loadDraft() {
+  try {
+    const draft = JSON.parse(sessionStorage.getItem(DRAFT));
+    return draft?.link === location.href ? draft.spec : null;
+  } catch {
+    return null;
+  }
 }
 
 async function unpack(encoded) {

@@ -3,12 +3,13 @@ import { Checker } from "./checker.js";
 import { download, keepForOffline } from "./downloads.js";
 import { createEditor } from "./editor.js";
 import { gallery, menu } from "./generated.json";
-import { example, fromFragment, toFragment } from "./link.js";
+import { example, fromFragment, loadDraft, saveDraft, toFragment } from "./link.js";
 import { element, reportWidth, showAdvice, showResult, showStatus, showView } from "./results.js";
 
 const LABEL_LENGTH = 90; // characters of an entry in the menu of examples
 const PAUSE = 400; // milliseconds after the last key, before the link and the errors are updated
 const ELSEWHERE = "Download the spec and run:";
+const SUGGESTIONS = `The command line also suggests lemmas, which needs compiled code. ${ELSEWHERE}`;
 const TOO_LARGE = `This is too large for the playground (Q0738). ${ELSEWHERE}`;
 
 const editor = createEditor(element("editor"), () => changed({ text: editor.text() }));
@@ -36,7 +37,9 @@ function open(opened) {
 async function openLink() {
   clearTimeout(pause);
   try {
-    open((await fromFragment(location.hash)) ?? example(menu[0].name));
+    const draft = loadDraft();
+    open(draft ?? (await fromFragment(location.hash)) ?? example(menu[0].name));
+    if (draft) await saveLink();
   } catch (error) {
     open({ name: "new.spec", text: "", files: {}, instance: "" });
     showStatus(`error[Q0736]: the link cannot be read: ${error.message}`, "bad");
@@ -52,11 +55,14 @@ async function openExample(name) {
 async function saveLink() {
   const [saved, before] = [spec, location.hash];
   const fragment = await toFragment(saved);
-  if (saved.text === spec.text && before === location.hash) history.replaceState(null, "", fragment);
+  if (saved.text !== spec.text || before !== location.hash) return;
+  saveDraft(null);
+  history.replaceState(null, "", fragment);
 }
 
 function changed(fields) {
   spec = { ...spec, ...fields };
+  saveDraft(spec);
   showControls();
   clearTimeout(pause);
   pause = setTimeout(() => saveLink().then(lint), PAUSE);
@@ -125,6 +131,7 @@ async function run(task) {
   try {
     const answer = await ask(task, mine, event => showJobProgress(event, mine));
     showResult(answer);
+    if (task === "prove" && answer.counterexample && answer.tone === "warn") showAdvice(SUGGESTIONS, command(mine));
     if (answer.tooLarge) showAdvice(TOO_LARGE, command(mine));
     showView(answer.counterexample ? "trace" : "report");
   } catch (failure) {

@@ -1,7 +1,7 @@
 """The processes and the messages in a run of TLA+, which declares neither. They only shape a drawing.
 
 A variable holds messages if it has records with a receiver, or if its name says so. The processes are the keys of `pc`,
-the ends of the messages, or the keys of functions of which each step changes only the entry for one of its arguments.
+the ends of the messages, or the keys of other functions of which each step changes only the entry for one argument.
 """
 
 from __future__ import annotations
@@ -13,9 +13,11 @@ from dataclasses import replace
 
 from quorate.source import is_module
 from quorate.verdict import MapValue, RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
+from quorate.verdict.trace import ReadPart
 from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
 
 _ROLE = "process"
+_MESSAGES = "network"
 _RECEIVER = re.compile(r"m?_?(?:to|dest|dst|destination|receiver|recipient)", re.I)
 _SENDER = re.compile(r"m?_?(?:from|src|source|sender)", re.I)
 _KIND = re.compile(r"(?:m|msg)?_?(?:type|kind|tag)", re.I)
@@ -37,17 +39,21 @@ def _is_tla(value: ShownValue) -> bool:
 
 
 def infer_processes(trace: Trace) -> Trace | None:
-    """The run as that of a spec with one role and a network, or None if no process is evident."""
-    held = _messages_in_states(trace)
+    """The run as that of a spec with one role and a network, or None if no process is evident.
+
+    The `reads` of its steps are the messages that they read without naming or removing one.
+    """
+    held, networks = _messages_in_states(trace)
     steps = [_with_messages(step, held[n], held[n + 1]) for n, step in enumerate(trace.steps)]
     ends = [x for state in held for message in state for name, x in message.fields if name in ("from", "to")]
-    processes = _guess_processes(trace, [each for each in ends if _is_atom(each)])
-    actors = [_guess_actor(trace, n, step, processes) for n, step in enumerate(steps)]
+    local = [at for at in range(len(trace.variables)) if at not in networks]
+    processes = _guess_processes(trace, local, [each for each in ends if _is_atom(each)])
+    actors = [_guess_actor(trace, local, n, step, processes) for n, step in enumerate(steps)]
     if all(each is None for each in actors):
         return None
     steps = [_assign_actor(step, actor) for step, actor in zip(steps, actors, strict=True)]
     state = MapValue(tuple((each, None) for each in processes)), SetValue((*held[0],))
-    variables = Variable(_ROLE, _ROLE), Variable("network", network=True)
+    variables = Variable(_ROLE, _ROLE), Variable(_MESSAGES, network=True)
     return replace(
         trace, variables=variables, states=(state,) * len(trace.states), steps=(*_drop_uncertain_sends(steps),)
     )
@@ -56,15 +62,23 @@ def infer_processes(trace: Trace) -> Trace | None:
 # --- messages ---------------------------------------------------------------------------------------
 
 
-def _messages_in_states(trace: Trace) -> list[Counter[RecordValue]]:
+def read_messages(step: Step) -> list[RecordValue]:
+    """The messages that a step of `infer_processes` reads, if it has not `received` one."""
+    return [key for part in step.reads for key in part.keys if isinstance(key, RecordValue)]
+
+
+def _messages_in_states(trace: Trace) -> tuple[list[Counter[RecordValue]], set[int]]:
+    """The messages in each state, and the numbers of the variables that hold some."""
     found = [Counter[RecordValue]() for _ in trace.states]
+    networks = set()
     for at, variable in enumerate(trace.variables):
         own = [[*_collection_items(trace.states[0][at], state[at], variable.name)] for state in trace.states]
         has_receivers = all(any(map(_RECEIVER.fullmatch, _fields(item))) for state in own for _, item in state)
-        if has_receivers or _NETWORK.search(variable.name):
+        if any(own) and (has_receivers or _NETWORK.search(variable.name)):
+            networks.add(at)
             for counts, state in zip(found, own, strict=True):
                 counts.update(_as_message(item, variable.name, path) for path, item in state)
-    return found
+    return found, networks
 
 
 def _collection_items(first: ShownValue, value: ShownValue, path: str) -> Iterator[tuple[str, ShownValue]]:
@@ -94,7 +108,7 @@ def _as_message(item: ShownValue, variable: str, path: str) -> RecordValue:
 def _with_messages(step: Step, before: Counter[RecordValue], after: Counter[RecordValue]) -> Step:
     """A step receives a message that it removes, or one of its arguments that its own sender could receive."""
     if _COPY.search(step.action):
-        return step
+        return replace(step, reads=())
     named = (_as_message(value, "", "") for _, value in step.arguments if _fields(value))
     read = (
         x for own in named for x in before if own.name in ("", x.name) and x.fields[: len(own.fields)] == own.fields
@@ -104,13 +118,21 @@ def _with_messages(step: Step, before: Counter[RecordValue], after: Counter[Reco
     read = (each for each in read if senders <= {dict(each.fields).get("to")} or "to" not in dict(each.fields))
     received = removed[0] if len(removed) == 1 else next(read, None)
     is_lost = len(removed) == 1 and not after - before and _LOSS.search(step.action)
-    kind = "lose" if is_lost else "on" if received else step.kind
-    return replace(step, kind=kind, received=received, sent=(*(after - before),))
+    kind = "lose" if is_lost else step.kind
+    members = (_message_at(part) for part in step.reads if part.keys and received is None)
+    reads = (ReadPart(_MESSAGES, (each,)) for each in members if each in before)
+    return replace(step, kind=kind, received=received, sent=(*(after - before),), reads=(*reads,))
+
+
+def _message_at(part: ReadPart) -> RecordValue:
+    """The last key of a part as a message. Its other keys select the channel."""
+    *channel, item = part.keys
+    return _as_message(item, part.variable, part.variable + "".join(f"[{show(key)}]" for key in channel))
 
 
 def _drop_uncertain_sends(steps: Sequence[Step]) -> Iterator[Step]:
     """A message is not drawn as waiting if a later step may have read it unseen."""
-    received = {step.received: n for n, step in enumerate(steps)}
+    received = {each: n for n, step in enumerate(steps) for each in (step.received, *read_messages(step))}
     readers = {step.node: n for n, step in enumerate(steps) if step.received is None}
 
     def is_clear(message: RecordValue, n: int) -> bool:
@@ -124,7 +146,7 @@ def _drop_uncertain_sends(steps: Sequence[Step]) -> Iterator[Step]:
 # --- processes --------------------------------------------------------------------------------------
 
 
-def _guess_processes(trace: Trace, ends: Sequence[ShownValue]) -> list[ShownValue]:
+def _guess_processes(trace: Trace, local: Sequence[int], ends: Sequence[ShownValue]) -> list[ShownValue]:
     domains = [[*_entries(value)] for value in trace.states[0] if all(map(_is_atom, _entries(value)))]
     if counters := _entries(_program_counters(trace, 0)):
         return [*dict.fromkeys((*counters, *ends))]
@@ -132,14 +154,14 @@ def _guess_processes(trace: Trace, ends: Sequence[ShownValue]) -> list[ShownValu
         return [*dict.fromkeys((*next((x for x in domains if not {*ends}.isdisjoint(x)), ()), *ends))]
 
     def own_steps(keys: Sequence[ShownValue]) -> int:
-        changed = [(_changed_keys(trace, n, keys), step) for n, step in enumerate(trace.steps)]
+        changed = [(_changed_keys(trace, local, n, keys), step) for n, step in enumerate(trace.steps)]
         is_local = all(len(own) < 2 and own <= {x for _, x in step.arguments} for own, step in changed)
         return sum(len(own) for own, _ in changed) * is_local
 
     return max(filter(own_steps, domains), key=own_steps, default=[])
 
 
-def _guess_actor(trace: Trace, n: int, step: Step, processes: Sequence[ShownValue]) -> ShownValue:
+def _guess_actor(trace: Trace, local: Sequence[int], n: int, step: Step, processes: Sequence[ShownValue]) -> ShownValue:
     """The process that takes the step after state `n`. The first kind of evidence that names only one decides."""
     if step.kind == "lose" or _COPY.search(step.action):
         return None
@@ -150,25 +172,42 @@ def _guess_actor(trace: Trace, n: int, step: Step, processes: Sequence[ShownValu
         {key for key, label in before.items() if label == TlaLiteral(step.action)},
         {value for name, value in (step.received.fields if step.received else ()) if name == "to"},
         {value for message in step.sent for name, value in message.fields if name == "from"},
-        _changed_keys(trace, n, processes),
+        _changed_keys(trace, local, n, processes),
+        set() if step.sent else _used_keys(trace, n, processes) & {value for _, value in step.arguments[:1]},
     )
     return next((key for keys in evidence if len(keys) == 1 for key in keys if key in processes), None)
 
 
 def _assign_actor(step: Step, actor: ShownValue) -> Step:
-    """Without a process, a step receives nothing."""
-    if actor is None and step.kind != "lose":
-        return replace(step, kind="action", received=None, arguments=())
-    return replace(step, action=f"{_ROLE}.{step.action}", node=None if actor is None else show(actor))
+    """A step gets only the messages that are for its process, or for nobody in particular."""
+
+    def may_get(message: ShownValue) -> bool:
+        return isinstance(message, RecordValue) and dict(message.fields).get("to", actor) == actor
+
+    step = replace(step, reads=tuple(part for part in step.reads if may_get(*part.keys)))
+    if step.kind != "lose":
+        received = step.received if actor is not None or may_get(step.received) else None
+        step = replace(step, kind="on" if received or step.reads else "action", received=received)
+    if actor is None:
+        return replace(step, arguments=())
+    return replace(step, action=f"{_ROLE}.{step.action}", node=show(actor))
 
 
 def _program_counters(trace: Trace, n: int) -> ShownValue:
     return next((value for x, value in zip(trace.variables, trace.states[n], strict=True) if x.name == "pc"), None)
 
 
-def _changed_keys(trace: Trace, n: int, keys: Sequence[ShownValue]) -> set[ShownValue]:
-    """Those whose entries the step after state `n` changes, in the functions that are only about these keys."""
-    tables = zip(map(_entries, trace.states[n]), map(_entries, trace.states[n + 1]), strict=True)
+def _used_keys(trace: Trace, n: int, keys: Sequence[ShownValue]) -> set[ShownValue]:
+    """Those whose entries the step after state `n` reads or changes, in any function that is only about these keys."""
+    tables = zip(trace.variables, map(_entries, trace.states[0]), strict=True)
+    names = {variable.name for variable, table in tables if table and table.keys() <= {*keys}}
+    read = {key for part in trace.steps[n].reads if part.variable in names for key in part.keys[:1]}
+    return read | _changed_keys(trace, range(len(trace.variables)), n, keys)
+
+
+def _changed_keys(trace: Trace, variables: Sequence[int], n: int, keys: Sequence[ShownValue]) -> set[ShownValue]:
+    """Those whose entries the step after state `n` changes, in the `variables` that are only about these keys."""
+    tables = ((_entries(trace.states[n][at]), _entries(trace.states[n + 1][at])) for at in variables)
     own = ((old, new) for old, new in tables if old.keys() == new.keys() <= {*keys})
     return {key for old, new in own for key in old if old[key] != new[key]}
 

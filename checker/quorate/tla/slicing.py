@@ -1,4 +1,4 @@
-"""The key steps of the runs of a module. The reference evaluator says what each step reads."""
+"""What the steps in the runs of a module read, and the key steps that follow from it."""
 
 from __future__ import annotations
 
@@ -21,12 +21,17 @@ _WORK = 200_000
 _WORK_PER_STEP = _WORK // 10
 
 
-def add_key_steps(result: PropertyResult, formula: str, model: Model, run: Sequence[State]) -> PropertyResult:
-    """Return a result with the key steps in its trace. `formula` names the definition that fails, if there is one."""
+def add_slice(result: PropertyResult, formula: str, model: Model, run: Sequence[State]) -> PropertyResult:
+    """Return a result with the key steps and reads of its trace. `formula` names the failing definition, if any."""
     assert result.trace is not None
     reader = partial(ModuleRunReader, result, formula, model, run)
     is_stuck = result.kind == "deadlock" or result.trace.goes_on
-    return replace(result, trace=with_key_steps(result.trace, reader, is_stuck=is_stuck))
+    trace = with_key_steps(result.trace, reader, is_stuck=is_stuck)
+    with suppress(Exception):  # the run is confirmed, and no failure to explain it may cost the verdict
+        read = reader().read_unambiguous_step
+        steps = (replace(step, reads=read(n)) for n, step in enumerate(trace.steps, start=1))
+        trace = replace(trace, steps=tuple(steps))
+    return replace(result, trace=trace)
 
 
 class ModuleRunReader:
@@ -59,6 +64,14 @@ class ModuleRunReader:
 
     def read_step(self, n: int) -> Reads:
         return Reads(self._deciding_parts(self._run[n - 1], self._run[n]))
+
+    def read_unambiguous_step(self, n: int) -> tuple[ReadPart, ...]:
+        """Return what step `n` reads, or nothing if several choices have its effect: the trace may name another."""
+        with suppress(Refusal), self._reference.work_limit(_WORK_PER_STEP):
+            successors = self._reference.named_successors(self._run[n - 1])
+            if len({choice for choice, after in successors if after == self._run[n]}) == 1:
+                return self.read_step(n).parts
+        return ()
 
     def _deciding_parts(self, before: State, after: State, name: str = "") -> tuple[ReadPart, ...]:
         with suppress(Refusal), self._reference.work_limit(_WORK_PER_STEP):

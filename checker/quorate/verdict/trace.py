@@ -43,7 +43,7 @@ class ActionBody:
 class Step:
     """One step of a run: the action and its arguments, the node, and the messages received and sent.
 
-    The action of a module has a `body`, which is not stored.
+    The action of a module has a `body`, and may have the parts of the state that it `reads`. Neither is stored.
     """
 
     action: str
@@ -54,6 +54,7 @@ class Step:
     sent: tuple[RecordValue, ...] = ()
     place: Place | None = None
     body: ActionBody | None = field(default=None, compare=False, repr=False)
+    reads: tuple[ReadPart, ...] = field(default=(), compare=False, repr=False)
 
 
 @frozen

@@ -26,6 +26,7 @@ from quorate.verdict import (
     SeqValue,
     SetValue,
     ShownValue,
+    Step,
     Trace,
     Variable,
     Verdict,
@@ -160,7 +161,10 @@ def encode(data: Any) -> Any:
         case tuple():
             return [encode(item) for item in data]
         case _ if dataclasses.is_dataclass(data):
-            members = {f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name != "body"}
+            skipped = ("body", "reads") if isinstance(data, Step) else ()
+            members = {
+                f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name not in skipped
+            }
             return {name: value for name, value in members.items() if value or name != "open_run"}
         case _:
             return data

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Literal, TypeAlias
 
+from quorate.report.processes import read_messages
 from quorate.report.stored_names import role_of
 from quorate.report.text.style import printable
 from quorate.report.text.trace import message_text
@@ -268,8 +269,8 @@ def message_paths(trace: Trace, owners: tuple[str, ...], handled: frozenset[str]
     sent = [_SentMessage(m, 0, message_endpoint(m, "from") or NOWHERE) for m in _initial_messages(trace)]
     ways: list[MessagePath] = []
     for row, (step, owner) in enumerate(zip(trace.steps, owners, strict=True), start=1):
-        if step.received is not None:
-            ways.append(_record_arrival(step.received, step, owner, row, sent))
+        for message in filter(None, (step.received, *read_messages(step))):
+            ways.append(_record_arrival(message, step, owner, row, sent))
         sent += [_SentMessage(m, row, message_endpoint(m, "from") or owner) for m in step.sent]
     waiting = [each for each in sent if not each.receivers and not each.lost and each.row]
     looped = {step.received for step in trace.steps[trace.loop.start - 1 :] if step.kind != "lose"}

@@ -6,17 +6,17 @@ arc. `layout` places the nodes, and `graph.html` is the template of the page.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from quorate.report.html.diagram import COLORS
 from quorate.report.html.graph_layout import Point, layout
 from quorate.report.html.page import render
-from quorate.report.text.state_changes import brief_text
+from quorate.report.text.state_changes import brief_text, selector_text
 from quorate.report.text.style import printable
 from quorate.report.text.trace import event_text
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
-from quorate.verdict import StateGraph
+from quorate.verdict import MapValue, SeqValue, ShownValue, StateGraph, Variable
 
 _MAX_LABELLED_NODES = 60
 """Up to this number of nodes, DOT shows values and events as labels; in larger graphs they are tooltips."""
@@ -55,7 +55,10 @@ class Arc:
 
 @frozen
 class Drawing:
-    """Nodes in the order of their first states, arcs in the order of their first steps, actions, and variable names."""
+    """Nodes in the order of their first states, arcs in the order of their first steps, actions, and variable names.
+
+    `entries` has, for each variable and each text of its value, the other equations by which a search finds it.
+    """
 
     title: str
     names: tuple[str, ...]
@@ -65,6 +68,7 @@ class Drawing:
     nodes: tuple[GraphNode, ...]
     arcs: tuple[Arc, ...]
     actions: tuple[str, ...]
+    entries: tuple[Mapping[str, tuple[str, ...]], ...]
 
 
 def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
@@ -107,7 +111,37 @@ def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
         nodes=nodes,
         arcs=tuple(Arc(*key, tuple(words), tuple(sorted(violates[key]))) for key, words in events.items()),
         actions=tuple(map(printable, actions)),
+        entries=tuple(_equations_by_value(graph, i) for i in chosen),
     )
+
+
+def _equations_by_value(graph: StateGraph, i: int) -> dict[str, tuple[str, ...]]:
+    values = dict.fromkeys(state[i] for state in graph.states)
+    return {
+        printable(brief_text(value)): tuple(dict.fromkeys(map(printable, _equations(graph.variables[i], value))))
+        for value in values
+        if _entries(value)
+    }
+
+
+def _equations(variable: Variable, value: ShownValue) -> Iterator[str]:
+    """For each entry: `Client.has_lock = true` and `c0.has_lock = true`, or `pc = "Done"` and `pc[1] = "Done"`."""
+    for key, entry in _entries(value):
+        yield f"{variable.full_name} = {brief_text(entry)}"
+        path = f"{brief_text(key)}.{variable.short_name}" if variable.role else variable.name + selector_text(key)
+        yield from _equations_at(path, entry)
+
+
+def _equations_at(path: str, value: ShownValue) -> Iterator[str]:
+    yield f"{path} = {brief_text(value)}"
+    for key, entry in _entries(value):
+        yield from _equations_at(path + selector_text(key), entry)
+
+
+def _entries(value: ShownValue) -> Sequence[tuple[ShownValue, ShownValue]]:
+    if isinstance(value, SeqValue):
+        return [*enumerate(value.items, value.first)]
+    return value.entries if isinstance(value, MapValue) else ()
 
 
 def _variable_indices(graph: StateGraph, by: Sequence[str] | None) -> list[int]:
@@ -193,6 +227,7 @@ def graph_page(drawing: Drawing) -> str:
     places = layout([node.depth for node in drawing.nodes], forward)
     data = {
         "names": drawing.names,
+        "entries": drawing.entries,
         "nodes": [[node.values, node.depth, node.states, node.inner, node.violated] for node in drawing.nodes],
         "arcs": [[arc.source, arc.target, arc.action, arc.events, arc.violates] for arc in drawing.arcs],
         "actions": drawing.actions,
@@ -219,5 +254,9 @@ def _svg_path(a: Point, b: Point, loop: bool) -> str:
         return f"M{a.x + 8},{a.y - 5} c26,-22 26,32 0,10"
     if b.y > a.y:
         return f"M{a.x},{a.y} L{b.x},{b.y}"
+    if b.y == a.y:  # around the nodes between them: above to the right, and below to the left
+        step = 1 if b.x > a.x else -1
+        y = a.y - step * min(40, abs(b.x - a.x) / 4)
+        return f"M{a.x},{a.y} C{a.x + 14 * step},{y} {b.x - 14 * step},{y} {b.x},{b.y}"
     side = 46 if b.x <= a.x else -46
     return f"M{a.x},{a.y} Q{round((a.x + b.x) / 2 + side, 1)},{round((a.y + b.y) / 2, 1)} {b.x},{b.y}"

@@ -13,14 +13,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
+from textwrap import dedent
 from typing import TYPE_CHECKING, Any
 
 from quorate.report.arrivals import arrival_marks
 from quorate.report.explanation import RunExplanation, explain_run
 from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, build_diagram, empty_diagram
 from quorate.report.html.openings import TONES, PageHeader, page_headers
-from quorate.report.processes import infer_processes, is_of_module
-from quorate.report.results import KNOWN_GAP, Report, Result, verdict_result
+from quorate.report.processes import infer_processes, is_of_module, read_messages
+from quorate.report.results import KNOWN_GAP, PLAIN, Report, Result, verdict_result
 from quorate.report.shared_runs import SharedRun, shared_runs, trace_length
 from quorate.report.stored_names import handled_message_type
 from quorate.report.text import conform, exploration, proof
@@ -28,9 +29,16 @@ from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.guarantees import proof_scope_table
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.state_table import Table, state_tables
-from quorate.report.text.style import NBSP, Style, printable
+from quorate.report.text.style import NBSP, printable
 from quorate.report.text.summary import result_answer
-from quorate.report.text.trace import View, continuation_text, event_text, sent_message_texts, variable_change_texts
+from quorate.report.text.trace import (
+    View,
+    continuation_text,
+    event_text,
+    message_text,
+    sent_message_texts,
+    variable_change_texts,
+)
 from quorate.report.text.verdicts import status_cell
 from quorate.report.text.watches import watch_lines
 from quorate.support.frozen import frozen
@@ -38,11 +46,15 @@ from quorate.support.plurals import count
 from quorate.verdict import (
     Assurance,
     Clause,
+    Conformance,
     InductionFailure,
+    MapValue,
     ObligationResult,
     Outcome,
     Place,
     PropertyResult,
+    SeqValue,
+    ShownValue,
     Status,
     Step,
     Trace,
@@ -50,6 +62,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import COMPLETE
+from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 from quorate.verdict.values import sizes_text
 from quorate.verdict.words import Word, word_of_verdict
 
@@ -58,18 +71,17 @@ if TYPE_CHECKING:
     from markupsafe import Markup
 
 _SHORT_EVENT = 36  # the most characters of an event with arguments in a compact diagram
-_WIDE = Style(width=1_000_000)  # the browser wraps lines
 _OVERVIEW = 60  # the most steps in the compact diagram of a long run
 
 
 @frozen
 class StepRow:
-    """One step of a run: its number, the event, changes (variable, text) and sent messages (text, colour)."""
+    """One step of a run: its number, the event, changes (variable, text) and messages (text, colour)."""
 
     number: int
     event: str
     changes: tuple[tuple[int, str], ...]
-    sends: tuple[tuple[str, int], ...]
+    messages: tuple[tuple[str, int], ...]
     place: str
     slice: DiagramRow
     color: int | None = None  # the colour of the received message
@@ -84,7 +96,7 @@ class Summary:
     line: str
     tone: str
     properties: tuple[tuple[str, str, str, str], ...]
-    coverage: str = ""
+    details: str = ""
 
 
 @frozen
@@ -105,7 +117,8 @@ class _RunTexts:
 
     `tone` is bad, expected, warn, plain or good. `why` has the clauses as a tree, `verb` says whether they fail or are
     reached. `handled` has the kinds of messages that actions receive, `given` facts about the first state.
-    If there are `several` violations, `why` has the clauses of those at the end of the run.
+    If there are `several` violations, `why` has the clauses of those at the end of the run. The run of a log ends
+    before its `rejected` event.
     """
 
     title: str
@@ -121,6 +134,7 @@ class _RunTexts:
     start: str = "start"
     given: tuple[str, ...] = ()
     several: tuple[_Violation, ...] = ()
+    rejected: str = ""
 
 
 @frozen
@@ -142,7 +156,7 @@ class RunSection:
 def html(report: Report) -> str:
     """The page of all results of a report."""
     verdicts = [(result.verdict or _placeholder_verdict(result), result) for result in report.results]
-    runs = [(n, run) for n, (verdict, result) in enumerate(verdicts) for run in _runs_of_verdict(verdict, result.known)]
+    runs = [(n, run) for n, (verdict, result) in enumerate(verdicts) for run in _runs_of_result(verdict, result)]
     runs.sort(key=lambda pair: TONES.index(pair[1].tone))
     links: dict[int, list[tuple[str, str]]] = {}
     for i, (n, run) in enumerate(runs, start=1):
@@ -252,6 +266,20 @@ def _backticks_to_html(text: str) -> Markup:
 # --- runs -----------------------------------------------------------------------------------------
 
 
+def _runs_of_result(verdict: Verdict, result: Result) -> Iterator[_RunTexts]:
+    runs = _runs_of_verdict(verdict, result.known)
+    log = result.log
+    return runs if log is None else (_end_with_rejected_event(run, log) for run in runs)
+
+
+def _end_with_rejected_event(run: _RunTexts, log: Conformance) -> _RunTexts:
+    if log.fault is None:
+        return run
+    start = f"after {count(log.earlier, 'step')}" if log.earlier else run.start
+    rejected = dedent("\n".join(conform.rejected_event_lines(log.fault, PLAIN))).replace("\n\n", "\n")
+    return replace(run, title=conform.answer(log)[0], error="", start=start, rejected=rejected)
+
+
 def _runs_of_verdict(verdict: Verdict, known: Sequence[str]) -> Iterator[_RunTexts]:
     """The runs of a verdict: counterexamples, counterexamples to induction, and witnesses."""
     results = [p for p in verdict.properties if not verdict.obligations or p.status is Status.REACHED]
@@ -304,10 +332,12 @@ def _handled_message_types(verdict: Verdict) -> frozenset[str] | None:
 
 def _texts_for_obligation(o: ObligationResult, failure: InductionFailure, verdict: Verdict) -> Iterator[_RunTexts]:
     sizes = sizes_text(failure.sizes)
-    about = printable(f"{verdict.spec}, {verdict.instance}" + (f": {sizes}" if sizes else ""))
+    about = printable(f"{verdict.spec}, a counterexample with {sizes}") if sizes else _subject_line(verdict)
     why = (failure.clause,) if failure.clause else ()
     notes = [f"Means: {proof.explain_failure(o, failure)}."]
     notes += [f"Try: {suggestion}" for suggestion in failure.suggestions]
+    if failure.suggestions:
+        notes.append(f"Note: {UNPROVED_SUGGESTIONS}.")
     tone = "bad" if failure.reachable else "warn"
     title = printable(proof.headline(o))
     section = tuple(map(printable, notes))
@@ -319,7 +349,7 @@ def _texts_for_obligation(o: ObligationResult, failure: InductionFailure, verdic
     if failure.run is not None and failure.run.steps:
         yield _RunTexts(
             f"{title}: a run from an initial state that violates it",
-            printable(f"{verdict.spec}, {verdict.instance}: {sizes_text(failure.larger)}") if failure.larger else about,
+            printable(f"{verdict.spec}, a run with {sizes_text(failure.larger)}") if failure.larger else about,
             "bad",
             failure.run,
             failure.run_clauses or tuple(Clause(each.text, (), each.place) for each in why),
@@ -345,8 +375,11 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
         if p.name in result.known:
             words, shade = f"{words} ({KNOWN_GAP if p.status is Status.UNKNOWN else 'known violation'})", "plain"
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), shade))
-    coverage = proof_scope_table(verdict, Style(100)) or "\n\n".join(coverage_blocks(verdict, Style(100), full=True))
-    return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), coverage)
+    if result.log is not None:
+        details = conform.report(replace(result.log, trace=None), PLAIN)
+    else:
+        details = proof_scope_table(verdict, PLAIN) or "\n\n".join(coverage_blocks(verdict, PLAIN, full=True))
+    return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), details)
 
 
 def _tone(verdict: Verdict, result: Result) -> str:
@@ -372,11 +405,28 @@ def _tone(verdict: Verdict, result: Result) -> str:
 def _build_section(key: str, run: _RunTexts) -> RunSection:
     is_tla = is_of_module(run.trace)
     of_nodes = infer_processes(run.trace) if is_tla else run.trace
-    drawn = build_diagram(of_nodes, run.why, None if is_tla else run.handled) if of_nodes else empty_diagram(run.trace)
+    why = [_without_plain_numbers(clause, run.trace) for clause in run.why]
+    drawn = build_diagram(of_nodes, why, None if is_tla else run.handled) if of_nodes else empty_diagram(run.trace)
     rows = tuple(_step_rows(run, of_nodes or run.trace, drawn))
     mentioned = " ".join(exploration.clause_texts(sum((each.why for each in run.several), run.why)))
     variables = tuple((i, v, View().shows(v, mentioned)) for i, v in enumerate(run.trace.variables))
     return RunSection(key, run, explain_run(run.trace, run.why), variables, drawn, rows, state_tables(run.trace))
+
+
+def _without_plain_numbers(clause: Clause, trace: Trace) -> Clause:
+    """The clause with a number as a witness only if it may be a node: a bound name whose entry the clause reads."""
+    first = {variable.name: value for variable, value in zip(trace.variables, trace.states[0], strict=True)}
+    nodes = {key for part in clause.reads for key in part.keys[:1] if _has_entries(first.get(part.variable))}
+    witnesses = (
+        (name, value)
+        for name, value in clause.witnesses
+        if type(value) is not int or (value in nodes and name.isidentifier() and name not in first)
+    )
+    return replace(clause, witnesses=tuple(witnesses))
+
+
+def _has_entries(value: ShownValue) -> bool:
+    return isinstance(value, MapValue) or (isinstance(value, SeqValue) and bool(value.items))
 
 
 def _step_rows(run: _RunTexts, of_nodes: Trace, drawn: Diagram) -> Iterator[StepRow]:
@@ -396,12 +446,14 @@ def _step_rows(run: _RunTexts, of_nodes: Trace, drawn: Diagram) -> Iterator[Step
             for line in variable_change_texts(trace, n, i)
         )
         sent = tuple((line, colors.get(name, 0)) for name, line in sent_message_texts(step))
-        color = colors.get(received.name) if (received := of_nodes.steps[n - 1].received) is not None else None
+        read = read_messages(of_nodes.steps[n - 1])
+        received = of_nodes.steps[n - 1].received or next(iter(read), None)
+        color = None if received is None else colors.get(received.name)
         yield StepRow(
             n,
             event_text(step),
             changes,
-            sent,
+            (*((printable(f"reads {message_text(each)}"), colors[each.name]) for each in read), *sent),
             exploration.location(step.place),
             drawn.slices[n],
             color,

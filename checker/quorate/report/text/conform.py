@@ -37,7 +37,7 @@ def report(found: Conformance, style: Style, view: View = DEFAULT_VIEW) -> str:
     """The complete report: the answer, the rejected event with the reasons, the last accepted steps, and statistics."""
     blocks = [_title(found, style), "\n".join(_answer_lines(found, style))]
     if found.fault is not None:
-        blocks.append("\n".join(_rejected_event_lines(found.fault, style)))
+        blocks.append("\n".join(rejected_event_lines(found.fault, style)))
     if found.trace is not None:
         view = view if view.full else replace(view, max_changes=_MAX_CHANGES)
         earlier = f"after {count(found.earlier, 'step')}, " if found.earlier else ""
@@ -164,7 +164,7 @@ def _deviation_blocks(found: Conformance, style: Style) -> Iterator[str]:
         yield "\n".join(lines)
 
 
-def _rejected_event_lines(fault: EventAtFault, style: Style) -> Iterator[str]:
+def rejected_event_lines(fault: EventAtFault, style: Style) -> Iterator[str]:
     what = " ".join(part for part in (fault.node, fault.action) if part) or "an event"
     code = f", logged at {fault.code}" if fault.code else ""
     yield style.paint(printable(f"  line {fault.line}: {what}{code}"), "strong")

@@ -68,12 +68,19 @@
     if (e < view.x || f < view.y || e > view.x + view.w || f > view.y + view.h) look({ ...view, x: e - view.w / 2, y: f - view.h / 2 });
   };
 
-  const texts = data.nodes.map(node => (data.names.map((name, i) => `${name} = ${node[0][i]}`).join("\n") + "\n" + node[4].map(name => `violates ${name}`).join("\n")).toLowerCase());
+  // Case, quotes and the spaces around `=` do not matter. `x = 1` finds neither `max = 1` nor `x = 10`.
+  const normalize = text => text.toLowerCase().replaceAll('"', "").replace(/ *==? */g, "=");
+  const toPattern = wanted => new RegExp(
+    (/^\w.*=/.test(wanted) ? "\\b" : "") + wanted.replace(/\W/g, "\\$&") + (/\d$/.test(wanted) ? "(?!\\d)" : ""));
+  const texts = data.nodes.map(([values, , , , violated]) => normalize([
+    ...values.flatMap((value, i) => [`${data.names[i]} = ${value}`].concat(data.entries[i][value] ?? [])),
+    ...violated.map(name => `violates ${name}`),
+  ].join("\n")));
   search.addEventListener("input", () => {
-    const wanted = search.value.trim().toLowerCase();
+    const wanted = normalize(search.value.trim()), pattern = toPattern(wanted);
     let hits = 0;
     nodes.forEach((node, i) => {
-      const isHit = wanted === "" || texts[i].includes(wanted) || String(i) === wanted;
+      const isHit = pattern.test(texts[i]) || String(i) === wanted;
       hits += isHit;
       node.classList.toggle("miss", !isHit);
     });

@@ -28,7 +28,7 @@
   runs.forEach(({ element, data, cells }) => {
     const longest = new Map(cells.map(cell => [cell, 0]));
     for (const [i, text] of [...data.start.entries(), ...data.steps.flat()]) {
-      if (text.includes(" ")) longest.set(cells[i], Math.max(longest.get(cells[i]), text.length));
+      longest.set(cells[i], Math.max(longest.get(cells[i]), text.length));
     }
     for (const row of all("table.state tr[data-var]:has(td + td)", element)) {
       const table = row.closest("table"), nodes = all("thead th + th", table).map(head => head.textContent), own = all("td", row);
@@ -63,6 +63,30 @@
     one(".at", run.element).textContent = run.now;
     one(".happened", run.element).textContent = one(".event", run.rows[run.now]).textContent;
     keepValuesWhole(one(".happened", run.element));
+    one(".place", run.element).textContent = one(".event", run.rows[run.now]).dataset.place;
+    const changed = run.cells.find(cell => cell.matches(".changed") && cell.offsetParent);
+    if (changed) [changed.closest(".scroll"), changed.closest(".panel")].forEach(box => reveal(changed, box));
+  };
+
+  // Unlike `scrollIntoView`, this scrolls only the box, and not the page.
+  const reveal = (cell, box) => {
+    box.scrollTo(0, 0);
+    const inner = cell.getBoundingClientRect(), outer = box.getBoundingClientRect();
+    const hidden = (start, end) => Math.min(inner[start] - outer[start], inner[end] - outer[end] + 16);
+    box.scrollTo(hidden("left", "right"), hidden("top", "bottom"));
+  };
+
+  // In a narrow window, the state is below the steps.
+  const isReadingState = () => {
+    const panel = one(".panel", run.element), { top, bottom } = panel.getBoundingClientRect();
+    return getComputedStyle(panel).position === "static" && bottom > 0 && (top < innerHeight / 2 || bottom < innerHeight);
+  };
+
+  // Browsers ignore an address that changes too often, so it waits for a pause.
+  let pause;
+  const updateAddress = () => {
+    clearTimeout(pause);
+    pause = setTimeout(() => history.replaceState(null, "", `#${run.element.id}-${run.now}`), 100);
   };
 
   const drawWays = () => {
@@ -70,7 +94,7 @@
     all("[data-way]", run.element).forEach(way => way.classList.toggle("now", here.has(way.dataset.way)));
   };
 
-  const select = (n, { scroll = true, speak = true } = {}) => {
+  const select = (n, { scroll = !isReadingState(), announce = true } = {}) => {
     run.now = Math.min(run.last, Math.max(0, n));
     run.rows.forEach((row, k) => {
       row.classList.toggle("here", k === run.now);
@@ -88,12 +112,16 @@
     drawState();
     drawWays();
     if (scroll) run.rows[run.now].scrollIntoView({ block: "nearest" });
-    if (speak) one("#spoken").textContent = `Step ${run.now}: ${one(".words", run.rows[run.now]).innerText}`;
+    if (!announce) return;
+    one("#spoken").textContent = `Step ${run.now}: ${one(".words", run.rows[run.now]).innerText}`;
+    one("#missing").hidden = true;
+    updateAddress();
   };
 
   // A message's way is drawn in parts, one for each row that it crosses, and bends where rows differ in height. Once the
   // heights are known, the parts are put on one straight line.
   const straighten = () => {
+    if (!run.element.offsetHeight) return; // a frame may have no layout yet
     const ways = new Map();
     const tops = run.rows.map(row => row.offsetTop);
     run.rows.forEach((row, k) => all("[data-way]", row).forEach(line => {
@@ -114,7 +142,6 @@
     run = runs.find(each => each.element.id === key) || run;
     runs.forEach(each => { each.element.hidden = each !== run; });
     if (pick) pick.value = run.element.id;
-    one("#tostate").href = `#${run.element.id}-state`;
     find();
     select(run.now, options);
   };
@@ -157,6 +184,11 @@
   one("#back").addEventListener("click", () => select(run.now - 1));
   one("#next").addEventListener("click", () => select(onward()));
   one("#end").addEventListener("click", () => select(run.last));
+  one("#tostate").addEventListener("click", () => {
+    const panel = one(".panel", run.element);
+    panel.focus({ preventScroll: true });
+    panel.scrollIntoView();
+  });
   search.addEventListener("input", find);
   if (pick) pick.addEventListener("change", () => { choose(pick.value); scrollTo(0, opening ? run.element.offsetTop : 0); });
   runs.forEach(each => {
@@ -168,17 +200,25 @@
   const follow = () => {
     const match = /^#(r\d+)(?:-(\d+))?$/.exec(location.hash);
     if (!match) return;
-    choose(match[1], { scroll: false, speak: false });
-    if (match[2]) select(Number(match[2])); else run.element.scrollIntoView();
+    const [, key, step] = match, named = runs.find(each => each.element.id === key);
+    if (!named || Number(step) > named.last) {
+      const what = named ? `step ${step} in this run` : `run ${key.slice(1)}`;
+      if (named) choose(key, { scroll: false, announce: false });
+      Object.assign(one("#missing"), { hidden: false, textContent: `This page has no ${what}. The address may be that of an earlier check.` });
+      return;
+    }
+    choose(key, { scroll: false });
+    if (step) select(Number(step), { scroll: true }); else run.element.scrollIntoView();
   };
   addEventListener("hashchange", follow);
-  addEventListener("resize", straighten);
-  all(".results a, .long a").forEach(link => link.addEventListener("click", () => { if (link.hash === location.hash) follow(); }));
+  const resized = new ResizeObserver(straighten);
+  all(".steps").forEach(steps => resized.observe(steps));
+  all("a[href^='#r']").forEach(link => link.addEventListener("click", () => { if (link.hash === location.hash) follow(); }));
   // While a summary fills the window, the keys scroll the page.
   const placeBar = () => { one(".bar").hidden = Boolean(opening) && one(".steps", run.element).getBoundingClientRect().top > innerHeight; };
   for (const change of ["scroll", "resize"]) addEventListener(change, placeBar);
   document.documentElement.classList.add("alive");
-  choose(run.element.id, { scroll: false, speak: false });
+  choose(run.element.id, { scroll: false, announce: false });
   follow();
   placeBar();
 })();

@@ -18,7 +18,7 @@ from quorate.tla.reference import Evaluator
 from quorate.tla.reference.lazy_sets import incomparable_error
 from quorate.tla.reference.temporal import Form
 from quorate.tla.resolve.model import Model
-from quorate.tla.slicing import add_key_steps
+from quorate.tla.slicing import add_slice
 from quorate.tla.values import LEVEL, InexactNumber, State
 from quorate.verdict import PropertyResult, Status, Trace
 from quorate.verdict.check import ERROR_NAMES
@@ -105,7 +105,7 @@ class Replay(ClaimEvaluator):
             return self.confirm_error(run)
         if result is None:
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
-        return self._add_key_steps(replace(result, trace=self.traces.trace(run)), run, claim.origin)
+        return self._add_slice(replace(result, trace=self.traces.trace(run)), run, claim.origin)
 
     def confirm_deadlock(self, run: Sequence[Row]) -> PropertyResult:
         try:
@@ -114,7 +114,7 @@ class Replay(ClaimEvaluator):
                 raise Difference("a deadlock of the search has a step in the module")
         except Undefined:
             return self.confirm_error(run)
-        return self._add_key_steps(replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self.traces.trace(run)), run)
+        return self._add_slice(replace(DEADLOCK_RESULT, status=Status.VIOLATED, trace=self.traces.trace(run)), run)
 
     def confirm_liveness_violation(self, claim: Claim, lasso: Lasso) -> PropertyResult:
         try:
@@ -128,10 +128,10 @@ class Replay(ClaimEvaluator):
         note = self.traces.untaken_steps_note(lasso)
         clause = self.traces.clause(reason, is_of_step=False)
         result = replace(undecided_result(claim), status=Status.VIOLATED, trace=trace, clauses=(clause,), message=note)
-        return self._add_key_steps(result, lasso.states, claim.origin)
+        return self._add_slice(result, lasso.states, claim.origin)
 
-    def _add_key_steps(self, result: PropertyResult, run: Sequence[Row], formula: str = "") -> PropertyResult:
-        return add_key_steps(result, formula, self._system.model, [*map(self.state_of, run)])
+    def _add_slice(self, result: PropertyResult, run: Sequence[Row], formula: str = "") -> PropertyResult:
+        return add_slice(result, formula, self._system.model, [*map(self.state_of, run)])
 
     def confirm_behaviour(self, lasso: Lasso) -> list[State]:
         """Check that a lasso satisfies the whole specification, and return its different states."""
@@ -215,4 +215,4 @@ class Replay(ClaimEvaluator):
                 raise Undefined(message, span, incomparable_error(kinds).hint)
 
     def _error_result(self, error: Undefined, run: Sequence[Row]) -> PropertyResult:
-        return self._add_key_steps(error_result(error, self.traces.trace(run)), run)
+        return self._add_slice(error_result(error, self.traces.trace(run)), run)
