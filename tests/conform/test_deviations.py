@@ -50,6 +50,9 @@ def test_the_command_lists_all_kinds(tmp_path: Path, monkeypatch: pytest.MonkeyP
     out = CliRunner().invoke(quorate, [*command, "--sarif", "out.sarif", "--html", "out.html"]).output
     assert "2 x share: differs in Copy.value\n    in log:3, log:12\n    logged at net.go:7, net.go:9" in out
     assert len(json.loads(Path("out.sarif").read_text())["runs"][0]["results"]) == 2
+    page = Path("out.html").read_text()
+    assert page.count("✗") == 1 and "✗ The next event is rejected</p><pre><code>line 3: " in page
+    assert "in log:3, log:12" in page and "logged at net.go:7, net.go:9" in page
     assert "log:12" not in CliRunner().invoke(quorate, [*command, "--first"]).output
 
 

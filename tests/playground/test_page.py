@@ -159,6 +159,9 @@ def test_the_page_opens_with_the_lock_and_a_laptop_shows_its_whole_run(page: Vis
     with page.in_trace():
         last, bar = (page.ask(f"document.querySelector('{s}').getBoundingClientRect()") for s in ("#r1-5", ".bar"))
         assert last["bottom"] <= bar["top"] and page.ask("slider.offsetWidth") > 120
+        assert not page.count("[x1^=NaN]")
+        page.ask("back.click()")
+        page.wait("location.hash === '#r1-4'")
 
 
 def test_paxos_is_proved(page: Visitor) -> None:
@@ -172,6 +175,12 @@ def test_a_false_property_is_not_proved(page: Visitor) -> None:
     assert page.result("#prove").startswith(("violated", "unknown: not proved"))  # its hunt has a time limit
     with page.in_trace():
         assert "Small" in page.text("h1")
+
+
+def test_a_missing_lemma_names_the_command_that_suggests_one(page: Visitor) -> None:
+    page.open(replaced(COUNTER, ("require n < 3", "require n == 2"), ("n < 2", "n < 3")))
+    assert page.result("#prove").startswith("unknown: not proved")
+    assert "suggests lemmas" in page.text("#advice") and page.text("#command") == "quorate prove mine.spec"
 
 
 def test_the_editor_has_the_highlighting_of_other_editors(page: Visitor) -> None:
@@ -262,8 +271,13 @@ def test_the_page_loads_again_without_the_network_and_keeps_to_the_memory_of_a_s
     small = {"source": "Object.defineProperty(navigator, 'deviceMemory', {value: 0.5})"}
     script = page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", small)
     try:
+        page.open(COUNTER)
+        page.ask("void (setTimeout = () => 0)")  # the pause after the last key does not end before the reload
+        page.click(".cm-line")
+        page.press("s")
         page.driver.refresh()
         page.wait("document.title.includes('.spec')")
+        assert page.text(".cm-line") == "spec Counters"
         page.open(
             "spec Wide\nsort Key\nstate seen: Map[Key, Bool] = [k in Key -> false]\n"
             "action see(k in Key)\n    seen[k] := true\n"

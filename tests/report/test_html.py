@@ -221,7 +221,9 @@ def test_a_counterexample_to_induction_has_a_run() -> None:
     assert "a state that satisfies all assumptions\ns0.term = 0\n" in text
     assert "a lemma must exclude the state above, or the property is false" in text
     assert "s0.term = 1 since step 1" in text
-    assert "Try: s0.term > 0" in text
+    assert text.index("satisfies all assumptions") < text.index("the state above")
+    assert "Try: s0.term > 0\nNote: suggestions are true in all explored states, but not proved" in text
+    assert "Election, a counterexample with Server 2" in text
     found = replace(o, failure=replace(failure, reachable=True, run=trace))
     runs = Reading(page([replace(verdict, obligations=(found,))])).text
     assert "P is not preserved by Server.stand: a run from an initial state that violates it" in runs

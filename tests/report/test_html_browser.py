@@ -15,6 +15,7 @@ import pytest
 from quorate.cli import run
 
 from tests.chromium import DESK, PHONE, Window, needs_chromium, start
+from tests.edits import replaced
 from tests.report.test_long_runs import WORK
 
 ROOT = Path(__file__).parent.parent.parent
@@ -42,6 +43,19 @@ class Reader(Window):
     @property
     def step(self) -> str:
         return self.text("#count")
+
+    def wait_for_address(self, fragment: str) -> None:
+        from selenium.webdriver.support.wait import WebDriverWait
+
+        WebDriverWait(self.driver, 60, 0.05).until(lambda _: self.ask("location.hash") == fragment, fragment)
+
+    def box(self, selector: str) -> dict[str, float]:
+        return dict(self.ask(f"document.querySelector('{selector}').getBoundingClientRect()"))
+
+    def search(self, text: str) -> int:
+        """Return the number of states that a search of the graph finds."""
+        self.driver.execute_script("search.value = arguments[0]; search.dispatchEvent(new Event('input'))", text)
+        return self.count(".node:not(.miss)")
 
 
 def changed_cells(reader: Reader) -> list[str]:
@@ -85,6 +99,10 @@ def test_clicks_and_links_select_a_step(browser: Any, raft: Path) -> None:
     reader.click("#end")
     assert reader.step == "6 / 6"
     assert reader.ask("document.querySelector('#next').disabled") is True
+    reader.wait_for_address("#r1-6")
+    reader.click(".facts a")
+    assert reader.step == "1 / 6"
+    assert "raft_same_term.spec:" in reader.text("#r1 .place")
 
 
 def test_the_first_screen_of_a_long_run_has_its_story_and_30_steps(browser: Any, tmp_path: Path) -> None:
@@ -107,6 +125,45 @@ def test_another_run_can_be_selected(browser: Any, raft: Path) -> None:
     assert reader.step == "8 / 8"
     assert "StateMachineSafety" in reader.text("#r2 h1")
     assert reader.ask("document.querySelector('#r1').hidden") is True
+    reader.wait_for_address("#r2-8")
+
+
+@pytest.mark.parametrize(("fragment", "missing"), [("#r9-1", "no run 9"), ("#r1-7", "no step 7")])
+def test_an_address_of_another_page_is_reported(browser: Any, raft: Path, fragment: str, missing: str) -> None:
+    reader = Reader(browser, raft.as_uri() + fragment)
+    assert missing in reader.text("#missing") and reader.box("#missing")["height"]
+    reader.click("#back")
+    assert not reader.box("#missing")["height"]
+
+
+FIVE = """spec Five
+sort Server
+enum Mode = follower, candidate_for_office
+role Server
+    durable term: 0..4 = 0
+    durable mode: Mode = follower
+    action stand
+        require term < 4
+        term := term + 1
+        mode := candidate_for_office
+invariant Early
+    exists s in Server: s.term < 4
+instance five
+    Server = 5
+"""
+
+
+def test_the_names_of_lanes_and_the_state_stay_in_view(browser: Any, tmp_path: Path) -> None:
+    (spec := tmp_path / "five.spec").write_text(FIVE)
+    page = tmp_path / "five.html"
+    assert run(["check", "-q", str(spec), "--html", str(page)]) == 1
+    reader = Reader(browser, page.as_uri() + "#r1-20", (1300, 400))
+    assert reader.box("#r1-0")["bottom"] < 0 and reader.box(".heads")["top"] == 0
+    assert reader.box("td.changed")["right"] <= reader.box(".panel")["right"]
+    reader = Reader(browser, page, PHONE)
+    reader.click("#tostate")
+    reader.ask("first.click()")
+    assert reader.step == "0 / 20" and 0 <= reader.box(".panel")["top"] < PHONE[1] / 2
 
 
 def test_variables_can_be_hidden_and_searched(browser: Any, raft: Path) -> None:
@@ -301,6 +358,7 @@ def test_the_graph_can_be_searched_moved_and_filtered(browser: Any, graph: Path)
     reader.press("phase = [1 -> critical")
     assert reader.text("#hits") == "3 of 42"
     assert reader.count(".node:not(.miss)") == 3
+    assert [*map(reader.search, ("phase[1] = critical", "phase==critical", "hase = critical"))] == [3, 6, 0]
     size = "document.querySelector('#sheet').viewBox.baseVal"
     whole = reader.ask(f"{size}.width")
     reader.click("#in")
@@ -311,6 +369,31 @@ def test_the_graph_can_be_searched_moved_and_filtered(browser: Any, graph: Path)
     assert reader.ask(f"{size}.width") > whole
     reader.click("[data-action='2'][type=checkbox]")
     assert reader.count(".arc.off") == reader.count(".arc[data-action='2']") > 0
+
+
+def test_the_graph_finds_the_fields_of_nodes(browser: Any, tmp_path: Path) -> None:
+    (spec := tmp_path / "two.spec").write_text(
+        replaced(FIVE, ("Server = 5", "Server = 2"), ("0..4", "0..10"), ("require term < 4", "require term < 10"))
+    )
+    assert run(["check", "-q", str(spec), "--graph", str(tmp_path / "two.html")]) == 1
+    reader = Reader(browser, tmp_path / "two.html")
+    assert [*map(reader.search, ("term = 1", "Server.term = 1", "s0.term = 1", "s2.term = 1", "("))] == [
+        21,
+        21,
+        11,
+        0,
+        0,
+    ]
+
+
+def test_an_arrow_within_a_row_passes_no_other_state(browser: Any, graph: Path) -> None:
+    distances = Reader(browser, graph).ask("""[...document.querySelectorAll('.arc')].flatMap(arc => {
+        const along = [...Array(41).keys()].map(i => arc.getPointAtLength(arc.getTotalLength() * i / 40));
+        const [from, to] = [along[0], along[40]];
+        return [...document.querySelectorAll('.node')].map(node => node.transform.baseVal[0].matrix)
+            .filter(({e, f}) => Math.abs(f - from.y) + Math.abs(f - to.y) < 1 && (e - from.x) * (to.x - e) > 99)
+            .map(({e, f}) => Math.min(...along.map(({x, y}) => Math.hypot(x - e, y - f)))); })""")
+    assert min(distances) > 14
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])

@@ -10,9 +10,11 @@ import pytest
 from quorate.cli import run
 from quorate.cli.commands.explore import _run_interactive
 from quorate.report.arrivals import arrival_marks
+from quorate.report.html.diagram import NOWHERE, message_paths, step_lanes
 from quorate.report.html.page import page
 from quorate.report.processes import infer_processes
 
+from tests.edits import replaced
 from tests.tla.importing import direct_verdict_of, force_translation, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
@@ -183,6 +185,74 @@ def test_a_process_of_pluscal_without_a_parameter_has_its_lane(tmp_path):
 def test_a_run_without_evident_processes_has_no_lanes(text, tmp_path):
     trace, html = drawn(tmp_path, text)
     assert trace is None and 'class="lane"' not in html and "How to read the diagram" not in html
+
+
+def arrows(trace):
+    return [(x.sent, x.source, x.ended, x.target) for x in message_paths(trace, step_lanes(trace)) if x.sent < x.ended]
+
+
+VOTES = r"""CONSTANT Voter
+VARIABLES phase, msgs, seen
+Init == phase = [v \in Voter |-> 0] /\ msgs = {} /\ seen = {}
+Yes(v) == [type |-> "Yes", by |-> v]
+Vote(v) == phase[v] = 0 /\ phase' = [phase EXCEPT ![v] = 1] /\ msgs' = msgs \cup {Yes(v)} /\ UNCHANGED seen
+Decide == GUARD /\ msgs' = msgs \cup {[type |-> "Go"]} /\ UNCHANGED <<phase, seen>>
+Learn(v) == [type |-> "Go"] \in msgs /\ phase' = [phase EXCEPT ![v] = 2] /\ UNCHANGED <<msgs, seen>>
+Next == Decide \/ \E v \in Voter : Vote(v) \/ Learn(v)
+Inv == \A v \in Voter : phase[v] < 2
+-- CONSTANT Voter = {ann, bob} INVARIANT Inv"""
+
+
+@pytest.mark.parametrize(
+    ("guard", "read"),
+    [
+        (r"\A v \in Voter : Yes(v) \in msgs", [1, 2]),
+        (r'\A v \in Voter : \E m \in {x \in msgs : x.type = "Yes"} : m.by = v', [1, 2]),
+        (r"msgs = {Yes(v) : v \in Voter}", []),
+        (r"\A v \in Voter : phase[v] = 1 /\ Yes(v) \notin seen", []),
+    ],
+)
+def test_an_arrow_ends_at_each_step_that_finds_a_message_in_a_set(guard, read, tmp_path):
+    trace, html = drawn(tmp_path, VOTES.replace("GUARD", guard))
+    lanes = step_lanes(trace)
+    assert sorted(arrows(trace)) == [*((n, lanes[n - 1], 3, NOWHERE) for n in read), (3, NOWHERE, 4, lanes[3])]
+    assert "reads Go" in html and html.count("reads Yes") == len(read)
+
+
+def test_a_step_that_two_actions_explain_reads_no_message(tmp_path):
+    either = r"""Set(v) == phase' = [phase EXCEPT ![v] = 2] /\ UNCHANGED <<msgs, seen>>
+Hear(v) == Yes(v) \in msgs /\ Set(v)
+Guess(v) == phase[v] = 1 /\ Set(v)
+Next == \E v \in Voter : Vote(v) \/ Hear(v) \/ Guess(v)
+Other =="""
+    trace, _ = drawn(tmp_path, replaced(VOTES, ("GUARD", "FALSE"), ("Next ==", either)))
+    assert len(trace.steps) == 2 and arrows(trace) == []
+
+
+LINKS = r"""VARIABLES asked, network, inside
+Init == asked = <<0, 0>> /\ network = [p \in 1..2 |-> <<<<>>, <<>>>>] /\ inside = {}
+Ask(p) == p = 1 /\ asked[p] = 0 /\ asked' = [asked EXCEPT ![p] = 1] /\ UNCHANGED inside
+    /\ network' = [network EXCEPT ![p][2] = Append(@, [type |-> "ask"])]
+Answer(p, q) == network[q][p] # <<>> /\ asked' = [asked EXCEPT ![p] = 2] /\ UNCHANGED inside
+    /\ network' = [network EXCEPT ![q][p] = Tail(@), ![p][q] = Append(@, [type |-> "ok"])]
+Enter(p) == p = 1 /\ asked[p] = 2 /\ inside' = {p} /\ UNCHANGED <<asked, network>>
+Next == \E p \in 1..2 : Ask(p) \/ Enter(p) \/ Answer(p, 3 - p)
+Inv == inside = {}
+-- INVARIANT Inv"""
+
+
+def test_a_queue_for_each_link_gives_lanes_and_arrows(tmp_path):
+    trace, _ = drawn(tmp_path, LINKS)
+    assert step_lanes(trace) == ("1", "2", "1", "1") and arrows(trace) == [(1, "1", 2, "2"), (2, "2", 3, "1")]
+
+
+@pytest.mark.parametrize(
+    ("invariant", "circled"),
+    [("got # 1", []), (r"\A n \in 0..1 : got = 0 \/ got # n", []), (r'\A p \in 0..1 : pc[p] # "Done"', ["p"])],
+)
+def test_a_number_is_circled_only_if_it_is_used_as_a_process(invariant, circled, tmp_path):
+    _, html = drawn(tmp_path, replaced(QUEUE, ("Inv == got = 0", f"Inv == {invariant}"), ("inbox, 7", "inbox, 1")))
+    assert re.findall(r'class="note".*>(.*)</text>', html) == circled
 
 
 NAMESAKES = r"""VARIABLES _x, x

@@ -45,6 +45,7 @@ def infer_processes(trace: Trace) -> Trace | None:
     """
     held, networks = _messages_in_states(trace)
     steps = [_with_messages(step, held[n], held[n + 1]) for n, step in enumerate(trace.steps)]
+    steps = [_with_read_messages(step, trace, n, networks) for n, step in enumerate(steps)]
     ends = [x for state in held for message in state for name, x in message.fields if name in ("from", "to")]
     local = [at for at in range(len(trace.variables)) if at not in networks]
     processes = _guess_processes(trace, local, [each for each in ends if _is_atom(each)])
@@ -108,7 +109,7 @@ def _as_message(item: ShownValue, variable: str, path: str) -> RecordValue:
 def _with_messages(step: Step, before: Counter[RecordValue], after: Counter[RecordValue]) -> Step:
     """A step receives a message that it removes, or one of its arguments that its own sender could receive."""
     if _COPY.search(step.action):
-        return replace(step, reads=())
+        return step
     named = (_as_message(value, "", "") for _, value in step.arguments if _fields(value))
     read = (
         x for own in named for x in before if own.name in ("", x.name) and x.fields[: len(own.fields)] == own.fields
@@ -119,14 +120,25 @@ def _with_messages(step: Step, before: Counter[RecordValue], after: Counter[Reco
     received = removed[0] if len(removed) == 1 else next(read, None)
     is_lost = len(removed) == 1 and not after - before and _LOSS.search(step.action)
     kind = "lose" if is_lost else step.kind
-    members = (_message_at(part) for part in step.reads if part.keys and received is None)
-    reads = (ReadPart(_MESSAGES, (each,)) for each in members if each in before)
-    return replace(step, kind=kind, received=received, sent=(*(after - before),), reads=(*reads,))
+    return replace(step, kind=kind, received=received, sent=(*(after - before),))
 
 
-def _message_at(part: ReadPart) -> RecordValue:
-    """The last key of a part as a message. Its other keys select the channel."""
+def _with_read_messages(step: Step, trace: Trace, n: int, networks: set[int]) -> Step:
+    """Of the reads of the step after state `n`, keep the messages. Those of a step that receives one are uncertain."""
+    if step.received is not None or _COPY.search(step.action):
+        return replace(step, reads=())
+    values = {trace.variables[at].name: trace.states[n][at] for at in networks}
+    members = (_member_at(values.get(part.variable), part) for part in step.reads if part.keys)
+    return replace(step, reads=tuple(ReadPart(_MESSAGES, (each,)) for each in members if each is not None))
+
+
+def _member_at(value: ShownValue, part: ReadPart) -> RecordValue | None:
+    """The last key of a part as a message, if it is in the set that the other keys select."""
     *channel, item = part.keys
+    for key in channel:
+        value = _entries(value).get(key)
+    if not isinstance(value, SetValue) or item not in value.items:
+        return None
     return _as_message(item, part.variable, part.variable + "".join(f"[{show(key)}]" for key in channel))
 
 

@@ -162,9 +162,7 @@ def encode(data: Any) -> Any:
             return [encode(item) for item in data]
         case _ if dataclasses.is_dataclass(data):
             skipped = ("body", "reads") if isinstance(data, Step) else ()
-            members = {
-                f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name not in skipped
-            }
+            members = {f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name not in skipped}
             return {name: value for name, value in members.items() if value or name != "open_run"}
         case _:
             return data

@@ -72,8 +72,9 @@
   const normalize = text => text.toLowerCase().replaceAll('"', "").replace(/ *==? */g, "=");
   const toPattern = wanted => new RegExp(
     (/^\w.*=/.test(wanted) ? "\\b" : "") + wanted.replace(/\W/g, "\\$&") + (/\d$/.test(wanted) ? "(?!\\d)" : ""));
+  const entries = data.entries.map(byValue => new Map(Object.entries(byValue)));
   const texts = data.nodes.map(([values, , , , violated]) => normalize([
-    ...values.flatMap((value, i) => [`${data.names[i]} = ${value}`].concat(data.entries[i][value] ?? [])),
+    ...values.flatMap((value, i) => [`${data.names[i]} = ${value}`, ...entries[i].get(value) ?? []]),
     ...violated.map(name => `violates ${name}`),
   ].join("\n")));
   search.addEventListener("input", () => {
