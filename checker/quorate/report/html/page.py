@@ -29,7 +29,7 @@ from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.guarantees import proof_scope_table
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.state_table import Table, state_tables
-from quorate.report.text.style import NBSP, printable
+from quorate.report.text.style import NBSP, Style, printable
 from quorate.report.text.summary import result_answer
 from quorate.report.text.trace import (
     View,
@@ -71,6 +71,7 @@ if TYPE_CHECKING:
     from markupsafe import Markup
 
 _SHORT_EVENT = 36  # the most characters of an event with arguments in a compact diagram
+_WIDE = Style(width=1_000_000)  # the browser wraps lines
 _OVERVIEW = 60  # the most steps in the compact diagram of a long run
 
 
@@ -276,7 +277,7 @@ def _end_with_rejected_event(run: _RunTexts, log: Conformance) -> _RunTexts:
     if log.fault is None:
         return run
     start = f"after {count(log.earlier, 'step')}" if log.earlier else run.start
-    rejected = dedent("\n".join(conform.rejected_event_lines(log.fault, PLAIN))).replace("\n\n", "\n")
+    rejected = dedent("\n".join(conform.rejected_event_lines(log.fault, _WIDE))).replace("\n\n", "\n")
     return replace(run, title=conform.answer(log)[0], error="", start=start, rejected=rejected)
 
 
