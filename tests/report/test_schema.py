@@ -45,6 +45,7 @@ def described(hint, schema, above=()):
         names, hints = [field.name for field in dataclasses.fields(hint)], typing.get_type_hints(hint)
         names = [name for name in names if (hint, name) not in ((Trace, "origin"), (Step, "extent"))]  # not stored
         names += ["model_values"] * (hint is Verdict)  # it follows from the values
+        names += ["ordered_nodes"] * (hint in (Verdict, Trace))
         yield path, names, schema["properties"]
         for name in (name for name in names if name in schema["properties"] and name in hints and name != "states"):
             yield from described(hints[name], schema["properties"][name], (*above, (hint, name)))

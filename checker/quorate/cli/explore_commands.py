@@ -23,6 +23,7 @@ from quorate.language.load import load, load_source
 from quorate.language.syntax.parser import read_source
 from quorate.report.arrivals import arrival_marks
 from quorate.report.formats.json import trace_to_json
+from quorate.report.formats.ordered_nodes import with_node_places
 from quorate.report.text.conform import obstacle_lines
 from quorate.report.text.exploration import deadlock_reason, labelled_lines, witness_lines
 from quorate.report.text.state_changes import brief_text
@@ -277,7 +278,7 @@ class Commands:
             )
 
     def save(self, text: str) -> None:
-        save_document(trace_to_json(self.session.watched_trace), text, self.console)
+        save_document(with_node_places(trace_to_json(self.session.watched_trace)), text, self.console)
 
     def save_scenario(self, name: str) -> None:
         session, trace = self.session, self.session.trace

@@ -13,6 +13,7 @@ from quorate.language import types as ty
 from quorate.language.element_names import element_prefixes, ordered_node_prefixes
 from quorate.language.ir import Spec, UnionDecl
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, show
+from quorate.verdict.values import OrderedNode
 
 
 class Opaque:
@@ -51,7 +52,7 @@ def to_value(domains: Domains, type_: ty.Type, value: Value) -> ShownValue:
             label: ShownValue = domains.names[name][value]
             return label
         case ty.Order(name) if prefix := node_prefixes(domains.spec).get(name):
-            return f"{prefix}{value}"
+            return OrderedNode(value, prefix)
         case ty.Bool() | ty.Int() | ty.Range() | ty.Order():
             shown: ShownValue = value
             return shown
@@ -110,8 +111,6 @@ def from_value(domains: Domains, type_: ty.Type, shown: ShownValue) -> Value:
         case ((ty.Order() | ty.Range()), int()) if not isinstance(shown, bool):
             low, high = domains.bounds(type_) if isinstance(type_, ty.Range) else (0, domains.size(type_) - 1)
             return low + _require_position(shown, range(low, high + 1), type_)
-        case ty.Order(name), str() if prefix := node_prefixes(domains.spec).get(name):
-            return _require_position(shown, [f"{prefix}{i}" for i in range(domains.sizes[name])], type_)
         case ty.Sort(name), str():
             names = [element_name(domains.spec, type_, i) for i in range(domains.sizes[name])]
             return _require_position(shown, names, type_)

@@ -21,6 +21,7 @@ from quorate.language import types as ty
 from quorate.language.traverse import walk_with_callees
 from quorate.verdict import RecordValue, SetValue, ShownValue, Step, Trace, Variable, show
 from quorate.verdict.trace import Origin
+from quorate.verdict.values import NodeName, OrderedNode
 
 
 class NotARun(Exception):
@@ -147,7 +148,8 @@ class TraceWriter:
         rest = [(binder, value) for binder, value in taken.choices if binder.origin is not ir.Origin.DUPLICATED]
         if action.role is not None:
             binder, value = rest.pop(0)
-            node = show(to_value(self.domains, binder.type, value))
+            shown = to_value(self.domains, binder.type, value)
+            node = NodeName(shown) if isinstance(shown, OrderedNode) else show(shown)
         if action.takes_message:
             at = len(action.parameters) - 1 - (action.role is not None)
             binder, value = rest.pop(at)

@@ -24,6 +24,7 @@ from quorate.language.passes.round_ends import FAULTS_END
 from quorate.language.passes.slow_steps import SLOWING
 from quorate.source import SpecError
 from quorate.verdict.trace import Origin, Step, Trace
+from quorate.verdict.values import stored_node
 
 _MAX_STARTS = 10_000  # initial states that are tried, if a variable that is left out has several initial values
 
@@ -109,5 +110,6 @@ def _states_after_step(interpreter: Interpreter, state: State, step: Step) -> It
     writer = TraceWriter(interpreter, state)
     for taken in (taken for action in actions for taken in steps_of(interpreter, state, action)):
         found = writer.show_step(state, taken)
-        if (found.node, found.received, found.arguments) == (step.node, step.received, step.arguments):
+        has_same_node = stored_node(found.node) == stored_node(step.node)
+        if has_same_node and (found.received, found.arguments) == (step.received, step.arguments):
             yield taken.state

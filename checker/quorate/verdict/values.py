@@ -52,6 +52,36 @@ class Hexadecimal(int):
     """A number that a log writes in base 16. `show` does the same, and JSON has the number."""
 
 
+class OrderedNode(int):
+    """A node whose role is an order. `show` writes its name, such as `n0`, and formats for programs have the number."""
+
+    prefix: str
+
+    def __new__(cls, number: int, prefix: str = "") -> OrderedNode:
+        node = super().__new__(cls, number)
+        node.prefix = prefix
+        return node
+
+
+class NodeName(str):
+    """The name of an ordered node that takes a step."""
+
+    node: OrderedNode
+
+    def __new__(cls, node: OrderedNode) -> NodeName:
+        name = super().__new__(cls, show(node))
+        name.node = node
+        return name
+
+    def __reduce__(self) -> tuple[type[NodeName], tuple[OrderedNode]]:
+        return NodeName, (self.node,)
+
+
+def stored_node(name: str | None) -> str | None:
+    """The node of a step in formats for programs."""
+    return str(name.node) if isinstance(name, NodeName) else name
+
+
 @frozen
 class TlaLiteral:
     """A Boolean or a string of TLA+. It differs from each number and each model value."""
@@ -101,6 +131,8 @@ def show_with(value: ShownValue, show_part: Callable[[ShownValue], str]) -> str:
             return "true" if value else "false"
         case Hexadecimal():
             return hex(value)
+        case OrderedNode():
+            return f"{value.prefix}{value}"
         case int() | str():
             return str(value)
         case TlaLiteral(literal):
@@ -126,8 +158,12 @@ def show_with(value: ShownValue, show_part: Callable[[ShownValue], str]) -> str:
 
 
 def stored_text(value: ShownValue) -> str:
-    """A value as text in formats for programs, which write a map as `[a0: 1]`."""
-    return show(value).replace(" -> ", ": ")
+    """A value as text in formats for programs, which write a map as `[a0: 1]`, and number ordered nodes."""
+    return _show_with_numbers(value).replace(" -> ", ": ")
+
+
+def _show_with_numbers(value: ShownValue) -> str:
+    return str(value) if isinstance(value, OrderedNode) else show_with(value, _show_with_numbers)
 
 
 def readable_sizes(sizes: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:

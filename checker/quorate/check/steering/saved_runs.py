@@ -6,13 +6,10 @@ changed spec or a larger instance, and no state from a file is trusted.
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
 from itertools import chain
 
-from quorate.interpret.display import node_prefixes, with_numbered_nodes
 from quorate.interpret.instance import selected_instances
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.replay import TraceWriter
@@ -54,11 +51,6 @@ class SavedRun:
         kept = [n for n, name in enumerate(self.steps) if name not in added and lost_message_type(name) not in kinds]
         states = (self.states[0], *(self.states[n + 1] for n in kept))
         return replace(self, steps=tuple(self.steps[n] for n in kept), states=states)
-
-    def has_numbered_nodes(self, spec: ir.Spec) -> bool:
-        """Return whether the run names no ordered node. Earlier releases have saved these nodes as numbers."""
-        prefixes = node_prefixes(spec).values()
-        return not any(re.search(rf"\b{prefix}\d+\b", repr((self.steps, self.states))) for prefix in prefixes)
 
     def instance_in(self, spec: ir.Spec, name: str | None, overrides: Mapping[str, str]) -> ir.InstanceDecl:
         """Return the instance of this name, or else that of the run, or else the first.
@@ -157,28 +149,21 @@ class ReplayedRun(Run):
 
 def replay_run(interpreter: Interpreter, run: SavedRun) -> ReplayedRun:
     """Repeat the steps of a run as far as possible. The instance must have an initial state."""
-    has_numbers = run.has_numbered_nodes(interpreter.spec)
-
-    def writer_for(state: State) -> TraceWriter:
-        writer = TraceWriter(interpreter, state)
-        if has_numbers:
-            writer.domains = with_numbered_nodes(writer.domains)
-        return writer
-
-    closest_state = partial(_closest_state, interpreter, writer_for)
-    start, start_differences = closest_state(interpreter.initial(), run.states[0])
+    start, start_differences = _closest_state(interpreter, interpreter.initial(), run.states[0])
     if start_differences and not run.steps and interpreter.cut_interpreter is not None:
-        left_out, others = closest_state(chain([start], interpreter.cut_interpreter.initial()), run.states[0])
+        left_out, others = _closest_state(
+            interpreter, chain([start], interpreter.cut_interpreter.initial()), run.states[0]
+        )
         return ReplayedRun(left_out, (), (others,), is_cut_off=left_out != start)
     state, taken, differences, is_cut_off = start, list[EnabledStep](), [start_differences], False
-    writer = writer_for(start)
+    writer = TraceWriter(interpreter, start)
     for name, saved in zip(run.steps, run.states[1:], strict=True):
         cut = list(interpreter.constraint_cut_steps(state)) if len(taken) + 1 == len(run.steps) else []
         enabled = (step for step in chain(interpreter.steps(state), cut) if isinstance(step, EnabledStep))
         named = [step for step in enabled if stored_event(writer.show_step(state, step)) == name]
         if not named:
             break
-        state, different = closest_state((step.state for step in named), saved)
+        state, different = _closest_state(interpreter, (step.state for step in named), saved)
         taken.append(next(step for step in named if step.state == state))
         differences.append(different)
         is_cut_off = taken[-1] in cut
@@ -186,16 +171,15 @@ def replay_run(interpreter: Interpreter, run: SavedRun) -> ReplayedRun:
 
 
 def _closest_state(
-    interpreter: Interpreter,
-    writer_for: Callable[[State], TraceWriter],
-    states: Iterable[State],
-    saved: Mapping[str, object],
+    interpreter: Interpreter, states: Iterable[State], saved: Mapping[str, object]
 ) -> tuple[State, tuple[str, ...]]:
     """Return the first state with the fewest differences from a saved one, and the names that differ."""
     best = None
     for state in states:
-        writer = writer_for(state)
-        constants = interpreter.instance.open_constants(interpreter.valuation_index(state))
+        writer, constants = (
+            TraceWriter(interpreter, state),
+            interpreter.instance.open_constants(interpreter.valuation_index(state)),
+        )
         shown = dict(zip((variable.full_name for variable in writer.variables), writer.show_state(state), strict=True))
         shown |= {name: writer.show_constant(name, value) for name, value in constants}
         different = tuple(

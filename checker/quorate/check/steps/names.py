@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 
 from quorate.language import ir
-from quorate.report.formats.step_names import stored_event
+from quorate.report.formats.step_names import event_with_stored_maps, with_node_numbers
 from quorate.report.text.trace import event_text
 from quorate.support.frozen import frozen
 from quorate.verdict import Step
@@ -20,8 +20,14 @@ _OTHER_NODE = ("from", "to", "reaches")  # the node after such a word is not the
 
 
 def notation_of(text: str) -> Callable[[Step], str]:
-    """How the text names steps. Scripts for earlier releases write maps as saved runs do, without arrows."""
-    return stored_event if "[" in text and "->" not in text else event_text
+    """How the text names steps. As in saved runs, it can write maps without arrows, and ordered nodes as numbers."""
+    event = event_with_stored_maps if "[" in text and "->" not in text else event_text
+
+    def name(step: Step) -> str:
+        named, numbered = event(step), event(with_node_numbers(step))
+        return numbered if numbered != named and matching_indices(text, [named, numbered]) == [1] else named
+
+    return name
 
 
 def matching_indices(text: str, names: Sequence[str], picks: frozenset[str] = frozenset()) -> list[int]:

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.report.formats.json import decode, encode, verdict_from_json, verdict_to_json
+from quorate.report.formats.ordered_nodes import with_node_places
 from quorate.source import Diagnostic, Severity
 from quorate.support.cache_directory import UntrustedCache, directory, require_trusted
 from quorate.support.digests import digest, program_digest
@@ -74,7 +75,7 @@ class VerdictCache:
         return None if data is None else decode(ObligationResult, data)
 
     def store_failure(self, key: str, failed: ObligationResult) -> None:
-        self.write(key, encode(failed))
+        self.write(key, with_node_places(encode(failed)))
 
     def read(self, key: str) -> Any:
         """The JSON value with this key, or None."""

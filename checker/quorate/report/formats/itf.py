@@ -36,7 +36,7 @@ from quorate.verdict import (
     Step,
     Trace,
 )
-from quorate.verdict.values import TlaFunction, TlaLiteral, stored_text
+from quorate.verdict.values import TlaFunction, TlaLiteral, stored_node, stored_text
 
 DESCRIPTION = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 
@@ -181,7 +181,7 @@ def _state_meta(n: int, step: Step | None) -> JsonObject:
     meta |= {"action": step.action, "kind": step.kind, "event": stored_event(step)}
     meta["picks"] = {name: value_to_itf(value) for name, value in step.arguments}
     if step.node is not None:
-        meta["node"] = step.node
+        meta["node"] = stored_node(step.node)
     if step.received is not None:
         meta["received"] = value_to_itf(step.received)
     if step.sent:

@@ -16,6 +16,7 @@ from collections.abc import Mapping
 from enum import Enum
 from typing import Any, TypeVar
 
+from quorate.report.formats.ordered_nodes import MEMBER, number_text, with_named_nodes, with_node_places
 from quorate.report.formats.tla_notation import field_types, model_values, quote_ambiguous_strings, restore_notation
 from quorate.report.results import Report, Result, verdict_result
 from quorate.source import Diagnostic, Span
@@ -32,7 +33,7 @@ from quorate.verdict import (
     value_from_json,
     value_to_json,
 )
-from quorate.verdict.values import TlaLiteral
+from quorate.verdict.values import NodeName, TlaLiteral
 
 FORMAT = "quorate.verdicts"
 VERSION = 1
@@ -97,7 +98,7 @@ def verdict_to_json(verdict: Verdict) -> JsonObject:
     names = model_values(verdict)
     members = encode(quote_ambiguous_strings(verdict, names) if names else verdict)
     members = {name: value for name, value in members.items() if value or name not in (*optional, *later, *of_modules)}
-    return members if names is None else members | {"model_values": names}
+    return with_node_places(members) if names is None else members | {"model_values": names}
 
 
 def trace_to_json(trace: Trace) -> JsonObject:
@@ -155,6 +156,8 @@ def encode(data: Any) -> Any:
             return trace_to_json(data)
         case Enum():
             return data.name.lower()
+        case NodeName():
+            return number_text(data)
         case str():
             return str(data)  # the text of a note has a class of its own
         case tuple():
@@ -230,14 +233,14 @@ def verdict_from_json(data: Any) -> Verdict:
 
 def decode(kind: type[_T], data: Any) -> _T:
     """The inverse of `encode` for a class of `verdict`; raises NotAVerdict on anything else."""
-    found = _decode(kind, data, kind.__name__.lower())
+    found = _decode(kind, _restore_nodes(data), kind.__name__.lower())
     assert isinstance(found, kind)
     return found
 
 
 def trace_from_json(data: Any) -> Trace:
     """The inverse of `trace_to_json`; raises NotAVerdict on anything else."""
-    fields = _require_object(data, "trace")
+    fields = _require_object(_restore_nodes(data), "trace")
     variables: tuple[Variable, ...] = _decode(field_types(Trace)["variables"], fields.get("variables"), "variables")
     steps = _decode(field_types(Trace)["steps"], fields.get("steps"), "steps")
     constants = _decode(field_types(Trace)["constants"], fields.get("constants"), "constants")
@@ -263,6 +266,13 @@ def trace_from_json(data: Any) -> Trace:
     if not all(1 <= n <= len(steps) for n in key_steps):
         raise NotAVerdict(f"`key_steps` must have numbers of steps, from 1 to {len(steps)}")
     return Trace(variables, found, steps, constants, loop_from, repeats, watched, key_steps)
+
+
+def _restore_nodes(data: Any) -> Any:
+    if not isinstance(data, dict) or MEMBER not in data:
+        return data
+    places = _require_object(data[MEMBER], MEMBER)
+    return with_named_nodes(data, {prefix: _decode(tuple[str, ...], each, MEMBER) for prefix, each in places.items()})
 
 
 def _map_keys(value: ShownValue) -> tuple[ShownValue, ...]:
@@ -313,7 +323,7 @@ def _decode_class(class_: type, data: Any, what: str) -> Any:
         return _decode_fields(class_, _require_object(data, what))
     if class_ is float and type(data) in (int, float):
         return _require_finite(data, what)
-    if type(data) is not class_:  # isinstance would accept a bool as an int
+    if (str if isinstance(data, str) else type(data)) is not class_:  # isinstance would accept a bool as an int
         raise NotAVerdict(f"{what}: {data!r} is not of type {class_.__name__}")
     return data
 

@@ -30,7 +30,7 @@ def model_values(data: object) -> list[str] | None:
 def quote_ambiguous_strings(data: _T, names: Collection[str]) -> _T:
     """The data in which a string has quotes if it is also among the `names` of the model values."""
     quoted: dict[ShownValue, ShownValue] = {TlaLiteral(name): json.dumps(name) for name in names}
-    return _map_values(data, lambda part: quoted.get(part, part))
+    return map_values(data, lambda part: quoted.get(part, part))
 
 
 def restore_notation(data: _T, names: Collection[str]) -> _T:
@@ -48,7 +48,7 @@ def restore_notation(data: _T, names: Collection[str]) -> _T:
                 return TlaFunction(entries)
         return part
 
-    return _map_values(data, restore)
+    return map_values(data, restore)
 
 
 def _typed_members(data: Any, hint: Any) -> Iterable[tuple[Any, Any]]:
@@ -68,9 +68,9 @@ def _walk_values(data: Any, hint: Any = None) -> Iterator[ShownValue]:
         yield from _walk_values(member, own)
 
 
-def _map_values(data: _T, convert: Callable[[ShownValue], ShownValue], hint: Any = None) -> _T:
+def map_values(data: _T, convert: Callable[[ShownValue], ShownValue], hint: Any = None) -> _T:
     """Convert each value in the data, after its parts."""
     found: Any = data
-    if members := tuple(_map_values(member, convert, own) for member, own in _typed_members(data, hint)):
+    if members := tuple(map_values(member, convert, own) for member, own in _typed_members(data, hint)):
         found = members if isinstance(data, tuple) else type(data)(*members)
     return cast("_T", convert(found) if hint == ShownValue else found)
