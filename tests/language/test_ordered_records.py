@@ -134,3 +134,10 @@ def test_a_report_names_the_fields_that_decide(tmp_path, capsys):
     (file := tmp_path / "register.spec").write_text(REGISTER.format(value="s"))
     run(["check", "--engine", "interpreter", str(file)])
     assert "Stamp(0, 1).author > latest.author: latest.author = 0" in capsys.readouterr().out
+
+
+def test_a_report_names_the_path_through_an_optional_field(tmp_path, capsys):
+    claim = "record Entry(stamp: Stamp?)\ninvariant Nested\n    forall s in seen: Entry(s) <= Entry(latest)\n"
+    (file := tmp_path / "register.spec").write_text(REGISTER.format(value="s") + claim)
+    run(["check", "--engine", "interpreter", str(file)])
+    assert "Entry(latest).stamp.author = 0" in capsys.readouterr().out

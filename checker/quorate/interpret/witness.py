@@ -321,6 +321,8 @@ class _Explainer:
     def text(self, expr: ir.Expr, env: Env, verdict: bool = True) -> str:
         """The source text with values in place of bound names, and with `not` before it if `verdict` is false."""
         domains = self.interpreter.domains(self.state)
+        if isinstance(expr, ir.Unwrap) and _is_compared_field(domains.spec, expr.operand):
+            expr = expr.operand
         if _is_compared_field(domains.spec, expr):
             return f"{self._operand_text(expr.operand, env)}.{expr.field}"
         names: dict[str, str] = {}
