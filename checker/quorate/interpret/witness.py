@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import PurePath
-from typing import Any, TypeGuard
+from typing import Any
 
 from quorate.interpret.abstract_steps import AbstractAttempt, closest_attempts, effect_value
 from quorate.interpret.closures import Env
@@ -321,10 +321,8 @@ class _Explainer:
     def text(self, expr: ir.Expr, env: Env, verdict: bool = True) -> str:
         """The source text with values in place of bound names, and with `not` before it if `verdict` is false."""
         domains = self.interpreter.domains(self.state)
-        if isinstance(expr, ir.Unwrap) and _is_compared_field(domains.spec, expr.operand):
-            expr = expr.operand
-        if _is_compared_field(domains.spec, expr):
-            return f"{self._operand_text(expr.operand, env)}.{expr.field}"
+        if (read := _compared_field(domains.spec, expr)) is not None:
+            return f"{self._operand_text(read.operand, env)}.{read.field}"
         names: dict[str, str] = {}
         outer = free_uids(expr) & env.keys()  # `env` also has the last values of names that the expression itself binds
         for part in subterms(expr):
@@ -356,11 +354,13 @@ def _are_both_in_source(left: ir.Expr, right: ir.Expr) -> bool:
     return apart or isinstance(right, ir.NoneValue)
 
 
-def _is_compared_field(spec: ir.Spec, expr: ir.Expr) -> TypeGuard[ir.FieldOf]:
-    """Whether this is a field that a comparison of records reads. The source has only the record."""
-    if not isinstance(expr, ir.FieldOf) or expr.span != expr.operand.span:
-        return False
-    return isinstance(expr.operand.type, types.Record) and types.union_decl(spec, expr.operand.type) is None
+def _compared_field(spec: ir.Spec, expr: ir.Expr) -> ir.FieldOf | None:
+    """The expression as a field that a comparison of records reads, or None. The source has only the record."""
+    read = expr.operand if isinstance(expr, ir.Unwrap) else expr
+    if not isinstance(read, ir.FieldOf) or read.span != read.operand.span:
+        return None
+    is_record = isinstance(read.operand.type, types.Record) and types.union_decl(spec, read.operand.type) is None
+    return read if is_record else None
 
 
 def _depends_on_state(expr: ir.Expr) -> bool:

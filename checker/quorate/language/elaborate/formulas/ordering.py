@@ -62,7 +62,7 @@ def _fail_unordered_type(ex: Expressions, type_: t.Type, span: Span) -> NoReturn
     ex.report.error("Q0305", f"values of type `{t.show(type_)}` are not ordered", span, hint)
 
 
-def _record_fields(ex: Expressions, type_: t.Type) -> _Fields:
+def _record_fields(ex: Expressions, type_: t.Type | None) -> _Fields:
     """The fields of a type that `record` declares. Other types have none."""
     declared = ex.symbols.records.get(type_.name) if type(type_) is t.Record else None
     return () if declared is None or isinstance(declared, ir.UnionDecl) else declared.fields
