@@ -383,6 +383,30 @@ def test_proofs_and_searches_on_disk_refuse_inputs(value):
         ModuleProof(request)
 
 
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "use",
+    [
+        "Post == First = 1\n-- POSTCONDITION Post",
+        'Timed == TLCGet("duration") >= 0 /\\ First + x > 0\n-- INVARIANT Timed',
+    ],
+)
+def test_a_tie_that_only_the_reference_meets_is_a_doubt(use, quorate):
+    choice = r"CHOOSE s \in {ToString(0 - i) : i \in 1..2} : TRUE"
+    text = f"{COUNTER}Next == x' = x\nFirst == Len({choice}) - 1\n"
+    code, output = quorate("check Main.tla", text + use)
+    assert code == 4 and "Q1108" in output
+
+
+@pytest.mark.every_commit
+def test_a_sample_without_a_fair_run_is_a_doubt(quorate):
+    text = (
+        f"{COUNTER}Next == x' = RandomElement(1..6)\nSpec == Init /\\ [][Next]_x /\\ WF_x(x' = 7)\nEnd == <>(x = 8)\n"
+    )
+    code, output = quorate("check Main.tla", f"{text}-- SPECIFICATION Spec PROPERTY End")
+    assert code == 4 and "no behaviour" in output
+
+
 # --- output -----------------------------------------------------------------------------------------
 
 

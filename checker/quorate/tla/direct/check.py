@@ -63,7 +63,6 @@ class DirectCheck:
         with allow_deep_calls(request.path):
             self.module = LoadedModule(request, is_exact=True, work=BRIEF_WORK)
             self._model, config = self.module.model, self.module.model.config
-            self._flagged.places[NodeFlag.AMBIGUOUS] |= dict.fromkeys(self.module.reference.ambiguous)
             named = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
             if not {*request.without} <= named:
                 raise Unavailable("`--without` leaves out a part of the specification")
@@ -95,7 +94,7 @@ class DirectCheck:
         ties, incomparable = (self._flagged.places[flag] for flag in (NodeFlag.AMBIGUOUS, NodeFlag.INCOMPARABLE))
         return (
             *self.module.warnings(),
-            *CompatibilityWarning.TIE.at_places(ties),
+            *CompatibilityWarning.TIE.at_places([*self.module.reference.ambiguous, *ties]),
             *CompatibilityWarning.INCOMPARABLE.at_places([*incomparable, *self._host.incomparable]),
         )
 

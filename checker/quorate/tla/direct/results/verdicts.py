@@ -8,6 +8,7 @@ from dataclasses import replace
 from quorate.search.extent import Extent
 from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT
+from quorate.tla.doubts import NO_BEHAVIOUR
 from quorate.tla.effects.operators import Effect
 from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict
 
@@ -101,7 +102,7 @@ def _as_sample(verdict: Verdict, values: str, note: str) -> Verdict:
     is_decided = all(each.status is not Status.UNKNOWN for each in verdict.properties)
     results = (
         replace(each, status=Status.UNKNOWN, message=f"not violated with these {values}")
-        if each.status is Status.HOLDS
+        if each.status is Status.HOLDS and each.message != NO_BEHAVIOUR  # a doubt, which `with_doubts` must see
         else each
         for each in verdict.properties
     )
