@@ -205,6 +205,12 @@ def test_pcal_translates_or_has_the_error_that_editors_read(java: Java) -> None:
     assert code == 255 and " -- Beginning of algorithm string --algorithm not found." in output
 
 
+def test_pcal_does_not_hide_a_configuration_in_the_module(java: Java) -> None:
+    algorithm = "(* --algorithm New\nvariable x = 0;\nbegin A: x := 1;\nend algorithm *)"
+    Path("New.tla").write_text(f"---- MODULE New ----\n{algorithm}\n====\n---- CONFIG New ----\nINVARIANT Init\n====\n")
+    assert java("pcal.trans New")[0] == 0 and not Path("New.cfg").exists()
+
+
 @pytest.mark.parametrize(
     ("flags", "options", "variable", "expected"),
     [

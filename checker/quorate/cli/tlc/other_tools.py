@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Sequence
+from pathlib import Path
 
 from quorate.cli.commands.pluscal import translate_file
 from quorate.cli.errors import usage_error
@@ -15,6 +16,7 @@ from quorate.report.formats.tlc import TlcExit
 from quorate.report.formats.tlc_parsers import NO_ALGORITHM, pcal_error_lines, sany_error_lines, sany_success_lines
 from quorate.source import Diagnostic, Source, SpecError, printable
 from quorate.tla.configuration import parse_configuration
+from quorate.tla.embedded import is_own_configuration
 from quorate.tla.errors import NoAlgorithm
 from quorate.tla.lexical import read_source
 from quorate.tla.loading import check_syntax
@@ -61,8 +63,8 @@ def _translate(file: str, console: TlcConsole, *, writes_config: bool) -> TlcExi
 def _complete_config(module: str) -> None:
     """Add the lines that `pcal` writes to the configuration of a module, and change no other. Raises SpecError."""
     source, path = read_source(module), f"{module.removesuffix('.tla')}.cfg"
-    if not (options := read_options(source)).writes_config:
-        return
+    if not (options := read_options(source)).writes_config or is_own_configuration(Path(module)):
+        return  # a new file would hide the configuration in the module
     try:
         config = parse_configuration(read_source(path) if os.path.exists(path) else Source(path, ""), {})
     except SpecError:  # a check reports it
