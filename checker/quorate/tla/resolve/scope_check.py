@@ -1,4 +1,4 @@
-"""Warnings about names for which TLC's parser, SANY, refuses a module.
+"""Warnings about names and indentation for which TLC's parser, SANY, refuses a module.
 
 The model finds a name anywhere in its module, has the standard operators built in, and reads only the definitions that
 it needs. This pass reads each of the user's modules from top to bottom, as SANY does. It ignores proofs.
@@ -6,6 +6,7 @@ it needs. This pass reads each of the user's modules from top to bottom, as SANY
 
 from __future__ import annotations
 
+import re
 from collections import ChainMap
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -17,6 +18,7 @@ from quorate.source import Diagnostic, Severity, did_you_mean
 from quorate.support.plurals import count
 from quorate.tla.long_forms import distinct_parts
 from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
+from quorate.tla.parsing import locate_byte
 from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import bounds_among, child, children, name_of, symbol_name
 
@@ -266,6 +268,9 @@ class _ModuleCheck:
                 self._check_parts(node, visible)
             case "label":
                 self._check_expression(children(node)[-1], visible)
+            case "conj_item" | "disj_item":
+                self._check_indentation(node)
+                self._check_parts(node, visible)
             case kind if kind not in (
                 "except_update_record_field",
                 "operator_declaration",
@@ -274,6 +279,12 @@ class _ModuleCheck:
                 *PROOF_NODE_TYPES,
             ):
                 self._check_parts(node, visible)
+
+    def _check_indentation(self, item: Node) -> None:
+        """Warn unless all of an item is right of its bullet. Our parser also takes an `ELSE` or a bracket below it."""
+        _, column = locate_byte(self._module.text.code, item.start_byte)
+        if found := re.search(rf"\n {{0,{column}}}(\w+|\S)", text_of(item)):
+            self._warn(item.children[0], f"`{found[1]}` is not to the right of this bullet", "indent its line further")
 
     def _check_parts(self, node: Node, visible: _Visible, defined: Sequence[Node] = ()) -> None:
         """Check the parts of a node.
