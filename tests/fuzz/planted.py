@@ -104,13 +104,13 @@ FAULTS = {
     "duel_by_pick": fault(
         "rankings_hold",
         3656,
-        (conditions._obstacles, "_infinite_set_reasons(finiteness, claim.ranking)", "()"),
+        (conditions._claim_obstacles, "_infinite_set_reasons(finiteness, claim.ranking)", "()"),
         kind="liveness",
     ),
     "endless": fault(
         "rankings_hold",
         68,
-        (conditions._obstacles, "missing_maximum_reasons(finiteness, property_, claim.ranking)", "()"),
+        (conditions._claim_obstacles, "missing_maximum_reasons(finiteness, property_, claim.ranking)", "()"),
         kind="liveness",
     ),
     "goal": fault(

@@ -280,6 +280,10 @@ instance constrained
     engine plain
     check Counts.initially
     expect states 3 up to symmetry
+    scenario Listed
+        n0 count
+        blocked n0 count
+        assert total == 1
 
 private proof
 
