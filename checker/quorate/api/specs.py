@@ -213,7 +213,7 @@ class Spec:
         """Proves the invariants, lemmas and step properties for every size.
 
         `timeout` is the time for each obligation, `total` for all of them, in seconds. With `only`, it tries the
-        obligations that match these patterns, and proves no property. `suggest` proposes lemmas and rankings for a
+        obligations that match these patterns, and proves no property. `suggest` proposes lemmas for a
         proof that fails. `hunt` first looks for a run that violates a property that is not proved. Raises SpecError if
         the spec uses constructs that proofs do not support.
         """

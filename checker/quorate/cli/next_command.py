@@ -300,10 +300,8 @@ def _advice_for_proof(verdict: Verdict, file: str, context: click.Context) -> Ne
     liveness = {p.name for p in unproved if p.kind == "liveness"}
     is_safe = all(o.status is Status.HOLDS or o.property in liveness for o in verdict.obligations)
     if is_safe and {p.kind for p in unproved} == {"liveness"} and any(p.code != UNSUPPORTED for p in unproved):
-        if not has_searched and any(o.status is not Status.HOLDS for o in verdict.obligations):  # those of a ranking
-            write = [] if context.params.get("invariants") else ["--write"]
-            return NextCommand("look for missing lemmas or another ranking", [*infer, *write])
-        return ranking_advice() if has_searched else NextCommand("look for a ranking", infer)
+        write = [] if context.params.get("invariants") else ["--write"]
+        return ranking_advice() if has_searched else NextCommand("look for a proof of liveness", [*infer, *write])
     if not has_searched and any((o.failure or o.diagnosis) and not is_about_start(o) for o in verdict.obligations):
         return NextCommand("find the missing lemmas", infer)
     return None

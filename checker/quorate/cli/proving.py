@@ -42,18 +42,16 @@ _CACHED_NOTE = "this result is from the cache: `--no-cache` proves the spec agai
 
 
 def proof_options(
-    timeout: float | None, jobs: int | None, smt2: str | None, profile: bool, suggest: bool = False, **others: Any
+    timeout: float | None, jobs: int | None, smt2: str | None, profile: bool, **others: Any
 ) -> ProofOptions:
     """The options of the solver, with their defaults."""
     from quorate.check.engines import engine
-    from quorate.prove.solver.budget import Budget as Effort
     from quorate.prove.solver.discharge import ProofOptions
 
     return ProofOptions(
         timeout or 20.0,
         jobs=jobs or cores(),
         smt2=Path(smt2) if smt2 else None,
-        budget=Effort(suggest=10.0 if suggest else 0.0),
         failures=VerdictCache.default() if others["cache"] and not profile else None,
         engine=engine("auto"),
         **{name: value for name, value in others.items() if name != "hunt"},

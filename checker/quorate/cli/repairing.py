@@ -150,7 +150,7 @@ class _FileSearch:
         return found
 
     def _options(self) -> ProofOptions:
-        return proof_options(**self.request.solver, smt2=None, profile=False, suggest=True)
+        return proof_options(**self.request.solver, smt2=None, profile=False)
 
     def _search(self, options: ProofOptions) -> ProofRepair:
         return self._search_in(self.loaded.spec, lambda so_far: so_far, options)
@@ -230,8 +230,8 @@ class _FileSearch:
         if found.repaired is not None and self.request.write and found.repaired.unprovable:
             return None
         if found.repaired is not None and self.request.write:
-            purpose = "look for a ranking" if needs_only_rankings(found) else "search for what is still missing"
-            return NextCommand(purpose, ["infer", self.path])
+            is_done = needs_only_rankings(found) and not found.verdict.cut
+            return ranking_advice() if is_done else NextCommand("search for what is still missing", ["infer", self.path])
         if found.repaired is not None and self.loaded.spec.source.invariants:
             return NextCommand(
                 "write the lemmas, first declare the invariant in the file", ["infer", self.path, "--write"]

@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.infer.guesses import GuessFile
+from quorate.infer.liveness import prove_liveness
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
 from quorate.infer.text.formulas import INDENT, clause_texts
@@ -57,7 +58,10 @@ def find_lemmas(
     def to_answer(found: Repair) -> ProofRepair:
         return replace(_repair_as_text(spec, found), seconds=budget.clock.seconds, guesses=left_out)
 
-    result = to_answer(repair(spec, search, progress, lambda found: on_checkpoint(to_answer(found))))
+    def report(found: Repair) -> None:
+        on_checkpoint(to_answer(found))
+
+    result = to_answer(prove_liveness(spec, repair(spec, search, progress, report), search, budget, progress, report))
     if result.repaired is None:
         return replace(result, verdict=add_intersection_advice(spec, result.verdict))
     if result.is_unfinished:

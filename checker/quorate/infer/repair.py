@@ -90,7 +90,7 @@ class _Session:
         on_checkpoint: Callable[[Repair], None],
     ) -> None:
         self.spec, self.options, self.clock = spec, options.proof, Stopwatch()
-        self.on_checkpoint = on_checkpoint
+        self.on_checkpoint, self.is_trial = on_checkpoint, options.is_trial
         self.now = RepairProgress("checking")
         self.verifier = Verifier(spec, options, lambda: progress(self.now))
         self.checkpoints, self.partial = Checkpoints(self.verifier.options.total), PartialProof(self.verifier)
@@ -128,6 +128,7 @@ class _Session:
             proved_clauses=tuple(clause.formula for clause in proved),
             undecided=self.undecided if unproved else (),
             blocker=find_blocker(self.search) if self.search else None,
+            obstacle=(last.instance, last.state) if self.search and (last := self.search.obstacle) else None,
             stuck=self.stuck,
             has_diverged=self.has_diverged,
             cut=cut,
@@ -142,7 +143,7 @@ class _Session:
 
     def take_checkpoint_if_due(self) -> None:
         """Raises _AttemptsExhausted if the checkpoint shows that the search diverges."""
-        if self.failing and self.checkpoints.is_due:
+        if self.failing and self.checkpoints.is_due and not self.is_trial:
             self.take_checkpoint()
             if self.now.stage == "searching" and self.partial.has_diverged:
                 self.has_diverged = True
@@ -212,7 +213,8 @@ class _Session:
                     self.stuck, self.search = "", None
                     self.notes = (f"the search for lemmas cannot sample states: {reason}",)
                 self.verifier.resume_ranges()
-                if self.verifier.verdict.assurance is not Assurance.PROVED and self.verifier.patch is None:
+                is_open = self.verifier.verdict.assurance is not Assurance.PROVED and self.verifier.patch is None
+                if is_open and not self.is_trial:
                     self.explain_failures()
                 return
             self.discard_partial_proof()
@@ -251,7 +253,7 @@ class _Session:
             fallbacks = Fallbacks(search, [str(line.name) for line in self.verifier.dropped])
             search.offer([*self.known, *self.false_lemma_clauses()])
             self.run_rounds(fallbacks, base, failing)
-        if not self.verifier.is_safe:
+        if not self.verifier.is_safe and not self.is_trial:
             if not self.has_diverged:  # it has just had one
                 self.now = replace(self.now, stage="proving", subject="")
                 self.take_checkpoint()
@@ -291,7 +293,7 @@ class _Session:
                 before = fallbacks.additions()
                 for fallback in steps:
                     fallback(failing)
-                    self.run_attempts(fallbacks, failing, 1 if undecided else len(ATTEMPTS))
+                    self.run_attempts(fallbacks, failing, 1 if undecided or self.is_trial else len(ATTEMPTS))
                     if (after := fallbacks.additions()) != before:
                         patch = self.verifier.build_patch(after)
                         break
@@ -332,7 +334,7 @@ class _Session:
                 self.enter_stage("searching")
                 return
             self.stuck, self.has_failed = o.name, True
-            if number == 0:
+            if number == 0 and not self.is_trial:
                 self.look_for_violations(failing, _STATES_AFTER, ROUNDS)
                 self.verifier.postpone_ranges(failing, o.place.line)
             elif o.kind == "derived" and o.place.source.name == self.spec.source.name:

@@ -34,7 +34,7 @@ _LIMITS = AttemptLimits(effort=0, counterexamples=30, max_failures=0)
 
 
 def with_suggestion_time(options: ProofOptions) -> ProofOptions:
-    """The options with time for suggestions. With these, `prove` suggests rankings."""
+    """The options with time for suggestions."""
     return replace(options, budget=replace(options.budget, suggest=options.budget.suggest or _SECONDS))
 
 

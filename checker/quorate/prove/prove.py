@@ -407,15 +407,10 @@ def _ranking_notes(spec: ir.Spec, outcome: Verdict, options: ProofOptions, refus
     unproved = {p.name for p in outcome.properties if p.status is Status.UNKNOWN and not p.vacuous} - refused
     for p in spec.liveness:
         if p.name in unproved and not unsupported_reason(spec, p) and not outcome.cut:
-            from quorate.prove.liveness.advice import find_ranking_flaw, suggest_ranking
+            from quorate.prove.liveness.advice import find_ranking_flaw
 
             if flaw := find_ranking_flaw(spec, p, options.explore):
                 yield f"{p.name}: {flaw}"
-            if line := suggest_ranking(spec, p, options.total.sub_budget(3 * options.budget.suggest).seconds or 0.0):
-                yield f"suggestion for `proof {p.name}`, tested on states of an instance but not proved: `{line}`"
-            elif options.budget.suggest:
-                is_written = any(ranking.name == p.name for ranking in spec.rankings)
-                yield f"{p.name}: no ranking was found" + (" to replace the one in its `proof`" if is_written else "")
 
 
 class _ViolationFound(Exception):

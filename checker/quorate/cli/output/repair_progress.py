@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 
 STAGES = {
     "guessing": "testing the guesses",
+    "ranking": "searching for a ranking",
     "checking": "checking the proof as it is",
     "exploring": "exploring small instances",
     "searching": "searching for lemmas",

@@ -78,6 +78,8 @@ class StrengtheningSearch:
         self._inductive = cache(InductiveClauses)
         self.refutations: Counter[InductionGoal] = Counter()
         """The number of counterexamples to each goal."""
+        self.obstacle: ObservedState | None = None
+        """The last counterexample to an obligation that no derived clause has excluded."""
         self._runs: ShortRuns | None = None
         self.counterexamples = self._effort = 0
         self._dropped: set[Conjecture] | None = None
@@ -223,7 +225,7 @@ class StrengtheningSearch:
                     self.pools.aside.add(goal.origin)
                     self._withdraw({goal.origin})
             else:
-                blamed = goal.origin
+                blamed, self.obstacle = goal.origin, observed
                 if not is_excluded:
                     return blamed
             self.is_out_of_work = end < inf and self._work_seconds() > end

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 from itertools import count
 from string import ascii_lowercase
@@ -36,9 +36,9 @@ class NamingStyle:
 
     # --- names --------------------------------------------------------------------------------------
 
-    def choose_names(self, bound: Iterable[ir.Binder]) -> dict[int, str]:
-        """A different name for each binder, by uid. Earlier binders get the more common names."""
-        found: dict[int, str] = {}
+    def choose_names(self, bound: Iterable[ir.Binder], given: Mapping[int, str] | None = None) -> dict[int, str]:
+        """A different name for each binder, by uid, beside the `given` ones. Earlier binders get the more common names."""
+        found = dict(given or {})
         for binder in bound:
             if binder.uid not in found:
                 taken = self._declared_names.union(found.values())

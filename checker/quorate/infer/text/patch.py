@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import field, replace
+from difflib import SequenceMatcher
 
 from quorate.infer.text.formulas import ClauseText, format_clause
 from quorate.infer.text.implications import to_implication
@@ -13,7 +14,7 @@ from quorate.infer.text.naming_style import NamingStyle
 from quorate.infer.text.spec_edits import SpecEditor, SpecEdits
 from quorate.language import ir
 from quorate.language.load import reload
-from quorate.source import edited
+from quorate.source import Edit, Span, edited
 from quorate.support.frozen import frozen
 from quorate.verdict.repair import NewLemma
 
@@ -75,6 +76,34 @@ def make_patch(
     result = editor.build_edits([lemma.text for lemma in lemmas])
     new = reload(spec, "declared", edited(spec.source, result.edits).text)
     return Patch(result.edits, result.proofs, result.dropped, result.new_proofs, new, tuple(names), tuple(lemmas))
+
+
+def with_liveness_proofs(spec: ir.Spec, name: str, bodies: Iterable[Sequence[str]]) -> Patch:
+    """The spec in which the clauses of a liveness property have proofs with these lines. Raises SpecError."""
+    editor = SpecEditor(spec, frozenset())
+    editor.replace_proof(name, bodies)
+    result = editor.build_edits(())
+    new = reload(spec, "declared", edited(spec.source, result.edits).text)
+    return Patch(result.edits, result.proofs, result.dropped, result.new_proofs, new, (), ())
+
+
+def chain_patches(spec: ir.Spec, patches: Sequence[Patch]) -> Patch:
+    """One patch of the spec for several, of which each changes the result of the one before it."""
+    old, new = spec.source.lines, patches[-1].spec.source.lines
+    edits = []
+    for tag, first, last, start, stop in SequenceMatcher(None, old[1:], new[1:], autojunk=False).get_opcodes():
+        if tag != "equal":  # each line comes with the line break before it
+            span = Span(spec.source, first + 1, len(old[first]) + 1, last + 1, len(old[last]) + 1)
+            edits.append(Edit(span, "".join(f"\n{line}" for line in new[start + 1 : stop + 1])))
+    return Patch(
+        tuple(edits),
+        tuple(text for patch in patches for text in patch.proofs),
+        tuple(head for patch in patches for head in patch.dropped),
+        sum(patch.new_proofs for patch in patches),
+        patches[-1].spec,
+        tuple(name for patch in patches for name in patch.names),
+        tuple(lemma for patch in patches for lemma in patch.lemmas),
+    )
 
 
 def _group_by_premises(texts: Sequence[ClauseText], alone: set[int]) -> Iterable[list[int]]:

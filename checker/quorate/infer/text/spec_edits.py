@@ -43,6 +43,12 @@ class SpecEditor:
         """The properties whose `proof` covers steps without naming one."""
         self._added: dict[_Key, list[str]] = {}
         self._deleted: set[_Key] = set()
+        self._written: list[str] = []
+
+    def replace_proof(self, name: str, bodies: Iterable[Sequence[str]]) -> None:
+        """Give a liveness property a `proof` with each of these bodies, in place of those that it has."""
+        self._deleted.add((name, ""))
+        self._written += ("\n".join([f"proof {name}", *lines]) for lines in bodies)
 
     def update_proof(self, name: str, step: str, premises: Iterable[str]) -> None:
         """Add premises to the `proof` that covers a step, or to a new one. Without premises, delete it."""
@@ -81,6 +87,7 @@ class SpecEditor:
                     shown[-1] = f"replace {shown[-1]}"
                     new.append(shown[-1])
         fresh = ["\n".join([f"proof {_head(key)}", *_from_lines(names)]) for key, names in added.items()]
+        fresh += self._written
         edits += self._insertions([*emptied, *lemmas], [*new, *fresh])
         return SpecEdits(_merge_edits(edits), (*shown, *fresh), tuple(dropped), len(fresh))
 

@@ -15,7 +15,7 @@ _MAX_STEPS = 4_000_000_000  # what fits into the solver's counter
 
 @frozen
 class Budget:
-    """Seconds of work for shrinking one counterexample, exploring its instance, and suggesting lemmas or rankings."""
+    """Seconds of work for shrinking one counterexample, exploring its instance, and suggesting lemmas."""
 
     shrink: float = 2.0
     explore: float = 3.0

@@ -1,0 +1,173 @@
+"""Proposes the proof of a liveness clause, and another one after each counterexample."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+from itertools import islice
+
+from quorate.infer.rankings.candidates import Candidate, generate_candidates, is_unbounded
+from quorate.infer.rankings.condition import find_condition, moves_around
+from quorate.infer.rankings.sample import Members, Outlook, Point, Sample, change_of, find_outlooks
+from quorate.infer.rankings.search import find_faults, search_ranking
+from quorate.infer.rankings.text import ProofWriter
+from quorate.infer.rankings.vocabulary import Vocabulary
+from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.interpret.instance import Instance, instantiate
+from quorate.interpret.interpreter import Interpreter, State
+from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.finiteness import Finiteness
+from quorate.language.analyses.unbounded_orders import node_orders, unbounded_orders
+from quorate.language.ir import build
+from quorate.language.load import make_expression_reader
+from quorate.language.passes.pipelines import prepare_for_stepping
+from quorate.language.passes.unbounded import with_bounds
+from quorate.prove.liveness.fair_steps import with_usable_fair_steps
+from quorate.prove.liveness.samples import sample_reachable_states
+from quorate.search.liveness.fair_steps import FairSteps
+from quorate.source import SpecError
+
+_STATES = 700  # of each instance; a proposal fits them all
+_FIRST_MOVES = 1_500  # of each instance, on which all candidates are measured
+_ADDED_POINTS = 60  # of those at which a proposal fails
+_MAX_ROUNDS = 6
+
+
+class ProofProposer:
+    """Finds proofs of one clause that fit sampled states. The spec is that of a proof. `tick` may raise."""
+
+    def __init__(self, spec: ir.Spec, liveness: ir.Liveness, clause: ir.LeadsTo, tick: Callable[[], None]) -> None:
+        self._spec, self._liveness, self._clause, self._tick = spec, liveness, clause, tick
+        self._premise = self._condition = clause.premise or build.boolean(True, clause.span)
+        self._vocabulary, self._writer = Vocabulary(spec, liveness, clause), ProofWriter(spec, clause)
+        self._finiteness, self._read = Finiteness(spec, unbounded_orders(spec)), make_expression_reader(spec, {})
+        self._is_readable = cache(self._check_text)
+        ghosts = {variable.name for variable in spec.variables if variable.kind == "ghost"}
+        reads = Analysis(spec).variables_read
+        self._candidates = [each for each in generate_candidates(self._vocabulary) if not ghosts & reads(each.condition)]
+        self._outlooks: dict[Point, Outlook] = {}
+        self._chosen: dict[Point, Outlook] = {}
+        """The part of the sample on which all candidates are measured."""
+        for decl in _sampled_instances(spec, liveness):
+            with suppress(SpecError, EvaluationError):  # `check` reports the errors of instances
+                self._add_instance(instantiate(prepare_for_stepping(spec, decl), decl))
+
+    def _helpers(self, instance: Instance) -> FairSteps:
+        usable = with_bounds(with_usable_fair_steps(self._spec, self._liveness), instance.decl)
+        return FairSteps(Interpreter(replace(instance, spec=replace(instance.spec, actions=usable.actions))))
+
+    def _add_instance(self, instance: Instance) -> None:
+        interpreter = Interpreter(instance)
+        if states := dict(sample_reachable_states(interpreter, _STATES, self._tick)):
+            found = find_outlooks(self._liveness, self._clause, self._premise, interpreter, self._helpers(instance), states)
+            self._outlooks |= found
+            moves = sum(1 + len(outlook.moves) for outlook in found.values())
+            self._chosen |= dict(islice(found.items(), 0, None, moves // _FIRST_MOVES + 1))
+
+    def add_counterexample(self, instance: Instance, state: State) -> None:
+        """Let later proposals also fit a state in which an obligation of the last one fails."""
+        steps = FairSteps(Interpreter(instance))
+        with suppress(EvaluationError):
+            states = {state: steps.enabled(state)}
+            states |= {step.taken.state: steps.enabled(step.taken.state) for step in states[state].steps}
+            found = find_outlooks(self._liveness, self._clause, self._condition, steps.interpreter, self._helpers(instance), states)
+            self._outlooks |= found
+            self._chosen |= found
+
+    def propose(self) -> list[str]:
+        """The lines of a proof; none if no proof is found that fits the whole sample."""
+        whole = Sample(self._spec, self._clause, self._outlooks)
+        for _ in range(_MAX_ROUNDS if whole.pending else 0):
+            part = Sample(self._spec, self._clause, self._chosen)
+            table = self._measure_candidates(part)
+            self._condition = find_condition(part, self._premise, table, self._is_readable)
+            covered = moves_around(part, self._condition)[0]
+            if (sets := search_ranking(part, covered, table, self._is_usable, self._tick)) is None:
+                return []
+            try:
+                covered, after = moves_around(whole, self._condition)
+                changes = [change_of(whole.measure(each.binders, each.condition)) for each in sets]
+            except EvaluationError:
+                self._chosen = dict(self._outlooks)
+                continue
+            if not (faults := covered & ~after & whole.steps or find_faults(whole, covered, changes)):
+                condition = None if self._condition is self._premise else self._condition
+                return self._writer.lines(sets, condition, self._ordered_keys())
+            points = list(dict.fromkeys(point for point in whole.points_of(faults) if point in self._outlooks))
+            self._chosen |= {point: self._outlooks[point] for point in _spread(points)}
+        return []
+
+    def _measure_candidates(self, sample: Sample) -> dict[Candidate, Members]:
+        """The candidates that are defined in the sample, and for each set the condition that it is empty, or not."""
+        table: dict[Candidate, Members] = {}
+        for each in self._candidates:
+            self._tick()
+            with suppress(EvaluationError):
+                table[each] = sample.measure(each.binders, each.condition)
+        for each, members in [*table.items()]:
+            if len(each.binders) == 1 and not each.is_number:
+                before = after = 0
+                for old, new in members.values():
+                    before, after = before | old, after | new
+                exists = build.quantified("exists", each.binders, each.condition)
+                table[Candidate((), exists)] = {(): (before, after)}
+                table[Candidate((), build.not_(exists))] = {(): (sample.all ^ before, sample.all ^ after)}
+        return dict(sorted(table.items(), key=lambda item: item[0].cost))
+
+    def _is_usable(self, candidate: Candidate) -> bool:
+        """Whether a proof may have the set: it is finite for all sizes, and has a text."""
+        return (
+            all(self._finiteness.can_be_bounded(binder.type) for binder in candidate.binders)
+            and not any(is_unbounded(binder.type) and binder.domain is None for binder in candidate.binders)
+            and not self._finiteness.unbounded_binders(candidate.binders, candidate.condition)
+            and self._is_readable(candidate)
+        )
+
+    def _check_text(self, candidate: Candidate) -> bool:
+        try:
+            self._read(self._writer.closed_text(candidate), ty.Bool())
+        except (TypeError, SpecError):
+            return False
+        return True
+
+    def _ordered_keys(self) -> Iterator[tuple[ir.Binder, ir.Expr]]:
+        """The ordered values that each element of a sort has. The helpful step is often that of the least one."""
+        for term, type_ in self._vocabulary.numbers.items():
+            match self._vocabulary.names_in(term):
+                case (ir.Binder(type=ty.Sort()) as name,) if isinstance(type_, ty.Order):
+                    if Analysis(self._spec).is_total(term):
+                        yield name, term
+                case _:
+                    pass
+
+
+def _spread(points: list[Point]) -> Iterator[Point]:
+    """Some pairs of neighbours from all parts of a list."""
+    for start in range(0, len(points), max(2, 2 * len(points) // _ADDED_POINTS)):
+        yield from points[start : start + 2]
+
+
+def _sampled_instances(spec: ir.Spec, liveness: ir.Liveness) -> list[ir.InstanceDecl]:
+    """An instance of the spec, and a larger one, in which fewer sets shrink by accident."""
+    checking = [decl for decl in spec.instances if decl.only is None or liveness.name in decl.only]
+    counters = {order.name for order in spec.orders} - node_orders(spec)
+
+    def larger(name: str, size: int) -> int:
+        return size if name in spec.fixed_sizes else size + 3 if name in counters else max(size, 3)
+
+    return [
+        each
+        for decl in (checking or spec.instances)[:1]
+        for each in (
+            decl,
+            replace(
+                decl,
+                sizes=tuple((name, larger(name, size)) for name, size in decl.sizes),
+                limits=tuple((name, limit + 2) for name, limit in decl.limits),
+            ),
+        )
+    ]
