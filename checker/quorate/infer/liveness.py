@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from quorate.infer.rankings.proposals import ProofProposer
+from quorate.infer.rankings.proposals import ProofProposer, Proposal
 from quorate.infer.repair import repair
-from quorate.infer.results import Repair, RepairOptions, RepairProgress
+from quorate.infer.results import Repair, RepairOptions, RepairProgress, Trial
 from quorate.infer.text.patch import chain_patches, with_liveness_proofs
 from quorate.infer.verifier import holding_properties
 from quorate.language import ir
@@ -66,8 +66,8 @@ class _PropertySearch:
     ) -> None:
         self._original, self._found, self._name, self._budget, self._progress = spec, found, name, budget, progress
         self._spec = found.patch.spec if found.patch else spec
-        self._unproved: list[list[str]] = []
-        """The last proposal: the lines for each clause."""
+        self._unproved: list[Proposal] = []
+        """The last proposal: one for each clause."""
 
     def run(self, options: RepairOptions, on_checkpoint: Callable[[Repair], None]) -> Repair:
         """Raises the STOPS of the budget and of the progress callback."""
@@ -77,12 +77,12 @@ class _PropertySearch:
         reason = "no ranking was found that fits the states of small instances"
         for _ in range(_MAX_PROPOSALS):
             on_checkpoint(self._found)
-            proposal = [proposer.propose() for proposer in proposers]
-            if not all(proposal) or proposal == self._unproved:
+            proposal = [found for proposer in proposers if (found := proposer.propose()) is not None]
+            if len(proposal) < len(proposers) or proposal == self._unproved:
                 break
             self._unproved = proposal
             try:
-                ranked = with_liveness_proofs(self._spec, self._name, proposal)
+                ranked = with_liveness_proofs(self._spec, self._name, [each.lines for each in proposal])
                 trial = self._find_lemmas(ranked.spec, options)
             except SpecError as error:
                 return self.give_up(f"a ranking was found, but {error.diagnostics[0].message}")
@@ -103,7 +103,8 @@ class _PropertySearch:
 
     def _find_lemmas(self, ranked: ir.Spec, options: RepairOptions) -> Repair:
         proof = replace(options.proof, in_transit=ranked.has_transit)
-        return repair(ranked, RepairOptions(proof, self._budget.seconds_left, is_trial=True), self._progress)
+        trial = Trial(self._name, tuple(each.helpers for each in self._unproved))
+        return repair(ranked, RepairOptions(proof, self._budget.seconds_left, trial=trial), self._progress)
 
     def _explain_failure(self, trial: Repair) -> str:
         if trial.stuck:
@@ -117,6 +118,6 @@ class _PropertySearch:
             note = f"no other proof of {self._name} was found: {reason}"
             return replace(self._found, verdict=replace(verdict, notes=(*verdict.notes, note)))
         rows = tuple(replace(p, message=reason) if p.name == self._name else p for p in verdict.properties)
-        texts = (", ".join(f"`{' '.join(line.split())}`" for line in lines) for lines in self._unproved)
+        texts = (", ".join(f"`{' '.join(line.split())}`" for line in each.lines) for each in self._unproved)
         notes = (f"a start for `proof {self._name}`, which is NOT proved: {text}" for text in texts)
         return replace(self._found, verdict=replace(verdict, properties=rows, notes=(*verdict.notes, *notes)))

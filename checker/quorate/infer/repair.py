@@ -29,6 +29,7 @@ from quorate.infer.text.patch import Patch
 from quorate.infer.verifier import ObligationsChanged, ProofEffort, Verifier, WrongProtocol, holding_properties
 from quorate.language import ir
 from quorate.native.build import find_compiler
+from quorate.prove.liveness.interference import with_helpers_only
 from quorate.prove.prove import spec_for_every_size
 from quorate.search.capabilities import Unavailable
 from quorate.source import Diagnostic, SpecError
@@ -90,7 +91,7 @@ class _Session:
         on_checkpoint: Callable[[Repair], None],
     ) -> None:
         self.spec, self.options, self.clock = spec, options.proof, Stopwatch()
-        self.on_checkpoint, self.is_trial = on_checkpoint, options.is_trial
+        self.on_checkpoint, self.trial = on_checkpoint, options.trial
         self.now = RepairProgress("checking")
         self.verifier = Verifier(spec, options, lambda: progress(self.now))
         self.checkpoints, self.partial = Checkpoints(self.verifier.options.total), PartialProof(self.verifier)
@@ -143,7 +144,7 @@ class _Session:
 
     def take_checkpoint_if_due(self) -> None:
         """Raises _AttemptsExhausted if the checkpoint shows that the search diverges."""
-        if self.failing and self.checkpoints.is_due and not self.is_trial:
+        if self.failing and self.checkpoints.is_due and not self.trial:
             self.take_checkpoint()
             if self.now.stage == "searching" and self.partial.has_diverged:
                 self.has_diverged = True
@@ -214,7 +215,7 @@ class _Session:
                     self.notes = (f"the search for lemmas cannot sample states: {reason}",)
                 self.verifier.resume_ranges()
                 is_open = self.verifier.verdict.assurance is not Assurance.PROVED and self.verifier.patch is None
-                if is_open and not self.is_trial:
+                if is_open and not self.trial:
                     self.explain_failures()
                 return
             self.discard_partial_proof()
@@ -241,7 +242,8 @@ class _Session:
         if not failing:
             return
         self.look_for_violations(failing, _STATES_BEFORE, 0)
-        goals = Goals(self.verifier.plan(base))
+        plan = self.verifier.plan(base)
+        goals = Goals(with_helpers_only(plan, self.trial.name, self.trial.helpers) if self.trial else plan)
         if not goals.plan.constraints.assumed:
             self.verifier.find_false_ranges(failing, _STATES_BEFORE)
         self.verifier.start_hunt(failing)
@@ -253,7 +255,7 @@ class _Session:
             fallbacks = Fallbacks(search, [str(line.name) for line in self.verifier.dropped])
             search.offer([*self.known, *self.false_lemma_clauses()])
             self.run_rounds(fallbacks, base, failing)
-        if not self.verifier.is_safe and not self.is_trial:
+        if not self.verifier.is_safe and not self.trial:
             if not self.has_diverged:  # it has just had one
                 self.now = replace(self.now, stage="proving", subject="")
                 self.take_checkpoint()
@@ -293,7 +295,7 @@ class _Session:
                 before = fallbacks.additions()
                 for fallback in steps:
                     fallback(failing)
-                    self.run_attempts(fallbacks, failing, 1 if undecided or self.is_trial else len(ATTEMPTS))
+                    self.run_attempts(fallbacks, failing, 1 if undecided or self.trial else len(ATTEMPTS))
                     if (after := fallbacks.additions()) != before:
                         patch = self.verifier.build_patch(after)
                         break
@@ -334,7 +336,7 @@ class _Session:
                 self.enter_stage("searching")
                 return
             self.stuck, self.has_failed = o.name, True
-            if number == 0 and not self.is_trial:
+            if number == 0 and not self.trial:
                 self.look_for_violations(failing, _STATES_AFTER, ROUNDS)
                 self.verifier.postpone_ranges(failing, o.place.line)
             elif o.kind == "derived" and o.place.source.name == self.spec.source.name:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import cached_property
 
 from quorate.infer.rankings import formulas as f
 from quorate.infer.rankings.vocabulary import Vocabulary
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.expressions import conjuncts
+from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.analyses.transit import (
     count_expression,
     in_transit_copies_of,
@@ -18,7 +19,7 @@ from quorate.language.analyses.transit import (
     transit_variables,
 )
 from quorate.language.ir import build
-from quorate.language.traverse import subterms
+from quorate.language.traverse import subterms, walk_with_callees, with_fresh_uids
 from quorate.support.frozen import frozen_by_identity
 
 
@@ -53,6 +54,26 @@ def generate_candidates(vocabulary: Vocabulary) -> list[Candidate]:
     """All candidates with one condition, the cheapest first."""
     found = [*_from_atoms(vocabulary), *_from_numbers(vocabulary), *_from_queues(vocabulary), *_from_transit(vocabulary)]
     return sorted(found, key=lambda each: each.cost)
+
+
+def compared_keys(vocabulary: Vocabulary) -> Iterator[tuple[ir.Binder, ir.Expr]]:
+    """The ordered values of the elements of a sort that steps compare. The step of the least one often helps."""
+    spec, analysis = vocabulary.spec, Analysis(vocabulary.spec)
+    compared: set[str] = set()
+    for part in walk_with_callees(spec, spec.actions):
+        if isinstance(part, ir.Extreme) or (isinstance(part, ir.Binary) and part.operator in ("<", "<=", ">", ">=")):
+            compared |= analysis.variables_read(part)
+    for term, type_ in vocabulary.numbers.items():
+        names = vocabulary.names_in(term)
+        is_key = [type(name.type) for name in names] == [ty.Sort] and isinstance(type_, ty.Order)
+        if is_key and analysis.is_total(term) and compared & analysis.variables_read(term):
+            (name,) = names
+            if isinstance(term.type, ty.Option):
+                has_value = build.compare(term, "!=", ir.NoneValue(type=term.type, span=term.span))
+                own = replace(name, domain=with_fresh_uids(build.set_where(name, has_value)))
+                yield own, term
+            else:
+                yield name, term
 
 
 def _from_atoms(vocabulary: Vocabulary) -> Iterator[Candidate]:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from functools import reduce
+from operator import or_
 
 from quorate.infer.rankings.candidates import Candidate
 from quorate.infer.rankings.sample import Moves, Sample
@@ -18,7 +20,8 @@ def moves_around(sample: Sample, formula: ir.Expr) -> tuple[Moves, Moves]:
 
 def find_condition(sample: Sample, premise: ir.Expr, table: Table, is_readable: Callable[[Candidate], bool]) -> ir.Expr:
     """The premise, with further cases until no move makes the formula false."""
-    cases, (before, after) = [premise], moves_around(sample, premise)
+    before, after = moves_around(sample, premise)
+    cases = {premise: before}
     options = list(_possible_cases(sample, table)) if before & ~after & sample.steps else []
     while escaping := before & ~after & sample.steps:
         useful = [each for each in options if each[2] & escaping]
@@ -31,9 +34,14 @@ def find_condition(sample: Sample, premise: ir.Expr, table: Table, is_readable: 
         if (best := next((each for each in useful if is_readable(each[0])), None)) is None:
             return build.boolean(True, premise.span)
         case, old, new = best
-        cases.append(case.condition)
+        cases[case.condition] = old
         before, after = before | old, after | new
-    return build.any_of(cases)
+    if len(cases) > 1 and before == sample.all:
+        return build.boolean(True, premise.span)
+    for formula in [*cases][1:]:
+        if reduce(or_, (moves for other, moves in cases.items() if other is not formula)) == before:
+            del cases[formula]
+    return build.any_of([*cases])
 
 
 def _possible_cases(sample: Sample, table: Table) -> Iterator[tuple[Candidate, Moves, Moves]]:

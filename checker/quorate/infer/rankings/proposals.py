@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from functools import cache
+from functools import cache, reduce
 from itertools import islice
+from operator import or_
 
-from quorate.infer.rankings.candidates import Candidate, generate_candidates, is_unbounded
+from quorate.infer.rankings.candidates import Candidate, compared_keys, generate_candidates, is_unbounded
 from quorate.infer.rankings.condition import find_condition, moves_around
 from quorate.infer.rankings.sample import Members, Outlook, Point, Sample, change_of, find_outlooks
 from quorate.infer.rankings.search import find_faults, search_ranking
@@ -30,11 +31,20 @@ from quorate.prove.liveness.fair_steps import with_usable_fair_steps
 from quorate.prove.liveness.samples import sample_reachable_states
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.source import SpecError
+from quorate.support.frozen import frozen
 
 _STATES = 700  # of each instance; a proposal fits them all
 _FIRST_MOVES = 1_500  # of each instance, on which all candidates are measured
 _ADDED_POINTS = 60  # of those at which a proposal fails
 _MAX_ROUNDS = 6
+
+
+@frozen
+class Proposal:
+    """The lines of a proof, and the fair steps that it needs in the sample."""
+
+    lines: tuple[str, ...]
+    helpers: frozenset[str]
 
 
 class ProofProposer:
@@ -45,6 +55,7 @@ class ProofProposer:
         self._premise = self._condition = clause.premise or build.boolean(True, clause.span)
         self._vocabulary, self._writer = Vocabulary(spec, liveness, clause), ProofWriter(spec, clause)
         self._finiteness, self._read = Finiteness(spec, unbounded_orders(spec)), make_expression_reader(spec, {})
+        self._fair = with_usable_fair_steps(spec, liveness)
         self._is_readable = cache(self._check_text)
         ghosts = {variable.name for variable in spec.variables if variable.kind == "ghost"}
         reads = Analysis(spec).variables_read
@@ -57,7 +68,7 @@ class ProofProposer:
                 self._add_instance(instantiate(prepare_for_stepping(spec, decl), decl))
 
     def _helpers(self, instance: Instance) -> FairSteps:
-        usable = with_bounds(with_usable_fair_steps(self._spec, self._liveness), instance.decl)
+        usable = with_bounds(self._fair, instance.decl)
         return FairSteps(Interpreter(replace(instance, spec=replace(instance.spec, actions=usable.actions))))
 
     def _add_instance(self, instance: Instance) -> None:
@@ -78,8 +89,8 @@ class ProofProposer:
             self._outlooks |= found
             self._chosen |= found
 
-    def propose(self) -> list[str]:
-        """The lines of a proof; none if no proof is found that fits the whole sample."""
+    def propose(self) -> Proposal | None:
+        """A proof that fits the whole sample; None if none is found."""
         whole = Sample(self._spec, self._clause, self._outlooks)
         for _ in range(_MAX_ROUNDS if whole.pending else 0):
             part = Sample(self._spec, self._clause, self._chosen)
@@ -87,7 +98,7 @@ class ProofProposer:
             self._condition = find_condition(part, self._premise, table, self._is_readable)
             covered = moves_around(part, self._condition)[0]
             if (sets := search_ranking(part, covered, table, self._is_usable, self._tick)) is None:
-                return []
+                return None
             try:
                 covered, after = moves_around(whole, self._condition)
                 changes = [change_of(whole.measure(each.binders, each.condition)) for each in sets]
@@ -95,11 +106,13 @@ class ProofProposer:
                 self._chosen = dict(self._outlooks)
                 continue
             if not (faults := covered & ~after & whole.steps or find_faults(whole, covered, changes)):
-                condition = None if self._condition is self._premise else self._condition
-                return self._writer.lines(sets, condition, self._ordered_keys())
+                condition = None if self._condition == self._premise else self._condition
+                smaller = reduce(or_, (each.shrinks for each in changes), whole.arriving)
+                helpers = (self._fair.actions[number].qualified for number in whole.find_helpers(covered, smaller))
+                return Proposal(tuple(self._writer.lines(sets, condition, compared_keys(self._vocabulary))), frozenset(helpers))
             points = list(dict.fromkeys(point for point in whole.points_of(faults) if point in self._outlooks))
             self._chosen |= {point: self._outlooks[point] for point in _spread(points)}
-        return []
+        return None
 
     def _measure_candidates(self, sample: Sample) -> dict[Candidate, Members]:
         """The candidates that are defined in the sample, and for each set the condition that it is empty, or not."""
@@ -133,16 +146,6 @@ class ProofProposer:
         except (TypeError, SpecError):
             return False
         return True
-
-    def _ordered_keys(self) -> Iterator[tuple[ir.Binder, ir.Expr]]:
-        """The ordered values that each element of a sort has. The helpful step is often that of the least one."""
-        for term, type_ in self._vocabulary.numbers.items():
-            match self._vocabulary.names_in(term):
-                case (ir.Binder(type=ty.Sort()) as name,) if isinstance(type_, ty.Order):
-                    if Analysis(self._spec).is_total(term):
-                        yield name, term
-                case _:
-                    pass
 
 
 def _spread(points: list[Point]) -> Iterator[Point]:

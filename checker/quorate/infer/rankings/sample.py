@@ -182,6 +182,23 @@ class Sample:
         The proof is about the `covered` moves, and its ranking shrinks in the `smaller` ones. Like the prover, this
         does without the actions that do not stay helpful.
         """
+        helpful, unstable = self._helpful_actions(covered, smaller)
+        stuck = {point for point, actions in helpful.items() if actions <= unstable.keys()}
+        numbers = {unstable[action] for point in stuck for action in helpful[point]}
+        return covered & _to_bits(point in stuck or n in numbers for n, (point, _) in enumerate(self._ends))
+
+    def find_helpers(self, covered: Moves, smaller: Moves) -> set[int]:
+        """Few actions that stay helpful, of which one helps at each point. There must be no defects."""
+        helpful, unstable = self._helpful_actions(covered, smaller)
+        choices = {frozenset(actions - unstable.keys()) for actions in helpful.values()}
+        found = set[int]().union(*choices)
+        for action in sorted(found, reverse=True):  # chains of retries come last, and have the largest formulas
+            if all(each & found != {action} for each in choices):
+                found.remove(action)
+        return found
+
+    def _helpful_actions(self, covered: Moves, smaller: Moves) -> tuple[dict[int, set[int]], dict[int, int]]:
+        """The helpful actions of each point that needs one, and for some actions a move after which they do not help."""
         others = [(number, *self._ends[number], self._moves[number][1]) for number in _to_numbers(covered & ~smaller)]
         helpful = {point: set[Group]() for _, point, _, _ in others if point in self._waiting}
         for number in _to_numbers(covered & smaller):
@@ -195,10 +212,7 @@ class Sample:
             if move.is_assumed and before in helpful and after in helpful:
                 for action, _ in helpful[before] - helpful[after]:
                     unstable.setdefault(action, number)
-        stuck = {point for point, groups in helpful.items() if all(action in unstable for action, _ in groups)}
-        numbers = {number for number, point, _, _ in others if point in stuck}
-        numbers.update(unstable[action] for point in stuck for action, _ in helpful[point])
-        return _to_bits(number in numbers for number in range(len(self._moves)))
+        return {point: {action for action, _ in groups} for point, groups in helpful.items()}, unstable
 
 
 def _to_bits(flags: Iterable[bool]) -> Moves:

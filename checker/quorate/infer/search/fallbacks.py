@@ -143,4 +143,6 @@ class Fallbacks:
     def _obligations(self, results: Collection[ObligationResult]) -> list[Obligation]:
         """The obligations of the same properties and actions, unless they are narrowed. Names change with the text."""
         labels = {(o.kind, o.property, o.action) for o in results if (o.property, o.action) not in self.narrowed}
+        # A step need not stay helpful if the others are enough.
+        labels |= {("helpful", name, "") for kind, name, _ in labels if kind == "stays"}
         return [o for o in self.plan.obligations if (o.kind, o.subject, o.action) in labels and not o.decided]

@@ -6,6 +6,7 @@ This computes the sets and the helpful steps of concrete states, without the for
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 
@@ -159,10 +160,12 @@ class RankingInState:
         return {group for group, always in helps.items() if always}
 
     def makes_progress(self, action: ir.ActionDecl, before: State, after: State) -> bool:
-        return self.loses_element(before, after) or (
-            self.ranking_variables.isdisjoint(written_variables(self.fair_interpreter.spec, action))
-            and self.is_true(self.claim.clause.goal, after)
-        )
+        if not self.is_true(self.claim.clause.goal, after):
+            return self.loses_element(before, after)
+        with suppress(EvaluationError):  # the ranking need not be defined at the goal, and then nothing is known of it
+            if self.loses_element(before, after):
+                return True
+        return self.ranking_variables.isdisjoint(written_variables(self.fair_interpreter.spec, action))
 
     @cached_property
     def real_ends(self) -> frozenset[EndOf]:

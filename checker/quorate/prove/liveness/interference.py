@@ -6,10 +6,10 @@ depend on the others. So the best subset has all steps that stay helpful, and on
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
-from quorate.prove.liveness.claim import LivenessClaim, liveness_claims
+from quorate.prove.liveness.claim import LivenessClaim, claims_of, liveness_claims
 from quorate.prove.liveness.obligations import RankingObligations
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver.results import DischargeResult
@@ -34,6 +34,17 @@ def drop_unstable_steps(
             planned = set(plan.obligations)
             results = [proof if r is helpful else r for r in results if r is helpful or r.obligation in planned]
     return plan, tuple(results)
+
+
+def with_helpers_only(plan: ProofPlan, name: str, helpers: Sequence[Collection[str]]) -> ProofPlan:
+    """The plan in which the proof of each clause of a property ignores all fair steps but its `helpers`."""
+    for clause, claim in claims_of(plan.spec, name).items():
+        others = (a.qualified for a in claim.with_fair_steps(plan.spec).actions if a.qualified not in helpers[clause])
+        smaller = replace(claim, ranking=replace(claim.ranking, ignored=tuple(others)))
+        goal = RankingObligations(plan, smaller, {}).some_step_is_helpful_formula()
+        for helpful in [o for o in plan.obligations if _is_about(o, claim) and o.kind == "helpful"]:
+            plan = _with_smaller_claim(plan, smaller, replace(helpful, goal=goal, decided=""))
+    return plan
 
 
 def _is_about(o: Obligation, claim: LivenessClaim) -> bool:

@@ -31,7 +31,7 @@ from quorate.search.liveness.obstacles import (
     describe_used_up,
 )
 from quorate.search.liveness.proving import scope
-from quorate.search.liveness.proving.abstraction.check import Failure
+from quorate.search.liveness.proving.abstraction.check import Reason
 from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.liveness.queries import FairRuns, FoundRun, GraphUnfinished, RunQuery, RunsOf, UndefinedFormula
 from quorate.search.liveness.reference import ReferenceRuns
@@ -296,7 +296,7 @@ class _PropertyChecker:
         """Return whether the instance or an over-approximation has each violating run of the unbounded system."""
         return self.has_all_runs_itself() or self.over_approx.satisfies(self.property_.name, self.runs.states)
 
-    def abstract_failure(self) -> Failure | None:
+    def abstract_failure(self) -> Reason | None:
         """Try to prove the property by an abstraction of counters. Return None on success, and else the failure."""
         return self.over_approx.abstract_failure(self.property_.name, self.options.budget, self.options.is_refuted)
 

@@ -32,7 +32,7 @@ from quorate.search.liveness.obstacles import (
     bound_name,
 )
 from quorate.search.liveness.proving import scope
-from quorate.search.liveness.proving.abstraction.check import Failure
+from quorate.search.liveness.proving.abstraction.check import Reason
 from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.liveness.queries import FairRuns, FoundRun
 from quorate.search.liveness.replay import loop_from_state, unserved_groups
@@ -92,13 +92,13 @@ class Diagnosis:
                     return VacuousWithinBounds((stop,), is_cause=True) if is_cause else None
         return VacuousWithinBounds(stops, is_cause=False) if stops else None
 
-    def find_unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | UnprovedBeyondBounds | None:
+    def find_unproved(self, property_: ir.Liveness, failure: Reason) -> LargeConstant | UnprovedBeyondBounds | None:
         """Return the obstacle of a property that holds in the instance, and that no abstraction has shown."""
         with _dispensable():
             return self._unproved(property_, failure)
         return None
 
-    def _unproved(self, property_: ir.Liveness, failure: Failure) -> LargeConstant | UnprovedBeyondBounds | None:
+    def _unproved(self, property_: ir.Liveness, failure: Reason) -> LargeConstant | UnprovedBeyondBounds | None:
         bounds = self.confirmation.bounds
         constant = max(self._numeric_constants(property_), key=lambda each: (each.value, each.is_open), default=None)
         was_cut = bounds.has_distant_constant or self.wider.was_too_large(property_.name)

@@ -10,7 +10,7 @@ from typing import TypeAlias, assert_never
 
 from quorate.bounds import Bound, Constraint, EndOf, Limit
 from quorate.search.liveness.assumptions import join_words
-from quorate.search.liveness.proving.abstraction.check import Failure
+from quorate.search.liveness.proving.abstraction.check import Reason
 from quorate.search.reporting.forecast import with_settings
 from quorate.support.frozen import frozen
 from quorate.verdict.notes import Note, NoteKind
@@ -76,7 +76,7 @@ class UnprovedBeyondBounds:
 
     stops: tuple[BlockingBound, ...]
     whole: tuple[str, ...]
-    failure: Failure | None
+    failure: Reason | None
 
 
 Obstacle: TypeAlias = VacuousWithinBounds | LargeConstant | UnprovedBeyondBounds

@@ -136,7 +136,7 @@ class OverApproximation:
 
     def abstract_failure(
         self, name: str, budget: Budget, is_refuted: Callable[[str, OnProgress], bool] | None = None
-    ) -> abstraction.Failure | None:
+    ) -> abstraction.Reason | None:
         """Try to prove a property with the systems of `abstraction`. Return None on success, and else the failure.
 
         These systems cover more specs, but take longer.

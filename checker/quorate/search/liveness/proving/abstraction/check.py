@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from enum import Enum
 from itertools import product
-from typing import NamedTuple
+from typing import NamedTuple, TypeAlias
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.language import ir
@@ -24,6 +24,7 @@ from quorate.search.liveness.proving.abstraction.zones import AbstractionChanged
 from quorate.search.progress import OnProgress, StageMeter
 from quorate.source import SpecError
 from quorate.support.budget import Budget
+from quorate.support.frozen import frozen
 from quorate.support.work import Meter, TooCostly
 
 WORK = 5_000_000  # for one clause
@@ -35,15 +36,33 @@ _SMALL_FRONTIER, _NARROW_FRONTIER = 100, 1 / 3  # in states, and per visited sta
 class Failure(Enum):
     """Why no abstraction shows a property. The values continue the words "the abstraction of counters"."""
 
-    UNSUPPORTED = "does not handle a construct of this spec"
     COSTLY = "needs more work than its budget allows; fewer nodes may help"
     COARSE = "cannot exclude a violation"
     REFUTED = "was given up, because a larger instance violates the property"
 
 
+@frozen
+class UnsupportedConstruct:
+    """The failure because of a construct, which comes with its place."""
+
+    construct: str
+
+    @staticmethod
+    def from_error(error: Unsupported, spec: ir.Spec) -> UnsupportedConstruct:
+        property_ = spec.liveness[0]
+        return UnsupportedConstruct(error.with_default(f"the values that {property_.name} needs", property_.span).construct)
+
+    @property
+    def value(self) -> str:
+        return f"does not handle {self.construct}"
+
+
+Reason: TypeAlias = Failure | UnsupportedConstruct
+
+
 def try_abstractions(
     spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget, progress: OnProgress = None, work: int = WORK
-) -> Failure | None:
+) -> Reason | None:
     """Try to show that a property holds without bounds. Return None on success, and otherwise the failure.
 
     The spec is a result of `prepare_for_liveness` with one property. Raises Stopped.
@@ -54,8 +73,13 @@ def try_abstractions(
             attempts = _AbstractionAttempts(system, meter := StageMeter(stage, work, budget, progress))
             if not attempts.try_all():
                 return Failure.COSTLY if meter.abandoned else attempts.failure
-    except (Unsupported, SpecError, OverflowError):  # a zone adds numbers to an infinite float
-        return Failure.UNSUPPORTED
+    except Unsupported as error:
+        return UnsupportedConstruct.from_error(error, spec)
+    except SpecError as error:
+        first = error.diagnostics[0]
+        return UnsupportedConstruct.from_error(Unsupported(f"this instance: {first.message}", first.span), spec)
+    except OverflowError:  # a zone adds numbers to an infinite float
+        return UnsupportedConstruct("numbers as large as those of this spec")
     except TooCostly:
         return Failure.COSTLY
     return None
@@ -104,7 +128,7 @@ class _AbstractionAttempts:
             _LATEST if system.slow else _FEW
         }  # those that can help; slow steps wait for the latest
         self._forgot_gaps = self._forgot_stale = False
-        self.failure = Failure.COARSE
+        self.failure: Reason = Failure.COARSE
 
     def try_all(self) -> bool:
         """Try each useful abstraction within its share of the work, and return whether one proves the clause."""
@@ -138,8 +162,8 @@ class _AbstractionAttempts:
         try:
             graphs = (self._build_graph(valuation, precision, network, growth, limit) for valuation in valuations)
             return not any(may_be_violated(graph) for graph in graphs)
-        except Unsupported:
-            self.failure = Failure.UNSUPPORTED
+        except Unsupported as error:
+            self.failure = UnsupportedConstruct.from_error(error, self._system.spec)
             return False
         except EvaluationError:
             return False

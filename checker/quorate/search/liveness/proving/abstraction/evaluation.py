@@ -13,6 +13,7 @@ from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.interpreter import cutoff_as_error
+from quorate.interpret.spans import span_text
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.ir import build
@@ -98,8 +99,21 @@ class CaseEvaluator(Evaluator):
     def _compile(self, expr: ir.Expr) -> Eval:
         if id(expr) not in self._compile_cache:
             self._cases.meter.spend(10)
-            self._compile_cache[id(expr)] = expr, self._compile_uncached(expr)
+            self._compile_cache[id(expr)] = expr, self._with_name(expr, self._compile_uncached(expr))
         return self._compile_cache[id(expr)][1]
+
+    def _with_name(self, expr: ir.Expr, evaluate: Eval) -> Eval:
+        """Return the function that names the expression if it is an unsupported operation on numbers."""
+        if not any(self._has_numbers(operand.type) for operand in children(expr)):
+            return evaluate
+
+        def named(s: StateValues, e: Env) -> Value:
+            try:
+                return evaluate(s, e)
+            except Unsupported as error:
+                raise error.with_default(f"`{' '.join(span_text(expr.span).split())}`", expr.span) from None
+
+        return named
 
     def _compile_uncached(self, expr: ir.Expr) -> Eval:
         compile_expr, cases = self._compile, self._cases

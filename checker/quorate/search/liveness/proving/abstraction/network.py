@@ -111,7 +111,8 @@ class Network:
         ):
             strengths = {handler.fairness and handler.fairness.strength for handler in self._handlers[other]}
             if not self.kinds[other].patient or strengths != {"weak"}:
-                raise Unsupported
+                span = next(message.span for message in self._spec.messages if message.name == other)
+                raise Unsupported(f"a long queue in which `{other}` may never be received", span)
         is_lost = kind.consumed and self._spec.network_of(name).lossy and not kind.reliable
         is_useful = not is_lost and any(handler.fairness for handler in self._handlers[name])
         self.could_track_latest |= is_useful

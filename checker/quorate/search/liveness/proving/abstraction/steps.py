@@ -200,7 +200,7 @@ class Stepper:
             if isinstance(end, CutOff) and end.bound in self._real_ends:
                 continue
             if isinstance(end, Exception):
-                raise Unsupported from end
+                raise Unsupported(f"a possible error in `{action.qualified}`", action.span) from end
             self._cases.meter.spend(self._weight)
             after, sent, emptied = end[0], list[Item](), set[Link]()
             for link, store in self._updated_stores(after):

@@ -18,11 +18,11 @@ from quorate.language.passes.fair_copies import with_fair_copies, without_outcom
 from quorate.language.passes.observers import needs_observers, split_liveness
 from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.language.passes.slow_steps import is_slow
-from quorate.language.traverse import free_uids, subterms, walk_parts, walk_with_callees
+from quorate.language.traverse import computed_binders, free_uids, subterms, walk_parts, walk_with_callees
 from quorate.search.liveness.bound_names import computes_integers
 from quorate.search.liveness.disproving.longer.resizing import initial_states
 from quorate.search.liveness.proving import scope
-from quorate.search.liveness.proving.abstraction.forgotten import can_grow, is_counter
+from quorate.search.liveness.proving.abstraction.forgotten import can_grow, has_counter, is_counter
 from quorate.search.liveness.proving.abstraction.zones import Unsupported
 
 ALLOWED = Allowlist(
@@ -43,21 +43,23 @@ def clause_systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[ClauseSyste
 
     Raises Unsupported and SpecError.
     """
-    observed = (b for clause in spec.liveness[0].clauses if needs_observers(clause) for b in clause.binders)
-    names_fit = not any(computes_integers(spec, binder) for binder in observed)  # into variables of their types
-    if ALLOWED.obstacle(spec) or not names_fit or not _has_plain_messages(spec):
-        raise Unsupported
+    if obstacle := ALLOWED.obstacle(spec):
+        raise Unsupported(obstacle.removeprefix(f"{ALLOWED.name} does not support "))
+    for binder in (b for clause in spec.liveness[0].clauses if needs_observers(clause) for b in clause.binders):
+        if computes_integers(spec, binder):  # they need not fit into a variable of its type
+            raise Unsupported(f"the computed values of `{binder.name}`", binder.span)
+    _require_plain_messages(spec)
     for part in split_liveness(without_outcomes(with_fair_copies(spec))):
         (property_,) = part.liveness
         for clause in property_.clauses:
             one = replace(part, liveness=(replace(property_, clauses=(clause,)),))
-            if not _has_plain_handlers(one) or not _sees_no_bound(one, decl):
-                raise Unsupported
+            _require_plain_handlers(one)
+            _require_unseen_bounds(one, decl)
             yield ClauseSystem(one, decl)
 
 
-def _has_plain_messages(spec: ir.Spec) -> bool:
-    """Return whether the network starts empty, and each kind is in one variable.
+def _require_plain_messages(spec: ir.Spec) -> None:
+    """Raise Unsupported unless the network starts empty, and each kind is in one variable.
 
     On fair-lossy links, an idle arrival is a step too. The observers here miss it, so they may only watch for a goal
     that is always defined.
@@ -72,28 +74,31 @@ def _has_plain_messages(spec: ir.Spec) -> bool:
     observes_steps |= not all(
         Analysis(spec).is_total(step.where, step.condition) for step in monitored_steps(property_)
     )
-    return (
-        all(is_empty_network(store.initial) for store in stores)
-        and all(spec.network_of(a.message).kind == "set" for a in spec.actions if a.takes_message and a.message in sets)
-        and not any(action.sends_queued_message for action in spec.actions)
-        and not (observes_steps and any(network.fair for network in spec.networks))
-    )
+    for store in stores:
+        if not is_empty_network(store.initial):
+            raise Unsupported("messages in the initial state", next(iter(spec.initially), store).span)
+    for action in spec.actions:
+        if action.takes_message and action.message in sets and spec.network_of(action.message).kind != "set":
+            raise Unsupported(f"`sent {action.message}` on a network without duplicates", action.span)
+        if action.sends_queued_message:
+            raise Unsupported(f"`{action.message}`, which waits for a sync", action.span)
+    if observes_steps and any(network.fair for network in spec.networks):
+        raise Unsupported("this formula about steps on fair-lossy links", property_.span)
 
 
-def _has_plain_handlers(spec: ir.Spec) -> bool:
-    """Return whether the only fair steps that take a message are handlers, which are fair to each one at all times."""
-    return all(
-        action.kind == "on"
-        and action.fairness.where is None
-        and action.fairness.choice is None
-        and not (is_slow(action) or action.qualified in spec.liveness[0].excluded)
-        for action in spec.actions
-        if action.takes_message and action.fairness
-    )
+def _require_plain_handlers(spec: ir.Spec) -> None:
+    """Raise Unsupported unless the only fair steps that take a message are handlers, always fair to each one."""
+    for action in spec.actions:
+        if action.takes_message and action.fairness:
+            is_always_fair = action.fairness.where is None and action.fairness.choice is None
+            if action.kind != "on" or not is_always_fair:
+                raise Unsupported(f"the fairness of `{action.qualified}`", action.fairness.span)
+            if is_slow(action) or action.qualified in spec.liveness[0].excluded:
+                raise Unsupported(f"an assumption about the handler `{action.qualified}`", spec.liveness[0].span)
 
 
-def _sees_no_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
-    """Return whether only names of the clause, and the keys of maps with one value, range over a whole counter.
+def _require_unseen_bounds(spec: ir.Spec, decl: ir.InstanceDecl) -> None:
+    """Raise Unsupported unless only names of the clause, and the keys of maps with one value, range over a counter.
 
     Constants and initial states are computed in the instance. There, updates could fill such a map.
     """
@@ -101,14 +106,21 @@ def _sees_no_bound(spec: ir.Spec, decl: ir.InstanceDecl) -> bool:
     start = walk_with_callees(
         spec, (spec.properties, spec.variables, spec.initially, decl.constants, decl.quorums, ranges)
     )
-    if any(isinstance(part, ir.WithAt) and can_grow(spec, part.type) for part in start):
-        return False
+    for part in start:
+        if isinstance(part, ir.WithAt) and can_grow(spec, part.type):
+            raise Unsupported("an update of a growing map outside of steps", part.span)
     (clause,) = spec.liveness[0].clauses
     counters = {b.uid for b in clause.binders if b.domain is None and is_counter(spec, b.type)}
     maps = (x for x in walk_parts(spec) if isinstance(x, ir.MapOf) and is_counter(spec, x.binder.type))
     keys = {map_expr.binder.uid for map_expr in maps} - {x.uid for x in walk_parts(spec) if isinstance(x, ir.Local)}
     is_free = all(counters.isdisjoint(free_uids(b.domain)) for b in clause.binders if b.domain)
-    return is_free and scope.bounds_only_stop_steps(spec, decl, counters | keys)
+    if not (is_free and scope.bounds_only_stop_steps(spec, decl, counters | keys)):
+        names = (x for x in walk_parts(spec) if isinstance(x, ir.Binder) and x.uid not in counters | keys)
+        computed = {binder.uid for part in walk_parts(spec) for binder in computed_binders(part)}
+        for name in names:
+            if name.domain is None and name.uid not in computed and has_counter(spec, name.type):
+                raise Unsupported(f"`{name.name}`, which ranges over all values of `{t.show(name.type)}`", name.span)
+        raise Unsupported("a property that may depend on a bound", clause.span)
 
 
 class ClauseSystem:

@@ -7,13 +7,22 @@ from itertools import count
 from math import inf
 from typing import Any, NamedTuple, NoReturn, TypeVar
 
+from quorate.source import Span
 from quorate.support.work import Meter
 
 _T = TypeVar("_T")
 
 
 class Unsupported(Exception):
-    """The abstraction does not have an operation of the spec."""
+    """The abstraction does not have a construct of the spec. An operation on values does not know which one it is."""
+
+    def __init__(self, construct: str = "", span: Span | None = None) -> None:
+        super().__init__()
+        self.construct = construct if span is None else f"{construct} ({span.source.name}:{span.line})"
+
+    def with_default(self, construct: str, span: Span) -> Unsupported:
+        """Return this error if it names its construct, and otherwise one for the given construct around it."""
+        return self if self.construct else Unsupported(construct, span.as_written)
 
 
 class AbstractionChanged(Exception):
