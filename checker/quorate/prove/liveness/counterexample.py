@@ -14,6 +14,7 @@ from quorate.bounds import EndOf
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
 from quorate.interpret.spans import span_place, span_text
 from quorate.interpret.witness import bindings
