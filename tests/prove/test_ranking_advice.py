@@ -1,13 +1,12 @@
-"""Rankings are checked on instances if their proof fails, and `infer` looks for better ones."""
+"""A ranking whose proof fails is tested on instances, which shows whether a lemma can help."""
 
 from __future__ import annotations
 
 import re
 
 import pytest
-from quorate.prove.liveness.advice import find_ranking_flaw, suggest_ranking
-from quorate.prove.solver.budget import Budget
-from quorate.verdict import Assurance
+from quorate.prove.liveness.advice import find_ranking_flaw
+from quorate.verdict import Status
 
 from tests.edits import replaced
 from tests.prove.proving import SPECS, spec, verdict, without_lemma
@@ -16,41 +15,52 @@ PATIENT = 600.0
 TICKET_LOCK = (SPECS / "ticket_lock_liveness.spec").read_text(encoding="ascii")
 FIRST_SET = "{t in Number | now_serving <= t < ticket[p]}"
 
+UNDEFINED_AT_THE_GOAL = """\
+spec Collect
+sort Node
+state topic: Node? = none
+state acks: Map[Node, Set[Node]] = [n in Node -> {}]
+action open(n in Node)
+    require topic == none
+    topic := n
+action ack(n in Node)
+    fair
+    require topic != none
+    acks[the topic] := acks[the topic] union {n}
+action finish
+    fair
+    require topic != none and acks[the topic] == Node
+    topic := none
+liveness Finishes
+    topic != none leads to topic == none
+proof Finishes
+    decreases {n in Node | n not in acks[the topic]}
+instance two
+    Node = 2
+"""
 
-def ranked(text: str, line: str) -> str:
-    """Return the spec with another line `decreases`."""
-    return re.sub(r"decreases .*(\n +\{.*)*", line, text)
 
-
-def advice(text: str) -> tuple[str, str]:
+def flaw(text: str) -> str:
     of = spec(text)
-    return find_ranking_flaw(of, of.liveness[0], PATIENT), suggest_ranking(of, of.liveness[0], PATIENT)
+    return find_ranking_flaw(of, of.liveness[0], PATIENT)
 
 
-def test_a_ranking_that_only_needs_a_lemma_gets_no_advice() -> None:
-    assert advice(without_lemma(TICKET_LOCK, "EachNumberIsHeld")) == ("", "")
+def test_a_ranking_that_only_needs_a_lemma_has_no_flaw() -> None:
+    assert flaw(without_lemma(TICKET_LOCK, "EachNumberIsHeld")) == ""
 
 
 def test_a_set_that_grows_in_a_reachable_state_is_named() -> None:
-    fault, _ = advice(replaced(TICKET_LOCK, (" and ticket[q] == now_serving", "")))
-    assert "instance three, `draw` makes `{q in Process | phase[q] == waiting}` larger" in fault
+    found = flaw(replaced(TICKET_LOCK, (" and ticket[q] == now_serving", "")))
+    assert "instance three, `draw` makes `{q in Process | phase[q] == waiting}` larger" in found
 
 
-def test_an_incomplete_ranking_is_continued() -> None:
-    fault, line = advice(ranked(TICKET_LOCK, f"decreases {FIRST_SET}"))
-    assert "no fair step always makes the ranking smaller" in fault
-    assert line.startswith(f"decreases {FIRST_SET}, {{") and advice(ranked(TICKET_LOCK, line)) == ("", "")
-
-
-def test_no_ranking_is_suggested_for_a_false_property() -> None:
-    assert advice(replaced(TICKET_LOCK, ("fair leave\n", "")))[1] == ""
+def test_a_ranking_that_lacks_a_set_has_a_state_in_which_no_step_helps() -> None:
+    text = re.sub(r"decreases .*(\n +\{.*)*", f"decreases {FIRST_SET}", TICKET_LOCK)
+    assert "no fair step always makes the ranking smaller" in flaw(text)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["ticket_lock", "two_phase_commit"])
-def test_a_suggested_ranking_completes_the_proof(name: str) -> None:
-    text = (SPECS / f"{name}_liveness.spec").read_text(encoding="ascii")
-    found = verdict(re.sub(r"proof \w+\n +\n", "", ranked(text, "")), budget=Budget(suggest=PATIENT))
-    assert found.assurance is Assurance.INCONCLUSIVE
-    (line,) = re.findall("`(decreases .*)`", "\n".join(found.notes))
-    assert verdict(ranked(text, line)).assurance is Assurance.PROVED
+def test_that_state_is_shown_if_the_last_step_makes_the_ranking_undefined() -> None:
+    (failed,) = (o for o in verdict(UNDEFINED_AT_THE_GOAL).obligations if o.status is not Status.HOLDS)
+    assert failed.kind == "helpful" and failed.failure is not None
+    assert "no fair step always makes the ranking smaller" in flaw(UNDEFINED_AT_THE_GOAL)

@@ -18,7 +18,7 @@ OPEN_ON_PURPOSE = {
     "overrides.py: _parse_value",  # None refuses the value
     "overrides.py: _describe_expected",  # words the refusal
     "members.py: join_types",  # None leads to a type error
-    "candidates.py: candidates_from_value",  # only suggests rankings
+    "vocabulary.py: _add_value",  # only proposes rankings, which are then proved as text
     "missing_assumptions.py: _arithmetic_initial_values",  # only suggests an assumption
     "grouping.py: _order_elements",  # only suggests an order of steps
     "failures.py: is_in_range",  # any other form fits only if it reads a place of the same type

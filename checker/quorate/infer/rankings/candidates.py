@@ -18,6 +18,7 @@ from quorate.language.analyses.transit import (
     positions_expression,
     transit_variables,
 )
+from quorate.language.analyses.unbounded_types import unbounded_types_in
 from quorate.language.ir import build
 from quorate.language.traverse import subterms, walk_with_callees, with_fresh_uids
 from quorate.support.frozen import frozen_by_identity
@@ -103,7 +104,7 @@ def _from_numbers(vocabulary: Vocabulary) -> Iterator[Candidate]:
                 yield Candidate((*names, element), condition, is_number=True)
         else:
             yield _count(names, 1, term)
-            if isinstance(type_, ty.Range) and not is_unbounded(type_):
+            if isinstance(type_, ty.Range) and not unbounded_types_in(type_):
                 yield _count(names, 1, f.difference(type_.high, term))
     for low, high in vocabulary.gaps:
         names = vocabulary.names_in(low, high)
@@ -115,11 +116,6 @@ def _from_numbers(vocabulary: Vocabulary) -> Iterator[Candidate]:
                 yield Candidate((*names, element), build.all_of([above, below]), is_number=True)
         elif not isinstance(low.type, ty.Option) and not isinstance(high.type, ty.Option):
             yield from (_count(names, first, f.difference(high, low)) for first in (1, 0))
-
-
-def is_unbounded(type_: ty.Type) -> bool:
-    """Whether this is a range whose end is only the bound of an instance."""
-    return isinstance(type_, ty.Range) and isinstance(type_.high, ir.Read) and type_.high.origin is ir.Origin.BOUND
 
 
 def _from_queues(vocabulary: Vocabulary) -> Iterator[Candidate]:

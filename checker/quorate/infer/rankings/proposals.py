@@ -9,7 +9,7 @@ from functools import cache, reduce
 from itertools import islice
 from operator import or_
 
-from quorate.infer.rankings.candidates import Candidate, compared_keys, generate_candidates, is_unbounded
+from quorate.infer.rankings.candidates import Candidate, compared_keys, generate_candidates
 from quorate.infer.rankings.condition import find_condition, moves_around
 from quorate.infer.rankings.sample import Members, Outlook, Point, Sample, change_of, find_outlooks
 from quorate.infer.rankings.search import find_faults, search_ranking
@@ -23,6 +23,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.analyses.unbounded_orders import node_orders, unbounded_orders
+from quorate.language.analyses.unbounded_types import unbounded_types_in
 from quorate.language.ir import build
 from quorate.language.load import make_expression_reader
 from quorate.language.passes.pipelines import prepare_for_stepping
@@ -135,7 +136,7 @@ class ProofProposer:
         """Whether a proof may have the set: it is finite for all sizes, and has a text."""
         return (
             all(self._finiteness.can_be_bounded(binder.type) for binder in candidate.binders)
-            and not any(is_unbounded(binder.type) and binder.domain is None for binder in candidate.binders)
+            and not any(unbounded_types_in(binder.type, self._spec) and binder.domain is None for binder in candidate.binders)
             and not self._finiteness.unbounded_binders(candidate.binders, candidate.condition)
             and self._is_readable(candidate)
         )

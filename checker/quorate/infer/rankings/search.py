@@ -68,7 +68,8 @@ def search_ranking(
             return None
         if chosen not in changes:
             combined += 1
-            changes[chosen] = change_of(sample.measure(chosen.binders, chosen.condition))
+            table = {**table, chosen: sample.measure(chosen.binders, chosen.condition)}  # it may guard later sets
+            changes[chosen] = change_of(table[chosen])
         ranking.append(chosen)
         smaller |= changes[chosen].shrinks
     for each in sorted(reversed(ranking), key=lambda each: -each.cost):

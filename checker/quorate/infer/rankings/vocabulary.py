@@ -14,6 +14,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.transit import in_transit_set, transit_variables
+from quorate.language.analyses.unbounded_types import type_bounds_read
 from quorate.language.ir import build
 from quorate.language.traverse import binders, children, free_uids, rewrite_bottom_up, substitute, subterms, walk_parts
 
@@ -86,7 +87,7 @@ class Vocabulary:
         return tuple(self._substitute(expr, values) for expr in exprs)
 
     def _variants(self, *exprs: ir.Expr) -> Iterator[tuple[ir.Expr, ...]]:
-        """The expressions with shared names, also with an element that the property names in place of each one."""
+        """The expressions with shared names, also with each element that has a name in place of each one."""
         if (shared := self._with_shared_names(*exprs)) is not None:
             yield shared
         for binder in self.names_in(*exprs):
@@ -94,7 +95,8 @@ class Vocabulary:
                 yield from self._variants(*(self._substitute(expr, {binder.uid: element}) for expr in exprs))
 
     def _known_elements(self, type_: ty.Type) -> list[ir.Expr]:
-        return [element for element in self.named if element.type == ty.erase_ranges(type_)]
+        members = f.enum_values(self.spec, type_, self._span) if isinstance(type_, ty.Enum) else []
+        return [*(element for element in self.named if element.type == ty.erase_ranges(type_)), *members]
 
     def _substitute(self, expr: ir.Expr, values: _Values) -> ir.Expr:
         """The simplified expression with these values for names, and the only node of each single role."""
@@ -248,7 +250,7 @@ class Vocabulary:
 
         for statement in body:
             match statement:
-                case ir.Require(condition):
+                case ir.Require(condition) if not type_bounds_read(condition):
                     guards = add_guard(condition)
                 case ir.Let(binder, value):
                     values = {**values, binder.uid: self._substitute(value, values)}
