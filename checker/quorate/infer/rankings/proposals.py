@@ -68,6 +68,11 @@ class ProofProposer:
             with suppress(SpecError, EvaluationError):  # `check` reports the errors of instances
                 self._add_instance(instantiate(prepare_for_stepping(spec, decl), decl))
 
+    @property
+    def has_sample(self) -> bool:
+        """Whether an instance has a state between the premise and the goal."""
+        return any(outlook.is_pending for outlook in self._outlooks.values())
+
     def _helpers(self, instance: Instance) -> FairSteps:
         usable = with_bounds(self._fair, instance.decl)
         return FairSteps(Interpreter(replace(instance, spec=replace(instance.spec, actions=usable.actions))))
@@ -93,7 +98,7 @@ class ProofProposer:
     def propose(self) -> Proposal | None:
         """A proof that fits the whole sample; None if none is found."""
         whole = Sample(self._spec, self._clause, self._outlooks)
-        for _ in range(_MAX_ROUNDS if whole.pending else 0):
+        for _ in range(_MAX_ROUNDS):
             part = Sample(self._spec, self._clause, self._chosen)
             table = self._measure_candidates(part)
             self._condition = find_condition(part, self._premise, table, self._is_readable)

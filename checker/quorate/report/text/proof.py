@@ -318,7 +318,7 @@ def explain_failure(o: ObligationResult, failure: InductionFailure) -> str:
     if o.kind == "derived":
         return "no property that `from` could name excludes this state: add a lemma, or remove the `proof`"
     if o.kind in _RANKING_KINDS:
-        return "a lemma must exclude this state, the ranking lacks a set or is wrong, or a step must be `fair`"
+        return "the ranking lacks a set or is wrong, or a step must be `fair`; a lemma helps only if no run gets here"
     if failure.reachable is False:
         larger = f", nor one with {sizes_text(failure.larger)}" if failure.larger else ""
         return (
