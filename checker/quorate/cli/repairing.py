@@ -231,7 +231,9 @@ class _FileSearch:
             return None
         if found.repaired is not None and self.request.write:
             is_done = needs_only_rankings(found) and not found.verdict.cut
-            return ranking_advice() if is_done else NextCommand("search for what is still missing", ["infer", self.path])
+            return (
+                ranking_advice() if is_done else NextCommand("search for what is still missing", ["infer", self.path])
+            )
         if found.repaired is not None and self.loaded.spec.source.invariants:
             return NextCommand(
                 "write the lemmas, first declare the invariant in the file", ["infer", self.path, "--write"]

@@ -75,7 +75,9 @@ class _PropertySearch:
         liveness = next(p for p in spec.liveness if p.name == self._name)
         proposers = [ProofProposer(spec, liveness, clause, self._tick) for clause in liveness.clauses]
         if not all(proposer.has_sample for proposer in proposers):
-            return self.give_up("the search for a ranking needs a small instance in which a run has to wait for the goal")
+            return self.give_up(
+                "the search for a ranking needs a small instance in which a run has to wait for the goal"
+            )
         reason = "no ranking was found that fits the states of small instances"
         for _ in range(_MAX_PROPOSALS):
             on_checkpoint(self._found)

@@ -57,7 +57,7 @@ class Verifier:
     """Asks the prover and the explorer. `waiting` is called several times a second, and may raise an exception."""
 
     def __init__(self, spec: ir.Spec, options: RepairOptions, waiting: Callable[[], None]) -> None:
-        self.spec, self.waiting = spec, waiting
+        self.spec, self.waiting, self._is_trial = spec, waiting, options.trial is not None
         self.on_tick: Callable[[], None] = lambda: None
         """Further work for each `tick`. No proof is running then."""
         in_transit = options.proof.in_transit or (
@@ -117,7 +117,8 @@ class Verifier:
         failing = self.ranges.remaining_obligations(_open_obligations(verdict))
         self.opened.update(o.property for o in failing)
         safety = [o for o in failing if all(p.name != o.property for p in self.spec.liveness)]
-        if not safety and effort is ProofEffort.QUICK and verdict.assurance is not Assurance.PROVED:
+        can_search = safety or (failing and self._is_trial)
+        if not can_search and effort is ProofEffort.QUICK and verdict.assurance is not Assurance.PROVED:
             return self.failing_obligations(patch, ProofEffort.BRIEF)  # its properties are not tested yet
         holding = holding_properties(verdict)
         if patch is None and effort is not ProofEffort.QUICK:

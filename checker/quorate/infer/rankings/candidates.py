@@ -39,10 +39,15 @@ class Candidate:
 
     @cached_property
     def cost(self) -> int:
-        """Small formulas are preferred: they are less often true by accident, and easier to prove."""
+        """Small formulas are preferred: they are less often true by accident, and easier to prove.
+
+        A condition on integers is costly, because it can replace a counter only while the numbers are small.
+        """
         parts = [self.condition, *(binder.domain for binder in self.binders if binder.domain is not None)]
         sizes = (4 if isinstance(each, ir.Quantified) else 1 for part in parts for each in subterms(part))
-        return sum(sizes) + 2 * len(self.binders)
+        tests = () if self.is_number else subterms(self.condition)
+        arithmetic = sum(isinstance(part, ir.Binary) and part.left.type == ty.Int() for part in tests)
+        return sum(sizes) + 2 * len(self.binders) + 6 * arithmetic
 
     def restrict(self, guard: Candidate) -> Candidate:
         """The elements that also satisfy the condition of the guard, whose binders are among those of this set."""
@@ -53,7 +58,12 @@ class Candidate:
 
 def generate_candidates(vocabulary: Vocabulary) -> list[Candidate]:
     """All candidates with one condition, the cheapest first."""
-    found = [*_from_atoms(vocabulary), *_from_numbers(vocabulary), *_from_queues(vocabulary), *_from_transit(vocabulary)]
+    found = [
+        *_from_atoms(vocabulary),
+        *_from_numbers(vocabulary),
+        *_from_queues(vocabulary),
+        *_from_transit(vocabulary),
+    ]
     return sorted(found, key=lambda each: each.cost)
 
 
@@ -80,7 +90,10 @@ def compared_keys(vocabulary: Vocabulary) -> Iterator[tuple[ir.Binder, ir.Expr]]
 def _from_atoms(vocabulary: Vocabulary) -> Iterator[Candidate]:
     for atom in vocabulary.atoms:
         names, defined = vocabulary.names_in(atom), f.definedness_conditions(atom)
-        if any(binder.domain is not None and atom == build.compare(build.use(binder), "in", binder.domain) for binder in names):
+        if any(
+            binder.domain is not None and atom == build.compare(build.use(binder), "in", binder.domain)
+            for binder in names
+        ):
             yield Candidate(names, build.boolean(True, atom.span))
             continue
         yield Candidate(names, whole := build.all_of([*defined, atom]))

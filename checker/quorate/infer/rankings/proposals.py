@@ -60,7 +60,9 @@ class ProofProposer:
         self._is_readable = cache(self._check_text)
         ghosts = {variable.name for variable in spec.variables if variable.kind == "ghost"}
         reads = Analysis(spec).variables_read
-        self._candidates = [each for each in generate_candidates(self._vocabulary) if not ghosts & reads(each.condition)]
+        self._candidates = [
+            each for each in generate_candidates(self._vocabulary) if not ghosts & reads(each.condition)
+        ]
         self._outlooks: dict[Point, Outlook] = {}
         self._chosen: dict[Point, Outlook] = {}
         """The part of the sample on which all candidates are measured."""
@@ -80,7 +82,9 @@ class ProofProposer:
     def _add_instance(self, instance: Instance) -> None:
         interpreter = Interpreter(instance)
         if states := dict(sample_reachable_states(interpreter, _STATES, self._tick)):
-            found = find_outlooks(self._liveness, self._clause, self._premise, interpreter, self._helpers(instance), states)
+            found = find_outlooks(
+                self._liveness, self._clause, self._premise, interpreter, self._helpers(instance), states
+            )
             self._outlooks |= found
             moves = sum(1 + len(outlook.moves) for outlook in found.values())
             self._chosen |= dict(islice(found.items(), 0, None, moves // _FIRST_MOVES + 1))
@@ -91,7 +95,9 @@ class ProofProposer:
         with suppress(EvaluationError):
             states = {state: steps.enabled(state)}
             states |= {step.taken.state: steps.enabled(step.taken.state) for step in states[state].steps}
-            found = find_outlooks(self._liveness, self._clause, self._condition, steps.interpreter, self._helpers(instance), states)
+            found = find_outlooks(
+                self._liveness, self._clause, self._condition, steps.interpreter, self._helpers(instance), states
+            )
             self._outlooks |= found
             self._chosen |= found
 
@@ -115,7 +121,9 @@ class ProofProposer:
                 condition = None if self._condition == self._premise else self._condition
                 smaller = reduce(or_, (each.shrinks for each in changes), whole.arriving)
                 helpers = (self._fair.actions[number].qualified for number in whole.find_helpers(covered, smaller))
-                return Proposal(tuple(self._writer.lines(sets, condition, compared_keys(self._vocabulary))), frozenset(helpers))
+                return Proposal(
+                    tuple(self._writer.lines(sets, condition, compared_keys(self._vocabulary))), frozenset(helpers)
+                )
             points = list(dict.fromkeys(point for point in whole.points_of(faults) if point in self._outlooks))
             self._chosen |= {point: self._outlooks[point] for point in _spread(points)}
         return None
@@ -141,7 +149,9 @@ class ProofProposer:
         """Whether a proof may have the set: it is finite for all sizes, and has a text."""
         return (
             all(self._finiteness.can_be_bounded(binder.type) for binder in candidate.binders)
-            and not any(unbounded_types_in(binder.type, self._spec) and binder.domain is None for binder in candidate.binders)
+            and not any(
+                unbounded_types_in(binder.type, self._spec) and binder.domain is None for binder in candidate.binders
+            )
             and not self._finiteness.unbounded_binders(candidate.binders, candidate.condition)
             and self._is_readable(candidate)
         )

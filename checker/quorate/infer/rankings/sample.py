@@ -120,9 +120,7 @@ class Sample:
 
     def __init__(self, spec: ir.Spec, clause: ir.LeadsTo, outlooks: Mapping[Point, Outlook]) -> None:
         self._clause, self._analysis, self._outlooks = clause, Analysis(spec), outlooks
-        self._moves = [
-            (point, move) for point, each in outlooks.items() for move in (Move(point), *each.moves)
-        ]
+        self._moves = [(point, move) for point, each in outlooks.items() for move in (Move(point), *each.moves)]
         self.all: Moves = (1 << len(self._moves)) - 1
         self.arriving = self._select(lambda _, move: move.after is None)
         self.steps = self._select(lambda _, move: move.is_step)
@@ -159,7 +157,7 @@ class Sample:
         return {element: (bits & self.all, bits >> len(self._moves)) for element, bits in found.items()}
 
     def _group_points(self, reads: frozenset[str], uses_names: bool) -> list[tuple[Point, int]]:
-        """One of the points that agree in these variables, with the moves that leave them, and above those that enter."""
+        """One point for each value of these variables, with the moves from such points, and above those to them."""
         places = cache(lambda machine: [i for i, v in enumerate(machine.spec.variables) if v.name in reads])
         firsts: dict[object, int] = {}
         classes = [
@@ -198,7 +196,7 @@ class Sample:
         return found
 
     def _helpful_actions(self, covered: Moves, smaller: Moves) -> tuple[dict[int, set[int]], dict[int, int]]:
-        """The helpful actions of each point that needs one, and for some actions a move after which they do not help."""
+        """The helpful actions of each point that needs one, and for some actions a move that ends their help."""
         others = [(number, *self._ends[number], self._moves[number][1]) for number in _to_numbers(covered & ~smaller)]
         helpful = {point: set[Group]() for _, point, _, _ in others if point in self._waiting}
         for number in _to_numbers(covered & smaller):

@@ -59,7 +59,11 @@ def search_ranking(
         tick()
         remaining, ranked = covered & ~smaller, covered & sample.assumed & ~smaller
         plain = (_Option(each, (), x.shrinks & remaining) for each, x in changes.items() if not x.grows & ranked)
-        tiers = [plain, _guarded_options(table, remaining, ranked, tick), _phase_options(table, remaining, ranked, defects, tick)]
+        tiers = [
+            plain,
+            _guarded_options(table, remaining, ranked, tick),
+            _phase_options(table, remaining, ranked, defects, tick),
+        ]
         for tier in tiers if combined < _MAX_COMBINED else tiers[:1]:
             options = sorted((each for each in tier if each.shrinks), key=lambda each: _rank(each, defects))
             if chosen := next(filter(is_usable, map(_Option.to_candidate, options)), None):
@@ -72,7 +76,7 @@ def search_ranking(
             changes[chosen] = change_of(table[chosen])
         ranking.append(chosen)
         smaller |= changes[chosen].shrinks
-    for each in sorted(reversed(ranking), key=lambda each: -each.cost):
+    for each in sorted(ranking, key=lambda each: each.cost)[::-1]:
         tick()
         fewer = [other for other in ranking if other is not each]
         if not find_faults(sample, covered, [changes[other] for other in fewer]):
@@ -120,17 +124,23 @@ def _shrinks_without_growth(rows: Sequence[tuple[Element, Moves, Moves]], guard:
     shrinks = 0
     for key, before, after in rows:
         if (allowed := guard.get(key)) is not None:
-            before, after = before & allowed[0], after & allowed[1]  # noqa: PLW2901
+            before, after = before & allowed[0], after & allowed[1]
             if (after ^ before) & after & ranked:
                 return 0
             shrinks |= (before ^ after) & before
     return shrinks
 
 
-def _phase_options(table: Table, remaining: Moves, ranked: Moves, defects: Moves, tick: Callable[[], None]) -> Iterator[_Option]:
+def _phase_options(
+    table: Table, remaining: Moves, ranked: Moves, defects: Moves, tick: Callable[[], None]
+) -> Iterator[_Option]:
     """The guarded sets that do not grow in one phase: a condition that no `ranked` move changes."""
     conditions = ((each, x[()]) for each, x in _distinct_on(table, remaining).items() if not each.binders)
-    phases = [(each, before) for each, (before, after) in conditions if not (before ^ after) & ranked and before != remaining and before & defects]
+    phases = [
+        (each, before)
+        for each, (before, after) in conditions
+        if not (before ^ after) & ranked and before != remaining and before & defects
+    ]
     for phase, moves in phases[:_MAX_PHASES]:
         for option in _guarded_options(table, moves, ranked, tick):
             yield option._replace(guards=(*option.guards, phase))

@@ -39,7 +39,9 @@ class ProofWriter:
         names = ", ".join(printer.bindings_text([binder]) for binder in bound)
         return f"{{{names} | {printer.text(candidate.condition)}}}"
 
-    def lines(self, sets: Sequence[Candidate], condition: ir.Expr | None, keys: Iterable[tuple[ir.Binder, ir.Expr]]) -> list[str]:
+    def lines(
+        self, sets: Sequence[Candidate], condition: ir.Expr | None, keys: Iterable[tuple[ir.Binder, ir.Expr]]
+    ) -> list[str]:
         """The lines of the proof. The solver learns that some element has the least of each of the `keys`."""
         goal = Candidate((), f.negate(self._clause.goal))
         found = ["decreases " + f",\n{2 * INDENT}".join(map(self.set_text, (goal, *sets)))]

@@ -1,6 +1,6 @@
 """The formulas and numbers of which the sets of a ranking are made.
 
-They come from the types of the variables, from the property, and from the guards, assignments and messages of the steps.
+They come from the types of the variables, from the property, and from the guards, assignments and messages of steps.
 All use the same few names for each type, so two formulas about the same elements have the same free names.
 """
 
@@ -146,7 +146,9 @@ class Vocabulary:
             case ty.Sort():
                 self._add_atom(f.compare(value, "==", build.use(self.shared_name(type_, None, taken))))
             case ty.Map(key, item):
-                self._add_value(self._substitute(build.at(value, build.use(self.shared_name(key, None, taken))), {}), item)
+                self._add_value(
+                    self._substitute(build.at(value, build.use(self.shared_name(key, None, taken))), {}), item
+                )
             case ty.Set(ty.Sort() | ty.Order() | ty.Enum() | ty.Range() as item):
                 self._add_atom(build.compare(build.use(self.shared_name(item, None, taken)), "in", value))
             case ty.Set(item) if not taken:
@@ -217,7 +219,7 @@ class Vocabulary:
                 self._add_atom(build.compare(build.use(binder), "in", binder.domain))
 
     def _add_steps(self, actions: Sequence[ir.ActionDecl]) -> None:
-        """Add the formulas of all steps. Those of handlers are also added for each request, and for the replies to it."""
+        """Add the formulas of all steps. Those of handlers are also added for each request and its replies."""
         handlers = [action for action in actions if action.is_handler]
         for action in handlers:
             self._add_handler(action, build.use(action.parameters[-1]))

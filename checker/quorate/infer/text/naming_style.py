@@ -37,7 +37,7 @@ class NamingStyle:
     # --- names --------------------------------------------------------------------------------------
 
     def choose_names(self, bound: Iterable[ir.Binder], given: Mapping[int, str] | None = None) -> dict[int, str]:
-        """A different name for each binder, by uid, beside the `given` ones. Earlier binders get the more common names."""
+        """The `given` names, and a different one for each binder, by uid. Earlier ones get the more common names."""
         found = dict(given or {})
         for binder in bound:
             if binder.uid not in found:

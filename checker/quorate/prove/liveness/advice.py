@@ -28,7 +28,9 @@ def find_ranking_flaw(spec: ir.Spec, property_: ir.Liveness, seconds: float) -> 
             with suppress(SpecError, EvaluationError), budget.suppress_own_stop():  # `check` reports these errors
                 interpreter = Interpreter(instantiate(prepare_for_stepping(spec, decl), decl))
                 if flaw := _find_flaw(claim, interpreter, budget):
-                    return f"in a reachable state of the instance {decl.name}, {flaw}, so a lemma cannot repair the proof"
+                    return (
+                        f"in a reachable state of the instance {decl.name}, {flaw}, so a lemma cannot repair the proof"
+                    )
     return ""
 
 
@@ -50,9 +52,9 @@ def _describe_flaw(ranking: RankingInState, state: State, enabled: Enabled) -> s
     for taken, _ in enabled.steps:
         action = ranking.interpreter.spec.actions[taken.action].qualified
         is_ranked = action not in claim.liveness.excluded and not ranking.is_true(claim.clause.goal, taken.state)
-        if is_ranked and ranking.satisfies_assumptions(taken.state):
-            if (growth := ranking.explain_growth(state, taken.state)) is not None:
-                return f"`{action}` makes `{' '.join(growth.text.removesuffix(' grows').split())}` larger"
+        is_ranked = is_ranked and ranking.satisfies_assumptions(taken.state)
+        if is_ranked and (growth := ranking.explain_growth(state, taken.state)) is not None:
+            return f"`{action}` makes `{' '.join(growth.text.removesuffix(' grows').split())}` larger"
     if claim.ranking.strong is None and not enabled.cut and not ranking.helpful_steps(state):
         return "no fair step always makes the ranking smaller"
     return ""

@@ -172,7 +172,8 @@ def _failure_reason(found: ProofRepair) -> str:
         case _ if verdict.is_safe_without_ranges:
             return f"the properties of safety are proved, but not the {' and the '.join(verdict.open_ranges)}"
         case _ if needs_only_rankings(found):
-            return f"no proof was found for {', '.join(p.name for p in verdict.properties if p.status is not Status.HOLDS)}"
+            names = tuple(p.name for p in verdict.properties if p.status is not Status.HOLDS)
+            return f"no proof was found for {', '.join(names)}"
         case _ if any(o.name == found.stuck and o.status is Status.UNKNOWN for o in verdict.obligations):
             return f"the solver did not decide `{found.stuck}`, and no candidate helped"
         case _ if found.stuck and not verdict.violations:

@@ -50,7 +50,9 @@ class UnsupportedConstruct:
     @staticmethod
     def from_error(error: Unsupported, spec: ir.Spec) -> UnsupportedConstruct:
         property_ = spec.liveness[0]
-        return UnsupportedConstruct(error.with_default(f"the values that {property_.name} needs", property_.span).construct)
+        return UnsupportedConstruct(
+            error.with_default(f"the values that {property_.name} needs", property_.span).construct
+        )
 
     @property
     def value(self) -> str:
