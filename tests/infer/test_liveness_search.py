@@ -39,7 +39,25 @@ liveness Ends
 instance once
     most = 1
 """
-RESET = "action reset\n    tries := 0\nliveness"
+
+REVIEW = """\
+spec Review
+constant careful: Bool
+state reviewed: Bool = false
+state done: Bool = false
+action review
+    fair
+    require careful
+    reviewed := true
+action finish
+    fair
+    require reviewed or not careful
+    done := true
+liveness Ends
+    eventually done
+instance hasty
+    careful = false
+"""
 
 
 def inferred(text: str) -> ProofRepair:
@@ -76,10 +94,10 @@ def test_a_ranking_fits_a_design_and_none_fits_its_broken_twin(design: str, part
 
 @pytest.mark.slow
 @pytest.mark.compiler
-def test_a_failed_obligation_leads_to_a_ranking_for_other_constants() -> None:
-    found = inferred(RETRIES)
-    assert found.proved and "most - tries" in found.text
-    assert not inferred(replaced(RETRIES, ("liveness", RESET))).proved
+def test_a_failed_obligation_shows_a_step_that_the_instance_lacks() -> None:
+    found = inferred(REVIEW)
+    assert found.proved and "| not reviewed}" in found.text
+    assert not inferred(replaced(REVIEW, ("    fair\n    require careful", "    require careful"))).proved
 
 
 @pytest.mark.slow

@@ -37,6 +37,8 @@ def prove_liveness(
     """The result of a search for lemmas, with a proof for each open liveness property for which one is found."""
     cut: Cut = ""
     for name in _open_properties(spec, found):
+        if name in holding_properties(found.verdict):  # its `by strong` has needed an earlier one
+            continue
         budget = total.sub_budget(max(_MIN_SECONDS, _SHARE * (total.seconds or 0.0)))
         search = _PropertySearch(spec, found, name, budget, progress)
         try:
@@ -93,7 +95,14 @@ class _PropertySearch:
             if holding_properties(trial.verdict) >= {self._name, *holding_properties(self._found.verdict)}:
                 patch = chain_patches(self._original, [p for p in (self._found.patch, ranked, trial.patch) if p])
                 counterexamples = self._found.counterexamples + trial.counterexamples
-                return Repair(trial.verdict, patch, self._found.false, counterexamples=counterexamples)
+                earlier = self._found
+                return Repair(
+                    trial.verdict,
+                    patch,
+                    earlier.false,
+                    counterexamples=counterexamples,
+                    proved_as_it_is=earlier.proved_as_it_is,
+                )
             if trial.cut:
                 raise stop_for(trial.cut)
             reason = f"a ranking fits the states of small instances, but {self._explain_failure(trial)}"

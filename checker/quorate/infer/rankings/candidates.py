@@ -47,7 +47,8 @@ class Candidate:
         sizes = (4 if isinstance(each, ir.Quantified) else 1 for part in parts for each in subterms(part))
         tests = () if self.is_number else subterms(self.condition)
         arithmetic = sum(isinstance(part, ir.Binary) and part.left.type == ty.Int() for part in tests)
-        return sum(sizes) + 2 * len(self.binders) + 6 * arithmetic
+        names = sum(5 if isinstance(binder.type, ty.Message) else 2 for binder in self.binders)
+        return sum(sizes) + names + 6 * arithmetic
 
     def restrict(self, guard: Candidate) -> Candidate:
         """The elements that also satisfy the condition of the guard, whose binders are among those of this set."""
@@ -135,6 +136,8 @@ def _from_queues(vocabulary: Vocabulary) -> Iterator[Candidate]:
     """The positions in a sequence up to an element that the property names, and whether the sequence has it."""
     for queue in vocabulary.queues:
         names, one = vocabulary.names_in(queue), f.integer(1, queue.span)
+        if any(isinstance(name.type, ty.Enum) for name in names):
+            continue  # there is a queue for each value too, and only that can have a hint
         place, position = f.integer_name(one, f.length(queue)), f.integer_name(one, f.length(queue))
         item = f.item_at(queue, build.use(position))
         fields = ty.fields(vocabulary.spec, item.type) if isinstance(item.type, ty.Record) else ()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache, reduce
@@ -11,7 +11,16 @@ from operator import or_
 
 from quorate.infer.rankings.candidates import Candidate, compared_keys, generate_candidates
 from quorate.infer.rankings.condition import find_condition, moves_around
-from quorate.infer.rankings.sample import Members, Outlook, Point, Sample, change_of, find_outlooks
+from quorate.infer.rankings.sample import (
+    UNMEASURABLE,
+    Change,
+    Members,
+    Outlook,
+    Point,
+    Sample,
+    change_of,
+    find_outlooks,
+)
 from quorate.infer.rankings.search import find_faults, search_ranking
 from quorate.infer.rankings.text import ProofWriter
 from quorate.infer.rankings.vocabulary import Vocabulary
@@ -38,6 +47,7 @@ _STATES = 700  # of each instance; a proposal fits them all
 _FIRST_MOVES = 1_500  # of each instance, on which all candidates are measured
 _ADDED_POINTS = 60  # of those at which a proposal fails
 _MAX_ROUNDS = 6
+_MAX_CANDIDATES = 1_500
 
 
 @frozen
@@ -62,7 +72,7 @@ class ProofProposer:
         reads = Analysis(spec).variables_read
         self._candidates = [
             each for each in generate_candidates(self._vocabulary) if not ghosts & reads(each.condition)
-        ]
+        ][:_MAX_CANDIDATES]
         self._outlooks: dict[Point, Outlook] = {}
         self._chosen: dict[Point, Outlook] = {}
         """The part of the sample on which all candidates are measured."""
@@ -104,36 +114,49 @@ class ProofProposer:
     def propose(self) -> Proposal | None:
         """A proof that fits the whole sample; None if none is found."""
         whole = Sample(self._spec, self._clause, self._outlooks)
-        for _ in range(_MAX_ROUNDS):
-            part = Sample(self._spec, self._clause, self._chosen)
-            table = self._measure_candidates(part)
-            self._condition = find_condition(part, self._premise, table, self._is_readable)
-            covered = moves_around(part, self._condition)[0]
-            if (sets := search_ranking(part, covered, table, self._is_usable, self._tick)) is None:
-                return None
-            try:
+        with suppress(*UNMEASURABLE):
+            for _ in range(_MAX_ROUNDS):
+                if (sets := self._select_sets()) is None:
+                    break
                 covered, after = moves_around(whole, self._condition)
-                changes = [change_of(whole.measure(each.binders, each.condition)) for each in sets]
-            except EvaluationError:
-                self._chosen = dict(self._outlooks)
-                continue
-            if not (faults := covered & ~after & whole.steps or find_faults(whole, covered, changes)):
-                condition = None if self._condition == self._premise else self._condition
-                smaller = reduce(or_, (each.shrinks for each in changes), whole.arriving)
-                helpers = (self._fair.actions[number].qualified for number in whole.find_helpers(covered, smaller))
-                return Proposal(
-                    tuple(self._writer.lines(sets, condition, compared_keys(self._vocabulary))), frozenset(helpers)
-                )
-            points = list(dict.fromkeys(point for point in whole.points_of(faults) if point in self._outlooks))
-            self._chosen |= {point: self._outlooks[point] for point in _spread(points)}
+                changes = self._measure_ranking(whole, sets)
+                if changes is None:
+                    continue
+                if not (faults := covered & ~after & whole.steps or find_faults(whole, covered, changes)):
+                    smaller = reduce(or_, (each.shrinks for each in changes), whole.arriving)
+                    return self._write_proposal(sets, whole.find_helpers(covered, smaller))
+                points = list(dict.fromkeys(point for point in whole.points_of(faults) if point in self._outlooks))
+                self._chosen |= {point: self._outlooks[point] for point in _spread(points)}
         return None
+
+    def _select_sets(self) -> list[Candidate] | None:
+        """A ranking for the chosen points, under a new condition."""
+        part = Sample(self._spec, self._clause, self._chosen)
+        table = self._measure_candidates(part)
+        self._condition = find_condition(part, self._premise, table, self._is_readable)
+        return search_ranking(part, moves_around(part, self._condition)[0], table, self._is_usable, self._tick)
+
+    def _measure_ranking(self, whole: Sample, sets: Sequence[Candidate]) -> list[Change] | None:
+        """How the sets change. None if one is undefined somewhere; all points are then chosen, which rules it out."""
+        try:
+            return [change_of(whole.measure(each.binders, each.condition)) for each in sets]
+        except UNMEASURABLE:
+            self._chosen = dict(self._outlooks)
+            return None
+
+    def _write_proposal(self, sets: Sequence[Candidate], helpers: Iterable[int]) -> Proposal | None:
+        if not all(self._is_readable(Candidate((), each)) for each in (self._clause.goal, self._condition)):
+            return None
+        condition = None if self._condition == self._premise else self._condition
+        lines = self._writer.lines(sets, condition, compared_keys(self._vocabulary))
+        return Proposal(tuple(lines), frozenset(self._fair.actions[number].qualified for number in helpers))
 
     def _measure_candidates(self, sample: Sample) -> dict[Candidate, Members]:
         """The candidates that are defined in the sample, and for each set the condition that it is empty, or not."""
         table: dict[Candidate, Members] = {}
         for each in self._candidates:
             self._tick()
-            with suppress(EvaluationError):
+            with suppress(*UNMEASURABLE):
                 table[each] = sample.measure(each.binders, each.condition)
         for each, members in [*table.items()]:
             if len(each.binders) == 1 and not each.is_number:

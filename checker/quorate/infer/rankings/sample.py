@@ -9,21 +9,34 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
+from operator import itemgetter
 from typing import NamedTuple, TypeAlias
 
 from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.reads import bindings
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import free_uids
 from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
+from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
 Moves: TypeAlias = int
 Element: TypeAlias = tuple[Value, ...]
 Members: TypeAlias = Mapping[Element, tuple[Moves, Moves]]
 """For each element, the moves before which it is in a set, and those after which it is."""
+_Gather: TypeAlias = Callable[[bytearray], Sequence[int]]
+
+MAX_ELEMENTS = 200
+
+
+class TooManyElements(Exception):
+    """The names of a set have more than `MAX_ELEMENTS` choices in one state."""
+
+
+UNMEASURABLE = (EvaluationError, SpecError, TooManyElements)
 
 
 class Point(NamedTuple):
@@ -144,35 +157,35 @@ class Sample:
             yield from (self._points[end] for end in self._ends[number])
 
     def measure(self, binders: Sequence[ir.Binder], condition: ir.Expr) -> Members:
-        """The members of the set of all choices that satisfy the condition. Raises EvaluationError."""
+        """The members of the set of the choices that satisfy the condition. Raises one of the `UNMEASURABLE`."""
         parts = [condition, *(binder.domain for binder in binders if binder.domain is not None)]
         reads = frozenset[str]().union(*map(self._analysis.variables_read, parts))
         names = [binder.uid for binder in self._clause.binders]
         uses_names = any(free_uids(part).intersection(names) for part in parts)
-        found: defaultdict[Element, int] = defaultdict(int)
-        for (interpreter, values, state), bits in self._classes(reads, uses_names):
-            for bound in bindings(interpreter, binders, state, dict(zip(names, values, strict=True))):
+        points, before, after = self._classes(reads, uses_names)
+        flags: defaultdict[Element, bytearray] = defaultdict(lambda: bytearray(b"0" * len(points)))
+        for number, (interpreter, values, state) in enumerate(points):
+            choices = bindings(interpreter, binders, state, dict(zip(names, values, strict=True)))
+            for count, bound in enumerate(choices):
+                if count == MAX_ELEMENTS:
+                    raise TooManyElements
                 if interpreter.evaluate(condition, state, bound):
-                    found[tuple(bound[binder.uid] for binder in binders)] |= bits
-        return {element: (bits & self.all, bits >> len(self._moves)) for element, bits in found.items()}
+                    flags[tuple(bound[binder.uid] for binder in binders)][number] = ord("1")
+        return {x: (int(bytes(before(own)), 2), int(bytes(after(own)), 2)) for x, own in flags.items()}
 
-    def _group_points(self, reads: frozenset[str], uses_names: bool) -> list[tuple[Point, int]]:
-        """One point for each value of these variables, with the moves from such points, and above those to them."""
+    def _group_points(self, reads: frozenset[str], uses_names: bool) -> tuple[list[Point], _Gather, _Gather]:
+        """One point for each value of these variables, and the ways from these to the starts and ends of all moves."""
         places = cache(lambda machine: [i for i, v in enumerate(machine.spec.variables) if v.name in reads])
-        firsts: dict[object, int] = {}
-        classes = [
-            firsts.setdefault(
-                (machine, uses_names and values, machine.valuation_index(state), *(state[i] for i in places(machine))),
-                number,
-            )
-            for number, (machine, values, state) in enumerate(self._points)
-        ]
-        count = len(self._moves)
-        bits = {first: bytearray(count // 4 + 1) for first in firsts.values()}
-        for number, (before, after) in enumerate(self._ends):
-            bits[classes[before]][number >> 3] |= 1 << (number & 7)
-            bits[classes[after]][count + number >> 3] |= 1 << (count + number & 7)
-        return [(self._points[first], int.from_bytes(each, "little")) for first, each in bits.items()]
+        numbers: dict[object, int] = {}
+        firsts: dict[int, Point] = {}
+        classes = []
+        for point in self._points:
+            machine, values, state = point
+            key = (machine, uses_names and values, machine.valuation_index(state), *(state[i] for i in places(machine)))
+            classes.append(numbers.setdefault(key, len(numbers)))
+            firsts.setdefault(classes[-1], point)
+        before, after = ([classes[ends[side]] for ends in reversed(self._ends)] for side in (0, 1))
+        return list(firsts.values()), _gather(before), _gather(after)
 
     def find_defects(self, covered: Moves, smaller: Moves) -> Moves:
         """The moves from points without a helpful step, and for each action one after which it no longer helps.
@@ -211,6 +224,10 @@ class Sample:
                 for action, _ in helpful[before] - helpful[after]:
                     unstable.setdefault(action, number)
         return {point: {action for action, _ in groups} for point, groups in helpful.items()}, unstable
+
+
+def _gather(places: Sequence[int]) -> _Gather:
+    return itemgetter(*places) if len(places) > 1 else lambda flags: [flags[place] for place in places]
 
 
 def _to_bits(flags: Iterable[bool]) -> Moves:

@@ -7,6 +7,7 @@ All use the same few names for each type, so two formulas about the same element
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from itertools import combinations
 
 from quorate.infer.rankings import formulas as f
@@ -17,9 +18,11 @@ from quorate.language.analyses.transit import in_transit_set, transit_variables
 from quorate.language.analyses.unbounded_types import type_bounds_read
 from quorate.language.ir import build
 from quorate.language.traverse import binders, children, free_uids, rewrite_bottom_up, substitute, subterms, walk_parts
+from quorate.source import SpecError
 
 MAX_NAMES = 2
 """Of one formula, without those of the property."""
+_MAX_FORMULAS = 3_000
 _MAX_REPLIES = 3  # handlers in a row that pass a request on
 
 _Values = Mapping[int, ir.Expr]
@@ -44,6 +47,7 @@ class Vocabulary:
         self._declared = {part.uid: part for part in walk_parts((spec, clause)) if isinstance(part, ir.Binder)}
         self._shared: dict[tuple[ty.Type, ir.Expr | None, int], ir.Binder] = {}
         self._terms: dict[ir.Expr, ty.Type] = {build.use(b): b.type for b in clause.binders}
+        self._formulas: set[ir.Expr] = set()
         self._requests: dict[ir.Construct, None] = {}
         for formula in (clause.goal, clause.premise, *liveness.assumed):
             if formula is not None:
@@ -90,7 +94,8 @@ class Vocabulary:
         """The expressions with shared names, also with each element that has a name in place of each one."""
         if (shared := self._with_shared_names(*exprs)) is not None:
             yield shared
-        for binder in self.names_in(*exprs):
+        names = self.names_in(*exprs)
+        for binder in names if len(names) <= 2 * MAX_NAMES else ():
             for element in self._known_elements(binder.type):
                 yield from self._variants(*(self._substitute(expr, {binder.uid: element}) for expr in exprs))
 
@@ -196,13 +201,17 @@ class Vocabulary:
 
     def _add_formula(self, formula: ir.Expr) -> None:
         """Add a formula and its parts."""
+        if formula in self._formulas or len(self._formulas) > _MAX_FORMULAS:
+            return
+        self._formulas.add(formula)
         self._add_atom(formula.operand if isinstance(formula, ir.Not) else formula)
         match formula:
             case ir.Binary("<" | "<=" | ">" | ">=" | "==" | "!=", left, right) if ty.is_ordered(left.type):
                 for low, high in self._variants(left, right):
                     self.gaps |= dict.fromkeys(((low, high), (high, low)))
             case ir.Call():
-                self._add_formula(self._declare_names(self._analysis.unfold_call(formula)))
+                with suppress(SpecError):  # it is too large
+                    self._add_formula(self._declare_names(self._analysis.unfold_call(formula)))
             case _:
                 self._add_domains(binders(formula))
         for part in children(formula):
