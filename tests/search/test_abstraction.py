@@ -406,3 +406,47 @@ def test_a_number_that_may_be_negative_beyond_the_bounds_prevents_the_claim():
 def test_a_guess_does_not_read_the_name_that_it_helps_to_pick():
     assert holds_abstractly(late("pick k in 0..1 where (x >= y + k) in {true}"))
     assert not holds_abstractly(late("pick k in 0..1 where (x < y + k) in {true}"))
+
+
+DOUBLING = """\
+spec Doubling
+type Count = 0..
+state made: Count = 0
+state used: Count = 0
+action make
+    made := made + 1
+action use
+    fair
+    require 2 * (made - used) > 1
+    used := used + 1
+liveness CatchesUp
+    made > 0 leads to used > 0
+instance small
+    Count <= 3
+"""
+SEEING = """\
+spec Seeing
+order Id from zero
+state last: Id = zero
+state seen: Set[Id] = {}
+action make
+    fair
+    require forall k in Id: k not in seen
+    last := last.next
+liveness Starts
+    eventually last > zero
+instance small
+    Id = 3
+"""
+
+
+@pytest.mark.parametrize(
+    ("text", "construct", "line"),
+    [(DOUBLING, "`2 * (made - used)`", 9), (SEEING, "`k`, which ranges over all values of `Id`", 7)],
+    ids=["operation", "name"],
+)
+def test_an_unsupported_construct_is_named_with_its_line(text, construct, line):
+    spec = spec_of(text)
+    decl = replace(first(spec), limits=())
+    reason = try_abstractions(prepare_for_liveness(spec, decl), decl, UNLIMITED).value
+    assert reason == f"does not handle {construct} ({spec.source.name}:{line})"

@@ -9,7 +9,9 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
+from itertools import islice
 from operator import itemgetter
+from random import Random
 from typing import NamedTuple, TypeAlias
 
 from quorate.interpret.domains import Value
@@ -30,6 +32,7 @@ Members: TypeAlias = Mapping[Element, tuple[Moves, Moves]]
 _Gather: TypeAlias = Callable[[bytearray], Sequence[int]]
 
 MAX_ELEMENTS = 200
+_ENOUGH_MOVES = 8_000  # of one instance; the further values for the names of the clause are left out
 
 
 class TooManyElements(Exception):
@@ -104,7 +107,10 @@ def find_outlooks(
         return found
 
     outlooks: dict[Point, Outlook] = {}
-    for names in bindings(interpreter, clause.binders, next(iter(states)), {}):
+    choices = list(islice(bindings(interpreter, clause.binders, next(iter(states)), {}), MAX_ELEMENTS))
+    for names in Random(0).sample(choices, len(choices)):
+        if sum(len(each.moves) for each in outlooks.values() if each.is_pending) > _ENOUGH_MOVES:
+            break
         at = partial(Point, interpreter, tuple(names.values()))
         has_goal, is_start = (interpreter.predicate([each], names) for each in (clause.goal, start))
         waiting = [state for state in states if not has_goal(state)]
