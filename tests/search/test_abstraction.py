@@ -409,7 +409,6 @@ def test_a_guess_does_not_read_the_name_that_it_helps_to_pick():
 
 
 DOUBLING = """\
-spec Doubling
 type Count = 0..
 state made: Count = 0
 state used: Count = 0
@@ -425,7 +424,6 @@ instance small
     Count <= 3
 """
 SEEING = """\
-spec Seeing
 order Id from zero
 state last: Id = zero
 state seen: Set[Id] = {}
