@@ -3,38 +3,39 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
+from operator import add
 from pathlib import PurePath
 from typing import Any
 
-from quorate.verdict import MapValue, SeqValue, SetValue, ShownValue, StateGraph, Step, Trace, Variable
-from quorate.verdict.values import TlaLiteral, show
+from quorate.support.identity_cache import cache_by_identity
+from quorate.verdict import MapValue, Place, SeqValue, SetValue, ShownValue, StateGraph, Step, Trace, Variable
+from quorate.verdict.values import TlaLiteral, show, show_with
 
 _COLORS = 12  # of the scheme `paired12` of Graphviz
 _quoted = json.JSONEncoder(ensure_ascii=False).encode
 
 
-def dump_entries(states: Iterable[Mapping[str, ShownValue]]) -> Iterator[str]:
+def dump_entries(names: Sequence[str], states: Iterable[Iterable[ShownValue]]) -> Iterator[str]:
+    format_state = state_formatter(names)
     for number, state in enumerate(states, 1):
-        yield f"State {number}:\n{_state_formula(state)}\n\n"
+        yield f"State {number}:\n{format_state(state)}\n\n"
 
 
 def dot_lines(graph: StateGraph, *, has_labels: bool, has_colors: bool) -> Iterator[str]:
     """Initial states are filled. The labels and colours of edges are those of their actions."""
     yield "strict digraph DiskGraph {\n"
     yield 'node [shape=box,style=rounded]\nedge [colorscheme="paired12"]\n'
-    texts: dict[int, str] = {}  # by the identity of a value or a step, since a graph shares them
-
-    def show_once(value: ShownValue) -> str:
-        return texts.get(id(value)) or texts.setdefault(id(value), show(value))
-
+    format_state = state_formatter([variable.name for variable in graph.variables])
     for number, values in enumerate(graph.states):
-        label = _quoted(_state_formula(_state_by_name(graph.variables, values), show_once))
+        label = _quoted(format_state(values))
         yield f"{number} [label={label}{',style = filled' if number < graph.initial else ''}]\n"
     colors: dict[str, int] = {}
+    texts: dict[int, str] = {}  # by the identity of a step, since edges share them
     for edge in graph.edges:
         if id(step := edge.step) not in texts:
-            label = _quoted(_action_label(step) if has_labels else "")
+            label = _quoted(action_label(step) if has_labels else "")
             color = colors.setdefault(step.action, len(colors) % _COLORS + 1) if has_colors else "black"
             texts[id(step)] = f'label={label},color="{color}",fontcolor="{color}"'
         yield f"{edge.source} -> {edge.target} [{texts[id(step)]}];\n"
@@ -46,6 +47,7 @@ def trace_json(trace: Trace) -> str:
 
     A run that stutters forever ends with a step from its last state to itself. As in TLC, it repeats the last action.
     """
+    trace = close_loop_early(trace)
     states: list[Any] = [
         [number, {name: _to_plain_json(value) for name, value in _state_by_name(trace.variables, values).items()}]
         for number, values in enumerate(trace.states, 1)
@@ -65,21 +67,34 @@ def _state_by_name(variables: Sequence[Variable], values: Sequence[ShownValue]) 
     return {variable.name: value for variable, value in zip(variables, values, strict=True)}
 
 
-def _state_formula(state: Mapping[str, ShownValue], to_text: Callable[[ShownValue], str] = show) -> str:
-    bullet = "/\\ " if len(state) > 1 else ""
-    return "\n".join(f"{bullet}{name} = {to_text(value)}" for name, value in state.items())
+def state_formatter(names: Sequence[str]) -> Callable[[Iterable[ShownValue]], str]:
+    """Return a function from the values of these variables to a formula. It prints each shared value only once."""
+    bullet = "/\\ " if len(names) > 1 else ""
+    prefixes, show_once = [f"{bullet}{name} = " for name in names], cache_by_identity(show_with)
+    return lambda values: "\n".join(map(add, prefixes, map(show_once, values)))
 
 
-def _action_label(step: Step) -> str:
-    arguments = ",".join(show(value) for _, value in step.arguments)
+def action_label(step: Step) -> str:
+    arguments = ",".join(show(value) for _, value in step.arguments[: step.body.parameters if step.body else None])
     return f"{step.action}({arguments})" if arguments else step.action
+
+
+def action_extent(step: Step, place: Place) -> tuple[int, int, int, int]:
+    """Without a `body`, it is the rest of the line."""
+    return step.body.extent if step.body else (place.line, place.column, place.line, len(place.text.rstrip()))
+
+
+def close_loop_early(trace: Trace) -> Trace:
+    """Return the same infinite run, with its loop moved back for as long as it ends like the steps before it."""
+    while (start := trace.loop_from) and trace.loop and trace.states[start - 1] == trace.states[-2]:
+        trace = replace(trace, states=trace.states[:-1], steps=trace.steps[:-1], loop_from=start - 1)
+    return trace
 
 
 def _action_json(step: Step) -> dict[str, Any]:
     action: dict[str, Any] = {"name": step.action}
     if place := step.place:
-        extent = step.extent or (place.line, place.column, place.line, len(place.text.rstrip()))
-        ends = dict(zip(("beginLine", "beginColumn", "endLine", "endColumn"), extent, strict=True))
+        ends = dict(zip(("beginLine", "beginColumn", "endLine", "endColumn"), action_extent(step, place), strict=True))
         action["location"] = {**ends, "module": PurePath(place.file).stem}
     if step.arguments:
         action["parameters"] = [name for name, _ in step.arguments]

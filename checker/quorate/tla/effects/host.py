@@ -9,14 +9,16 @@ from functools import cached_property
 from random import Random
 from typing import NamedTuple
 
-from quorate.files import STANDARD_INPUT, read_text
+from quorate.files import STANDARD_INPUT, open_stored, read_text
 from quorate.source import Span, SpecError
+from quorate.support.budget import Stopwatch
 from quorate.tla.configuration import Configuration
 from quorate.tla.effects.access import AccessPolicy
+from quorate.tla.effects.binary_values import MAX_BYTES, parse_binary
 from quorate.tla.effects.json_values import parse_json
-from quorate.tla.effects.operators import RECORD_KEYS, SETTINGS_KEY, Effect
+from quorate.tla.effects.operators import READS, RECORD_KEYS, SETTINGS_KEY, Effect
 from quorate.tla.effects.printing import Printer, on_print
-from quorate.tla.errors import Undefined, Unsupported, unknown_statistic, whole_record_error
+from quorate.tla.errors import Refusal, Undefined, Unsupported, unknown_statistic, whole_record_error
 from quorate.tla.modules import Modules
 from quorate.tla.request import Request
 from quorate.tla.values import Function, Value, make_function
@@ -49,7 +51,9 @@ class Host:
         self.settings = Function(mode=mode, deadlock=config.check_deadlock, worker=1)
         self.statistics: Function | None = None
         self.registers: dict[int, Value] = {}
-        self.has_exited = self.has_drawn = self.is_deciding = False
+        self.has_exited = self.is_deciding = False
+        self.draws = 0
+        self.clock: Stopwatch | None = None  # only if a search reads it, so that a printed time makes no sample
         self.incomparable: dict[Span, None] = {}
         self.lines_read: set[LogLine] | None = None
         self.printer: Printer | None = None
@@ -60,6 +64,10 @@ class Host:
     @property
     def seed(self) -> int:
         return self._request.seed
+
+    @property
+    def has_drawn(self) -> bool:
+        return self.draws > 0
 
     @contextmanager
     def deciding_by_reference(self) -> Iterator[None]:
@@ -84,7 +92,7 @@ class Host:
 
     def use_random(self) -> Random:
         """Return the random generator, and record that a value was drawn."""
-        self.has_drawn = True
+        self.draws += 1
         return self._random
 
     # --- files and variables ------------------------------------------------------------------------
@@ -94,16 +102,24 @@ class Host:
         return make_function(self._access.read_environment())
 
     def read_file(self, effect: Effect, name: str) -> Value:
-        """Return the value of a JSON file or of a log. Each is read once."""
+        """Return the value of a JSON file, a log or a binary file. Each is read once."""
         if (effect, name) not in self._files:
             path = self._access.find_input(name)
             try:
-                text = read_text(os.path.abspath(path) if str(path) == STANDARD_INPUT else str(path))
+                self._files[effect, name] = self._parse_file(effect, str(path))
+            except Refusal:
+                raise
             except SpecError as error:
                 raise Undefined(error.diagnostics[0].message, None, error.diagnostics[0].hint) from None
-            is_log = effect is Effect.READ_LOG
-            self._files[effect, name] = self._parse_log(str(path), text) if is_log else _parse(text, f"`{path}`")
         return self._files[effect, name]
+
+    def _parse_file(self, effect: Effect, file: str) -> Value:
+        path = os.path.abspath(file) if file == STANDARD_INPUT else file
+        if effect is Effect.READ_BINARY:
+            with open_stored(path) as stream, _naming_faults(f"`{file}`"):
+                return parse_binary(stream.read(MAX_BYTES + 1))
+        text = read_text(path)
+        return self._parse_log(file, text) if effect is Effect.READ_LOG else _parse(text, f"`{file}`")
 
     def _parse_log(self, file: str, text: str) -> Value:
         numbered = enumerate(map(str.strip, text.split("\n")), 1)
@@ -119,13 +135,14 @@ class Host:
         if self.lines_read is not None and (line := self._lines.get(id(table))):
             self.lines_read.add(line)
 
-    def write_file(self, name: str, text: str) -> None:
-        path = self._access.find_output(name)
+    def write_file(self, effect: Effect, name: str, content: str | bytes) -> None:
+        path = self._access.find_output(effect, name)
         if any(os.path.realpath(read) == os.path.realpath(name) for _, read in self._files):
             raise Unsupported(f"the module writes `{name}` after it has read it", None, "write another file")
         try:
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(text, encoding="utf-8", errors="replace")
+            with path.open("ab" if effect is Effect.APPEND_CSV else "wb") as file:
+                file.write(content.encode(errors="replace") if isinstance(content, str) else content)
         except OSError as error:
             raise Undefined(f"`{name}` cannot be written: {error.strerror}", None, "check the path") from None
 
@@ -138,6 +155,8 @@ class Host:
                 return self.registers[key]
             case "all":  # each has the value of the only worker
                 return make_function({number: (value,) for number, value in self.registers.items()})
+            case "duration" if self.clock:
+                return int(self.clock.seconds)
             case str() if key in RECORD_KEYS:
                 raise whole_record_error(key, None)
             case "diameter" | "distinct" | "queue" if key in statistics:
@@ -168,16 +187,23 @@ def _users_code(modules: Modules, config: Configuration) -> str:
 
 
 def may_read_inputs(modules: Modules, config: Configuration) -> bool:
-    """Whether a model can depend on a file or a variable. Only its evaluation shows on which."""
+    """Whether a model can depend on a file, a variable or the clock. Only its evaluation shows on which."""
     return _mentions_inputs(_users_code(modules, config))
 
 
 def _mentions_inputs(code: str) -> bool:
-    return any(effect.value in code for effect in (Effect.ENVIRONMENT, Effect.READ_JSON, Effect.READ_LOG))
+    return '"duration"' in code or any(effect.value in code for effect in (Effect.ENVIRONMENT, *READS))
 
 
 def _parse(text: str, subject: str) -> Value:
-    try:
+    with _naming_faults(subject):
         return parse_json(text, subject)
+
+
+@contextmanager
+def _naming_faults(subject: str) -> Iterator[None]:
+    """A block in which a ValueError says what is wrong with the subject. Raises Undefined for it."""
+    try:
+        yield
     except ValueError as error:
         raise Undefined(f"{subject} {error}", None, "correct the file") from None

@@ -1,8 +1,8 @@
 """The nodes for the operators that use the host.
 
-The files, variables and `registers` that a module reads are constant, so they become data. A random value or a write
-gets no operation, because its evaluation cannot be repeated. The reference evaluator lists the initial states of such
-a model. If the steps or the properties have one, it also searches the model, in `ordered`.
+The files, variables and `registers` that a module reads are constant, so they become data. A random value, a time or a
+write gets no operation, because its evaluation cannot be repeated. The reference evaluator lists the initial states of
+such a model. If the steps or the properties have one, it also searches the model, in `ordered`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from quorate.source import Span
 from quorate.tla.direct.model.graph import Code, Data, Graph, Node
 from quorate.tla.direct.model.registers import ALL_REGISTERS_KEY, RegisterCall
 from quorate.tla.effects.host import Host
-from quorate.tla.effects.operators import CONVERSIONS, RANDOM, RECORD_KEYS, SETTINGS_KEY, WRITES, Effect
+from quorate.tla.effects.operators import CONVERSIONS, RANDOM, READS, RECORD_KEYS, SETTINGS_KEY, WRITES, Effect
 from quorate.tla.errors import (
     Forbidden,
     Refusal,
@@ -35,7 +35,6 @@ from quorate.tla.values import Order, Value, make_function
 
 _EXIT_TESTS = frozenset({Op.LITERAL, Op.EQUAL, Op.COMPARE, Op.IN, Op.NOT})
 """TLC exits only for its own `TRUE`, which these give, and not for one that was read from JSON."""
-_READS = frozenset({Effect.READ_JSON, Effect.READ_LOG})
 
 
 class EffectUse(NamedTuple):
@@ -76,12 +75,14 @@ class EffectLowering:
                 return g.node(Code.TO_JSON, parts[0], names, detail=CONVERSIONS.index(form))
             case Effect.ENVIRONMENT:
                 return self._input_node(g, use, lambda: self._host.environment)
-            case effect if effect in _READS and isinstance(first, str):
+            case effect if effect in READS and isinstance(first, str):
                 return self._input_node(g, use, lambda: self._host.read_file(effect, first))
-            case effect if effect in _READS and closure and self._constants.lacks_variable(closure):
+            case effect if effect in READS and closure and self._constants.lacks_variable(closure):
                 return g.node(Code.UNDEFINED)
             case Effect.GET if first in RECORD_KEYS:
                 raise whole_record_error(str(first), e.span)
+            case Effect.GET if first == "duration":
+                parts += map(g.variable, self._model.variables)  # so that no definition with it is a constant
             case Effect.GET if isinstance(first, str) and first != ALL_REGISTERS_KEY:
                 raise unknown_statistic(f'TLCGet("{first}")', e.span)
             case Effect.SET if first == "exit":
@@ -121,6 +122,10 @@ class EffectLowering:
         """The uses of registers, random values and writes."""
         return [*self.registers.values(), *self.unrepeatable.values()]
 
+    @property
+    def reads_clock(self) -> bool:
+        return any(use.effect is Effect.GET for use in self.unrepeatable.values())
+
     def lower_settings(self, g: Graph, record: Expr) -> Node | None:
         """Return the node for `TLCGet("config")` or a name for it, or None. Only a selection of a field may use it."""
         if (call := _settings_call(record)) is None:
@@ -143,7 +148,7 @@ class EffectLowering:
         try:
             if call.data.effect is Effect.ENVIRONMENT:
                 _ = self._host.environment
-            elif call.data.effect in _READS and not call.args[0].facts.free:
+            elif call.data.effect in READS and not call.args[0].facts.free:
                 name = self._constants.value(Closure(call.args[0], {}))
                 if isinstance(name, str):
                     self._host.read_file(call.data.effect, name)
@@ -161,7 +166,7 @@ class EffectLowering:
             return None
         needed = [part.data for part in _unsupported_parts([definition])]
         effects = {error.effect if isinstance(error, UntranslatedEffect) else None for error in needed}
-        if effects & RANDOM and effects <= {*RANDOM, *_READS, *CONVERSIONS, Effect.ENVIRONMENT}:
+        if effects & RANDOM and effects <= {*RANDOM, *READS, *CONVERSIONS, Effect.ENVIRONMENT}:
             with suppress(Undefined, Unsupported, TooLarge), self._host.deciding_by_reference():
                 return self._reference.value(definition.name, {})
         return None
@@ -250,6 +255,6 @@ class _ConstantsWithInputs(ConstantEvaluator):
         except Forbidden as reason:
             raise Forbidden(reason.message, closure.expr.span, reason.hint) from None
         with suppress(Refusal):
-            if error.effect in _READS and isinstance(name := self._value(parts[0]), str):
+            if error.effect in READS and isinstance(name := self._value(parts[0]), str):
                 return self._host.read_file(error.effect, name)
         raise ValueError
