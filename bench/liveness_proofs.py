@@ -1,8 +1,11 @@
-"""`python -m bench.liveness_proofs PATH…`: the designs whose liveness `quorate infer --write` proves by itself.
+"""`python -m bench.liveness_proofs [PATH…]`: the designs whose liveness `quorate infer --write` proves by itself.
 
-A path is a spec or a directory of specs. `NAME_broken.spec` is the twin of `NAME.spec` with a real livelock or stuck
-state. Each search runs on a copy, with one solver process. A design counts as proved only if `quorate prove` then
+A path is a spec or a directory of specs; the default is `bench/live_designs`. Each search runs on a copy, with one
+solver process and four times the CPU time of Raft's proof. A design counts as proved only if `quorate prove` then
 accepts the saved file without the cache.
+
+`NAME_broken.spec` is the twin of `NAME.spec` with a real livelock or stuck state. The twin of each proved design gets
+the same search. The exit code is 1 if a twin is proved or a command has an error.
 """
 
 from __future__ import annotations
@@ -10,9 +13,7 @@ from __future__ import annotations
 import sys
 from collections import Counter
 from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
 from enum import Enum
-from functools import partial
 from math import ceil
 from pathlib import Path
 from shutil import copy
@@ -23,9 +24,11 @@ from quorate.language.load import load
 from quorate.prove.liveness.unsupported import unsupported_reason
 
 from bench.inference import PATIENCE
-from bench.measure import Failed, run, time_limit
+from bench.measure import Failed, run
+from bench.proofs import from_empty_cache
 
 _QUORATE = (sys.executable, "-m", "quorate")
+_DESIGNS = Path(__file__).parent / "live_designs"
 _TWIN = "_broken"
 
 
@@ -59,32 +62,44 @@ def infer_and_prove(limit: float, saved: Path | None, path: Path) -> tuple[Answe
         if found.code != 0:
             return Answer.ERROR, found.cpu, f"`infer` ended with code {found.code}"
         try:
-            run([*_QUORATE, "prove", *own])
+            run([*limited, *_QUORATE, "prove", *own])
         except Failed as error:
             return Answer.ERROR, found.cpu, f"the saved file is not proved: {error}"
         return Answer.PROVED, found.cpu, ""
 
 
 @click.command()
-@click.argument("paths", nargs=-1, required=True, type=click.Path(exists=True, path_type=Path))
-@time_limit(33)
-@click.option("--twins", is_flag=True, help="Also try the broken twins. The exit code is 1 if one is proved.")
-@click.option("--jobs", type=click.IntRange(1), default=1, show_default=True, help="Designs at the same time.")
+@click.argument("paths", nargs=-1, type=click.Path(exists=True, path_type=Path))
+@click.option("--cap", type=click.FloatRange(0, min_open=True), metavar="SECONDS", help="The CPU time for each spec.")
 @click.option("--save", type=click.Path(exists=True, file_okay=False, path_type=Path), help="Keep files and reports.")
-def main(paths: Sequence[Path], limit: float, twins: bool, jobs: int, save: Path | None) -> None:
+def main(paths: Sequence[Path], cap: float | None, save: Path | None) -> None:
     """Prints the answer and the CPU seconds for each design, and then the number of each answer."""
-    specs = (each for given in paths for each in (sorted(given.rglob("*.spec")) if given.is_dir() else [given]))
-    designs = [path for path in specs if twins or not path.stem.endswith(_TWIN)]
-    counts = Counter[tuple[str, Answer]]()
-    print(f"{'spec':40}{'answer':20}{'CPU s':>6}")
-    with ThreadPoolExecutor(jobs) as pool:
-        results = pool.map(partial(infer_and_prove, limit, save), designs)
-        for path, (answer, seconds, reason) in zip(designs, results, strict=True):
-            print(f"{path.stem:40}{answer.value:20}{seconds:6.1f}  {reason}".rstrip(), flush=True)
-            counts["broken" if path.stem.endswith(_TWIN) else "correct", answer] += 1
-    for (kind, answer), count in sorted(counts.items(), key=str):
-        print(f"{count} {kind}: {answer.value}")
-    sys.exit(bool(counts["broken", Answer.PROVED]))
+    limit = cap or 4 * from_empty_cache(Path(__file__).parent.parent, "raft")[0].seconds
+    specs = (each for at in paths or [_DESIGNS] for each in (sorted(at.rglob("*.spec")) if at.is_dir() else [at]))
+    designs, twins, total = Counter[Answer](), Counter[Answer](), 0.0
+
+    def attempt(path: Path, counts: Counter[Answer]) -> tuple[Answer, float]:
+        answer, seconds, reason = infer_and_prove(limit, save, path)
+        counts[answer] += 1
+        click.echo(f"{path.stem:40}{answer.value:20}{seconds:6.1f}  {reason}".rstrip())
+        return answer, seconds
+
+    click.echo(f"Each spec gets {limit:.0f} CPU s\n\n{'spec':40}{'answer':20}{'CPU s':>6}")
+    for path in (each for each in specs if not each.stem.endswith(_TWIN)):
+        answer, seconds = attempt(path, designs)
+        total += seconds
+        if answer is Answer.PROVED and (twin := path.with_stem(path.stem + _TWIN)).exists():
+            attempt(twin, twins)
+    click.echo(f"\n{designs.total()} designs in {total:.0f} CPU s: {_summary(designs)}")
+    click.echo(f"{twins.total()} broken twins of the {designs[Answer.PROVED]} proved designs: {_summary(twins)}")
+    if twins[Answer.PROVED]:
+        raise click.ClickException("a broken twin is proved, so the prover is unsound or the twin is correct")
+    if (designs + twins)[Answer.ERROR]:
+        raise click.ClickException("a command had an error")
+
+
+def _summary(counts: Counter[Answer]) -> str:
+    return ", ".join(f"{counts[each]} {each.value}" for each in Answer)
 
 
 if __name__ == "__main__":
