@@ -14,7 +14,6 @@ import sys
 from collections import Counter
 from collections.abc import Sequence
 from enum import Enum
-from math import ceil
 from pathlib import Path
 from shutil import copy
 from tempfile import TemporaryDirectory
@@ -23,12 +22,13 @@ import click
 from quorate.language.load import load
 from quorate.prove.liveness.unsupported import unsupported_reason
 
+from bench.cases import ROOT
 from bench.inference import PATIENCE
-from bench.measure import Failed, run
+from bench.measure import run_capped
 from bench.proofs import from_empty_cache
 
 _QUORATE = (sys.executable, "-m", "quorate")
-_DESIGNS = Path(__file__).parent / "live_designs"
+_DESIGNS = ROOT / "bench" / "live_designs"
 _TWIN = "_broken"
 
 
@@ -45,26 +45,23 @@ def infer_and_prove(limit: float, saved: Path | None, path: Path) -> tuple[Answe
     spec = load(path).spec
     if any(unsupported_reason(spec, property_) for property_ in spec.liveness):
         return Answer.REFUSED, 0.0, ""
-    limited = ("sh", "-c", f'ulimit -t {ceil(limit)} && exec "$@"', "sh")
     with TemporaryDirectory() as directory:
         for base in spec.bases:
             copy(base.name, directory)
         own = (copy(path, directory), "--jobs=1", "--no-cache")
         search = ("infer", *own, "--write", f"--time-limit={10 * PATIENCE * limit:g}")  # a tenth is for liveness
-        found = run([*limited, *_QUORATE, *search], codes=range(-64, 256))
+        found = run_capped([*_QUORATE, *search], limit)
         if saved is not None:
             (saved / f"{path.stem}.txt").write_text(found.output, encoding="utf-8")
             copy(own[0], saved)
-        if found.code < 0 or found.cpu > limit:
+        if found.cpu > limit:
             return Answer.LATE, found.cpu, ""
         if found.code in (1, 4):
             return Answer.NOT_PROVED, found.cpu, ""
         if found.code != 0:
             return Answer.ERROR, found.cpu, f"`infer` ended with code {found.code}"
-        try:
-            run([*limited, *_QUORATE, "prove", *own])
-        except Failed as error:
-            return Answer.ERROR, found.cpu, f"the saved file is not proved: {error}"
+        if code := run_capped([*_QUORATE, "prove", *own], limit).code:
+            return Answer.ERROR, found.cpu, f"`prove` ended with code {code} for the saved file"
         return Answer.PROVED, found.cpu, ""
 
 
@@ -74,7 +71,7 @@ def infer_and_prove(limit: float, saved: Path | None, path: Path) -> tuple[Answe
 @click.option("--save", type=click.Path(exists=True, file_okay=False, path_type=Path), help="Keep files and reports.")
 def main(paths: Sequence[Path], cap: float | None, save: Path | None) -> None:
     """Prints the answer and the CPU seconds for each design, and then the number of each answer."""
-    limit = cap or 4 * from_empty_cache(Path(__file__).parent.parent, "raft")[0].seconds
+    limit = cap or 4 * from_empty_cache(ROOT, "raft")[0].seconds
     specs = (each for at in paths or [_DESIGNS] for each in (sorted(at.rglob("*.spec")) if at.is_dir() else [at]))
     designs, twins, total = Counter[Answer](), Counter[Answer](), 0.0
 

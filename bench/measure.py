@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
 import sys
 import time
@@ -10,8 +11,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
-from tempfile import TemporaryDirectory
-from typing import TypeVar
+from tempfile import TemporaryDirectory, TemporaryFile
+from typing import NamedTuple, TypeVar
 
 import click
 
@@ -61,6 +62,40 @@ def run(command: Sequence[str], cwd: Path | None = None, codes: Sequence[int] = 
     if child.returncode not in codes:
         raise Failed(f"`{command[0]}` ended with code {child.returncode}: {output.strip()[-200:]}")
     return Finished(output, usage.ru_utime + usage.ru_stime, wall, usage.ru_maxrss * 1024, child.returncode)
+
+
+class Capped(NamedTuple):
+    """The output, CPU seconds and exit code of a program. The seconds are above the cap if it was killed."""
+
+    output: str
+    cpu: float
+    code: int
+
+
+def run_capped(command: Sequence[str], cap: float) -> Capped:
+    """Run a program, and kill it when it and its descendants have used `cap` CPU seconds together."""
+    with TemporaryFile("w+", encoding="utf-8") as output:
+        child = subprocess.Popen(command, stdout=output, stderr=output, start_new_session=True)
+        seconds = 0.0
+        try:
+            while not os.waitid(os.P_PID, child.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) and seconds <= cap:
+                time.sleep(0.2)
+                seconds = max(seconds, _cpu_seconds(child.pid))
+        finally:
+            os.killpg(child.pid, signal.SIGKILL)
+            child.wait()
+        output.seek(0)
+        return Capped(output.read(), seconds, child.returncode)
+
+
+def _cpu_seconds(pid: int) -> float:
+    """Return those of a process and all its descendants, on Linux."""
+    try:
+        ticks = sum(map(int, Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:15]))
+        children = [x for each in Path(f"/proc/{pid}/task").glob("*/children") for x in each.read_text().split()]
+    except OSError:  # it has ended
+        return 0.0
+    return ticks / os.sysconf("SC_CLK_TCK") + sum(_cpu_seconds(int(each)) for each in children)
 
 
 def python(checkout: Path, cache: Path | str | None = None) -> list[str]:

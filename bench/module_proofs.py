@@ -12,11 +12,7 @@ from __future__ import annotations
 
 import csv
 import json
-import os
 import re
-import signal
-import subprocess
-import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -26,7 +22,7 @@ from typing import NamedTuple
 import click
 
 from bench.cases import ROOT
-from bench.measure import python
+from bench.measure import python, run_capped
 from bench.proofs import from_empty_cache
 
 _OURS = ROOT / "bench" / "modules"
@@ -84,30 +80,10 @@ def listed_modules(table: Path, directory: Path, lemmas: Path | None) -> Iterato
 
 def answer(command: Sequence[str], cap: float) -> tuple[str, float]:
     """Return the last line of a command with an empty cache, and its CPU seconds. It is killed at the `cap`."""
-    with TemporaryDirectory() as scratch, open(Path(scratch) / "output", "w+", encoding="utf-8") as output:
-        words = ["env", "COLUMNS=1000", *python(ROOT, Path(scratch) / "cache"), "-m", "quorate", *command, "--jobs=1"]
-        child = subprocess.Popen(words, stdout=output, stderr=output, start_new_session=True)
-        seconds = 0.0
-        try:
-            while not os.waitid(os.P_PID, child.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) and seconds <= cap:
-                time.sleep(0.2)
-                seconds = max(seconds, _cpu_seconds(child.pid))
-        finally:
-            os.killpg(child.pid, signal.SIGKILL)
-            child.wait()
-        output.seek(0)
-        answers = _ANSWER.findall(output.read())
-    return answers[-1] if answers and seconds <= cap else "no answer", seconds
-
-
-def _cpu_seconds(pid: int) -> float:
-    """Return those of a process and all its descendants, on Linux."""
-    try:
-        ticks = sum(map(int, Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:15]))
-        children = [x for each in Path(f"/proc/{pid}/task").glob("*/children") for x in each.read_text().split()]
-    except OSError:  # it has ended
-        return 0.0
-    return ticks / os.sysconf("SC_CLK_TCK") + sum(_cpu_seconds(int(each)) for each in children)
+    with TemporaryDirectory() as cache:
+        found = run_capped(["env", "COLUMNS=1000", *python(ROOT, cache), "-m", "quorate", *command, "--jobs=1"], cap)
+    answers = _ANSWER.findall(found.output)
+    return answers[-1] if answers and found.cpu <= cap else "no answer", found.cpu
 
 
 def classify(text: str) -> str:
