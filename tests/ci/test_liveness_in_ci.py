@@ -131,19 +131,13 @@ def test_ci_says_once_that_fair_handlers_assume_delivery(capsys: pytest.CaptureF
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("ranking", "advice"),
-    [
-        ("", "a ranking: quorate infer a.spec"),
-        (RANKING, "missing lemmas or another ranking: quorate infer a.spec --write"),
-    ],
-)
-def test_the_advice_after_a_failed_ranking_names_lemmas_too(
-    ranking: str, advice: str, capsys: pytest.CaptureFixture[str]
+@pytest.mark.parametrize("ranking", ["", RANKING], ids=["missing", "failed"])
+def test_the_advice_for_a_missing_or_failed_ranking_is_the_search(
+    ranking: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     Path("a.spec").write_text(DELIVERED + ranking)
     assert run(["prove", "a.spec"]) == 4
-    assert capsys.readouterr().err.endswith(f"To look for {advice}\n")
+    assert capsys.readouterr().err.endswith("To look for a proof of liveness: quorate infer a.spec --write\n")
 
 
 @pytest.mark.slow
