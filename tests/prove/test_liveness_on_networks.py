@@ -101,6 +101,28 @@ instance i
     Count <= 3
 """
 
+DEADLINES = """spec Deadlines
+sort Node
+type Time = 0..
+state now: Time = 0
+state ends: Map[Node, Time] = [n in Node -> 2]
+state done: Bool = false
+action tick
+    fair
+    now := now + 1
+action finish
+    fair
+    require forall n in Node: ends[n] <= now
+    done := true
+liveness Goal
+    eventually done
+proof Goal
+    decreases {b in Bool | not done}, {n in Node, i in 0..ends[n] - now | true}
+instance i
+    Node = 1
+    Time <= 3
+"""
+
 CLAUSES = """spec Clauses
 sort Node
 state on: Set[Node] = {}
@@ -155,6 +177,7 @@ PROVED = {
     "queue": QUEUE,
     "bag": BAG,
     "counter": COUNTER,
+    "deadlines": DEADLINES,
     "clauses": CLAUSES,
     "needless fairness": NEEDLESS,
 }
@@ -183,6 +206,7 @@ BROKEN = {
     ),
     "an early message is dropped": replaced(BAG, ("require open\n        done := true", "done := open")),
     "the counter can start again": replaced(COUNTER, ("liveness", "action reset\n    n := 0\nliveness")),
+    "the clock can go back": replaced(DEADLINES, ("liveness", "action reset\n    now := 0\nliveness")),
     "the second clause is false": replaced(CLAUSES, ("finish\n    fair\n", "finish\n")),
     "the first clause is false": replaced(CLAUSES, ("Node)\n    fair\n", "Node)\n")),
     "only the needless steps are fair": replaced(NEEDLESS, ("finish\n    fair\n", "finish\n")),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import partial
@@ -52,8 +52,20 @@ class RankingSetFormulas:
             still = t.and_(*(condition.holds(later) for condition in changed))
             return t.and_(*(condition.holds(inner) for condition in conditions), t.not_(still))
 
-        binders = map(unrestricted_binder, each.binders)
-        return simplify_quantifiers(self.e.quantify_over("exists", binders, before, lost)) if changed else t.FALSE
+        return simplify_quantifiers(self._exists(each.binders, before, lost)) if changed else t.FALSE
+
+    def _exists(self, binders: Sequence[ir.Binder], env: Environment, body: Callable[[Environment], Term]) -> Term:
+        """The formula stating that `body` is true for some values of the types of the names.
+
+        It also has the cases in which a name is at an end of its interval. They imply the general case, so the meaning
+        is the same. But a number that leaves an interval is often an end, and the solver does not guess a sum.
+        """
+        if not binders:
+            return body(env)
+        first, rest = binders[0], partial(self._exists, binders[1:], body=body)
+        ends = (first.domain.low, first.domain.high) if isinstance(first.domain, ir.Interval) else ()
+        cases = [rest(env.bind(first.uid, self.e.value(end, env))) for end in ends]
+        return t.or_(*cases, self.e.quantify_over("exists", [unrestricted_binder(first)], env, rest))
 
     def _membership_conditions(self, each: ir.RankingSet) -> list[_Condition]:
         reads = self.e.analysis.variables_read
