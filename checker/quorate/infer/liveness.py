@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from typing import cast
 
 from quorate.infer.rankings.proposals import ProofProposer, Proposal
 from quorate.infer.repair import repair
@@ -18,7 +19,7 @@ from quorate.language import ir
 from quorate.prove.liveness.unsupported import unsupported_reason
 from quorate.prove.prove import spec_for_every_size
 from quorate.source import SpecError
-from quorate.support.budget import STOPS, Budget, cause_of, stop_for
+from quorate.support.budget import STOPS, Budget, Cause, cause_of, stop_for
 from quorate.verdict import Cut, Status
 
 _MIN_SECONDS, _SHARE = 60.0, 0.1
@@ -104,10 +105,11 @@ class _PropertySearch:
                     proved_as_it_is=earlier.proved_as_it_is,
                 )
             if trial.cut:
-                raise stop_for(trial.cut)
+                raise stop_for(cast(Cause, trial.cut))  # a proof has no limit on states or disk
             reason = f"a ranking fits the states of small instances, but {self._explain_failure(trial)}"
-            for proposer in proposers if trial.obstacle else ():
-                proposer.add_counterexample(*trial.obstacle)
+            if trial.obstacle is not None:
+                for proposer in proposers:
+                    proposer.add_counterexample(*trial.obstacle)
         return self.give_up(reason)
 
     def _tick(self) -> None:
