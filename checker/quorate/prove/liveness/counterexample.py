@@ -6,6 +6,7 @@ This computes the sets and the helpful steps of concrete states, without the for
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 
@@ -13,6 +14,7 @@ from quorate.bounds import EndOf
 from quorate.interpret.closures import Env
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Value
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
 from quorate.interpret.spans import span_place, span_text
 from quorate.interpret.witness import bindings
@@ -159,10 +161,12 @@ class RankingInState:
         return {group for group, always in helps.items() if always}
 
     def makes_progress(self, action: ir.ActionDecl, before: State, after: State) -> bool:
-        return self.loses_element(before, after) or (
-            self.ranking_variables.isdisjoint(written_variables(self.fair_interpreter.spec, action))
-            and self.is_true(self.claim.clause.goal, after)
-        )
+        if not self.is_true(self.claim.clause.goal, after):
+            return self.loses_element(before, after)
+        with suppress(EvaluationError):  # the ranking need not be defined at the goal, and then nothing is known of it
+            if self.loses_element(before, after):
+                return True
+        return self.ranking_variables.isdisjoint(written_variables(self.fair_interpreter.spec, action))
 
     @cached_property
     def real_ends(self) -> frozenset[EndOf]:
