@@ -3,6 +3,7 @@
 from textwrap import indent
 
 import pytest
+import quorate
 from quorate.check.scenarios.running import run_scenarios
 from quorate.formatting.formatter import format_source
 from quorate.language.load import load_source
@@ -69,12 +70,104 @@ instance two
 """
 
 
-def source_with(lines):
-    return Source("votes.spec", SPEC + indent(lines.replace("; ", "\n"), " " * 8) + "\n")
+CLASHES = """spec Clashes
+
+sort Node
+order Token from zero
+type Count = 0..
+message M(x: 0..2) to S
+network reordering
+
+state a: 0..2 = 0
+state c: Count = 0
+state t: Token = zero
+state later: Set[Token] = {}
+
+procedure one()
+    pick v in 0..2 where v == 1
+    a := v
+
+procedure two()
+    pick v in 0..2 where v == 2
+    a := v
+
+procedure move()
+    pick u in Token where u > t
+    t := u
+
+action both
+    one()
+    two()
+
+action put(k in 0..2)
+    a := k
+
+action go(loud in Bool)
+    send M(0) to S
+    if loud
+        send M(1) to S
+
+action divide
+    pick d in 0..2
+    a := 2 / d
+
+action add
+    pick big in Bool
+    c := c + (if big then 5 else 1)
+
+action alarm
+    require c >= 3
+
+action bump
+    require exists u in Token: u > t
+    t := t.next
+
+action same(u in Token)
+    move()
+
+action collect
+    later := {u in Token | u > t}
+
+action use(u in later)
+    t := u
+
+action reset
+    require false
+
+action table(f in Map[Node, 0..1], s in Set[Node])
+    require forall n in s: f[n] == 0
+
+role Node
+    fault crash
+    action reset
+        skip
+    action tick
+        skip
+
+single role S
+    durable got: 0..2 = 0
+    action tick
+        got := 2
+    on M(m)
+        pick x in 0..2
+        got := x
+
+instance small
+    Node = 3
+    Token = 2
+    Count <= 3
+    messages <= 1
+
+    scenario Story
+"""
 
 
-def result_of(lines):
-    spec = load_source(source_with(lines)).spec
+def source_with(lines, spec=SPEC):
+    return Source("votes.spec", spec + indent(lines.replace("; ", "\n"), " " * 8) + "\n")
+
+
+def result_of(lines, text=SPEC):
+    spec = load_source(source_with(lines, text)).spec
     return run_scenarios(spec, spec.instances[0], written_scenarios(spec, spec.instances[0].name), UNLIMITED)[0]
 
 
@@ -124,8 +217,8 @@ def test_a_failure_has_the_run_so_far_and_the_false_guard(lines, steps, says, cl
         ("n0 ask; blocked n1 ask", "timeouts <= 1"),
         ("n0 ask; n1 ask", "timeouts <= 1"),
         ("n0 advance; blocked n0 advance", "end of Term"),
-        ("n0 advance; blocked n0 jump", "give a value for `t`"),
-        ("n0 advance; blocked n0 jump; toss; win", "give a value for `t`"),
+        ("n0 advance; blocked n0 jump", "--set Term=5"),
+        ("n0 advance; blocked n0 jump; toss; win", "--set Term=5"),
         ("raise(1); blocked raise", "Count <= 1"),
     ],
 )
@@ -150,6 +243,73 @@ def test_a_misspelt_step_is_an_error_at_its_line(line):
         result_of(line)
     (error,) = raised.value.diagnostics
     assert (error.code, error.span.text, bool(error.hint)) == ("Q0514", line, True)
+
+
+@pytest.mark.parametrize(
+    ("lines", "status"),
+    [
+        ("go(false); S on M(x: 2)", Status.VIOLATED),
+        ("go(false); S on M(x: 0) with x = 2; assert S.got == 2", Status.HOLDS),
+        ("both(v: 1, v: 2)", Status.HOLDS),
+        ("both(v: 2, v: 1)", Status.VIOLATED),
+        ("both(v: 1, v: 1)", Status.VIOLATED),
+        ("reset", Status.VIOLATED),
+        ("blocked reset; n0 reset; S tick; assert S.got == 2", Status.HOLDS),
+        ("divide(d: 1); assert a == 2", Status.HOLDS),
+        ("divide(d: 0)", Status.VIOLATED),
+        ("divide", Status.VIOLATED),
+        ("table(f: [_ -> 0], s: {n1, n0}); blocked table([n1 -> 1, _ -> 0], {n1})", Status.HOLDS),
+        ("go; blocked S on M(1)", Status.UNKNOWN),
+        ("go; S on M(1)", Status.UNKNOWN),
+        ("add; blocked alarm", Status.UNKNOWN),
+        ("add; put(1); assert c == 1", Status.UNKNOWN),
+        ("add; assert c == 1; assert c == 2", Status.VIOLATED),
+        ("add(big: false); blocked alarm; assert c == 1", Status.HOLDS),
+        ("bump; blocked bump", Status.UNKNOWN),
+        ("bump; blocked same(u: 0)", Status.UNKNOWN),
+        ("bump; collect; blocked use", Status.UNKNOWN),
+        ("bump; assert forall u in Token: u <= t", Status.UNKNOWN),
+    ],
+)
+def test_each_argument_means_one_choice_and_no_bound_decides(lines, status):
+    assert result_of(lines, CLASHES).status is status
+
+
+@pytest.mark.parametrize(
+    ("lines", "says"),
+    [
+        ("put(1, 1)", "here it has `k`"),
+        ("reset; put(1, 1)", "here it has `k`"),
+        ("both(v: 1, v: 2, v: 2)", "here it has `v`"),
+        ("tick", "`n0 tick`, `S tick`"),
+        ("blocked table([n0 -> 0])", "as reports print it"),
+        ("blocked table([n0 -> 0, n0 -> 1, _ -> 0])", "as reports print it"),
+        ("crashes n0", "as reports print it"),
+    ],
+)
+def test_a_line_is_resolved_before_anything_runs(lines, says):
+    with pytest.raises(SpecError) as raised:
+        result_of(lines, CLASHES)
+    assert says in raised.value.diagnostics[0].hint
+
+
+def test_a_partition_names_one_side():
+    text = SPEC.replace("fault crash", "fault partition").replace("Node = 2", "Node = 3")
+    lines = "partition: n1, n0 | all others; assert n0.reaches(n1) and not n0.reaches(n2); the partition heals"
+    assert result_of(lines, text).status is Status.HOLDS
+    for line, says in [("partition: n0 | n1", "does not name"), ("partition: n3 | all others", "cannot separate")]:
+        with pytest.raises(SpecError, match=says):
+            result_of(line, text)
+
+
+def test_a_constraint_that_excludes_an_initial_state_decides_nothing():
+    text = "spec Any\nstate x: 0..2 = any\ninstance low\n    constraint x <= 1\n    scenario Story\n"
+    assert result_of("assert x <= 1", text).status is Status.UNKNOWN
+
+
+def test_a_time_limit_leaves_a_scenario_unknown(tmp_path):
+    (path := tmp_path / "votes.spec").write_text(source_with("toss").text)
+    assert quorate.load(path).check("two", timeout=1e-9).outcome is quorate.Outcome.BUDGET
 
 
 @pytest.mark.parametrize(("line", "code"), [("assert n2.asked", "Q0212"), ("assert con", "Q0201")])

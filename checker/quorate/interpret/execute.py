@@ -10,7 +10,7 @@ from typing import TypeAlias, assert_never
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
-from quorate.interpret.evaluate import PICKS, Evaluator
+from quorate.interpret.evaluate import PICKS, TRAIL, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.language import ir
 from quorate.language import types as ty
@@ -119,7 +119,9 @@ class Executor:
             except (CutOff, EvaluationError) as stop:
                 yield stop
                 return
+            trail = e.get(TRAIL, [])
             for value in values:
+                trail.append((binder, value))
                 # Each choice needs its own names: a procedure that is called later may bind the same names again.
                 mine = {**e, binder.uid: value, PICKS: (*e.get(PICKS, ()), (binder, value))}
                 try:
@@ -127,6 +129,7 @@ class Executor:
                         yield list(s), mine
                 except (CutOff, EvaluationError) as stop:
                     yield stop
+                trail.pop()
 
         return BranchingCode(pick)
 

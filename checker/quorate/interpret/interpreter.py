@@ -9,14 +9,14 @@ import itertools
 import operator
 import random
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 from functools import cached_property
 from typing import Any, TypeAlias
 
 from quorate.bounds import Bound, Constraint, EndOf
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Domains, Value
-from quorate.interpret.evaluate import OLD, PICKS, Evaluator
+from quorate.interpret.evaluate import OLD, PICKS, TRAIL, Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.execute import CompiledBody, Executor, StraightCode, range_error, run_body
 from quorate.interpret.expansion import Expansion
@@ -46,20 +46,22 @@ class EnabledStep:
 
 @frozen
 class CutStep:
-    """A step that a bound of the instance disables: the number of its action, and the parameters chosen so far."""
+    """A step that a bound of the instance disables: the number of its action, and its parameters and picks so far."""
 
     action: int
     choices: tuple[tuple[ir.Binder, Value], ...]
     bound: Bound
+    picks: tuple[tuple[ir.Binder, Value], ...] = field(default=(), compare=False)
 
 
 @frozen
 class FailedStep:
-    """An undefined step: the number of its action, the parameters chosen so far, and the error."""
+    """An undefined step: the number of its action, its parameters and picks so far, and the error."""
 
     action: int
     choices: tuple[tuple[ir.Binder, Value], ...]
     error: EvaluationError
+    picks: tuple[tuple[ir.Binder, Value], ...] = field(default=(), compare=False)
 
 
 # The outcome of a step: the new state, or the exception that stopped it.
@@ -363,12 +365,12 @@ class CompiledSpec:
                 case list():
                     found.append(EnabledStep(action, choices + env.get(PICKS, ()), tuple(out)))
                 case CutOff():
-                    found.append(CutStep(action, choices, out.bound))
+                    found.append(CutStep(action, choices, out.bound, tuple(env[TRAIL])))
                 case EvaluationError():
-                    found.append(FailedStep(action, choices, out))
+                    found.append(FailedStep(action, choices, out, tuple(env[TRAIL])))
 
         for enter in self._actions if only is None else [self._actions[only]]:
-            enter(state, {OLD: state}, emit)
+            enter(state, {OLD: state, TRAIL: []}, emit)
         return iter(found)
 
     def _compile_action(self, decl: ir.ActionDecl, body: CompiledBody, number: int) -> _ActionRunner:

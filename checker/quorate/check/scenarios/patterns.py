@@ -1,188 +1,292 @@
-"""The steps that a line of a scenario names.
+"""Resolves a line of a scenario into an action and values for its choices, before anything runs.
 
-A misspelt name fits no step, and so would look blocked. So `StepPattern.require_valid` accepts only the words, names of
-arguments and values that a step of the instance can have.
+A misspelt name would fit no step, and so look blocked. So a line must have the form in which reports print the steps of
+one action, and each node and argument in it must give a value of the instance to one choice of this action.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import replace
-from itertools import product
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 
-from quorate.check.steps.names import actions_named, parse_step_name
-from quorate.interpret.display import to_value
-from quorate.interpret.evaluation_errors import EvaluationError
+from quorate.check.scenarios.printed_values import printed, read_printed
+from quorate.check.steps.names import parse_argument, split_outside_brackets
+from quorate.interpret.domains import Domains
+from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
-from quorate.interpret.replay import TraceWriter
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import walk_with_callees
-from quorate.report.text.state_changes import brief_text
-from quorate.report.text.trace import event_text
 from quorate.source import Diagnostic, SpecError, did_you_mean
-from quorate.verdict import RecordValue, ShownValue, Step
+from quorate.support.frozen import frozen
 
 Attempt = EnabledStep | CutStep | FailedStep
-ExpressionReader = Callable[[str, ty.Type | None], ir.Expr]
+
+_ARGUMENTS = r"(?: ?\((?P<arguments>.*?)\))?"
+_MESSAGE = _ARGUMENTS + r"(?: from (?P<from>\S+))?(?: to (?P<to>\S+))?"
+_CHOICES = r"(?: with (?P<choices>.+))?"
 
 
+@frozen
+class _Slot:
+    """A parameter of an action, by its position. With `field`, the field at this position of its message."""
+
+    name: str
+    type: ty.Type
+    parameter: int
+    field: int | None = None
+
+
+@frozen
 class StepPattern:
-    """The name of a step, perhaps without its node or some arguments. Raises SpecError if it names no action."""
+    """The steps that a line names. It has one action, except that the lies of a node all have the same name.
 
-    def __init__(self, interpreter: Interpreter, line: s.StepLine, read: ExpressionReader) -> None:
-        self._interpreter, self._spec, self._line, self._read = interpreter, interpreter.spec, line, read
-        self.text, self._name = line.step, parse_step_name(line.step)
-        self.actions = actions_named(self._spec, line.step)
-        self._picks = {number: _picks_of(self._spec, self._spec.actions[number]) for number in self.actions}
-        if not self.actions:
-            raise self._unknown_step_error()
+    `slots` has the `printed` values of parameters, and `picks` those of each name that the step picks, in order.
+    """
 
-    def attempts(self, state: State) -> list[Attempt]:
-        """The steps from a state that fit: the enabled ones, and those that a bound or an error stops."""
-        machine, writer = self._interpreter.machine(state), TraceWriter(self._interpreter, state)
+    text: str
+    actions: tuple[int, ...]
+    slots: Mapping[_Slot, str]
+    picks: Mapping[str, Sequence[str]]
+
+    def attempts(self, interpreter: Interpreter, state: State) -> list[Attempt]:
+        """The steps from a state that fit. One that a bound or an error stops fits if its choices so far do."""
+        machine = interpreter.machine(state)
         steps = (step for number in self.actions for step in machine.labelled_steps(state, number))
-        return [step for step in steps if self._fits(step, state, writer)]
+        return [
+            step for step in steps if self._has_slots(step, machine.domains) and self._has_picks(step, machine.domains)
+        ]
 
-    def _fits(self, step: Attempt, state: State, writer: TraceWriter) -> bool:
-        action, is_enabled = self._spec.actions[step.action], isinstance(step, EnabledStep)
-        if len(step.choices) < len(action.parameters):  # it was stopped before its name was known
-            return True
-        shown = writer.show_step(state, EnabledStep(step.action, step.choices, state))
-        full = parse_step_name(event_text(shown))
-        has_words = self._name.words == full.words if self._is_whole_fault(action) else self._name.words <= full.words
-        # A name leaves out some picked values, and a step that was stopped has none.
-        known = (*full.arguments, *((name, _compact(brief_text(value))) for name, value in shown.arguments))
-        unknown = () if is_enabled else [pick.name for pick in self._picks[step.action]]
-        return has_words and all(
-            (name, value) in known or name in unknown if name else [value] == [v for _, v in known[i : i + 1]]
-            for i, (name, value) in enumerate(self._name.arguments)
+    def _has_slots(self, step: Attempt, domains: Domains) -> bool:
+        chosen = ((slot, step.choices[slot.parameter][1]) for slot in self.slots if slot.parameter < len(step.choices))
+        return all(
+            printed(domains, slot.type, value if slot.field is None else value[slot.field]) == self.slots[slot]
+            for slot, value in chosen
         )
 
-    def _is_whole_fault(self, action: ir.ActionDecl) -> bool:
-        """Whether the line has the last word of a fault, so that it does not mean the faults with more words."""
-        words = self._name.words
-        if action.kind == "crash":
-            return "restarts" in words
-        return action.kind == "partition" and "others" in words
+    def _has_picks(self, step: Attempt, domains: Domains) -> bool:
+        action, is_enabled = domains.spec.actions[step.action], isinstance(step, EnabledStep)
+        picks = step.choices[len(action.parameters) :] if isinstance(step, EnabledStep) else step.picks
+        for name, wanted in self.picks.items():
+            values = [printed(domains, each.type, value) for each, value in picks if _is_shown(each, name)]
+            found = 0
+            for value in values:
+                found += found < len(wanted) and value == wanted[found]
+            to_come = 0 if is_enabled else _most_picks(domains.spec, action.body)[name] - len(values)
+            if found + to_come < len(wanted):
+                return False
+        return True
 
-    # --- errors -------------------------------------------------------------------------------------
 
-    def require_valid(self, state: State) -> None:
-        """Raise SpecError unless some step could have this name. The state only gives the values of constants."""
-        own = [number for number in self.actions if self._spec.actions[number].kind in ("action", "timeout", "on")]
-        if len(own) < len(self.actions):
-            if self._line.is_blocked:
-                raise self._error("only an action, a timeout or a handler can be `blocked`", "use `assert` instead")
-            return
-        names = {number: list(self._names_without_arguments(number, state)) for number in own}
-        fitting = [n for n in own if any(self._name.words <= parse_step_name(name).words for name in names[n])]
-        if not fitting:
-            examples = [f"`{name}`" for number in own for name in names[number]]
-            hint = f"it can be {', '.join(examples[:4])}{', …' * (len(examples) > 4)}"
-            raise self._error(f"`{self.text}` is not a step of this instance", hint)
-        errors = [next(self._argument_errors(number, state), None) for number in fitting]
-        if all(errors):
-            raise next(filter(None, errors))
+def resolve_line(instance: Instance, line: s.StepLine) -> StepPattern:
+    """Raises SpecError (Q0514) unless the line names one action, and values that its choices can have."""
+    return _Resolver(instance, line).resolve()
 
-    def open_elements(self) -> list[str]:
-        """The arguments without a value that could be chosen beyond the end of an order, in a larger instance."""
-        given = {name for name, _ in self._name.arguments}
-        found = []
-        for number in self.actions:
-            action = self._spec.actions[number]
-            pairs = zip(self._positional_arguments(action), self._name.arguments, strict=False)
-            placed = {name for (name, _), (label, _) in pairs if not label}
-            choices = (each for each in (*action.parameters, *self._picks[number]) if each.name not in given | placed)
-            found += [each.name for each in choices if _ranges_over_order(self._spec, each)]
+
+class _Resolver:
+    def __init__(self, instance: Instance, line: s.StepLine) -> None:
+        self._spec, self._line, self._text = instance.spec, line, " ".join(line.step.split())
+        self._domains = list({id(each.domains): each.domains for each in instance.valuations}.values())
+
+    def resolve(self) -> StepPattern:
+        matches = self._matching_actions()
+        number, parts = next(iter(matches.items()))
+        action = self._spec.actions[number]
+        if self._line.is_blocked and action.kind not in ("action", "timeout", "on"):
+            raise self._error("only an action, a timeout or a handler can be `blocked`", "use `assert` instead")
+        slots = self._nodes(action, parts) | self._sides(action, parts.get("side"))
+        picks: dict[str, list[str]] = {}
+        if action.message is None:
+            self._bind(action, parts.get("arguments") or parts.get("choices"), _own_slots(action), slots, picks)
+        else:
+            fields = [slot for slot in self._message_slots(action) if slot.name not in ("from", "to")]
+            self._bind(action, parts.get("arguments"), fields, slots, None)
+            self._bind(action, parts.get("choices"), _own_slots(action), slots, picks)
+        return StepPattern(self._text, tuple(matches), slots, picks)
+
+    # --- the action ---------------------------------------------------------------------------------
+
+    def _matching_actions(self) -> dict[int, dict[str, str]]:
+        """The numbers of the actions with the name of the line, each with the parts that the line has of its form."""
+        actions = self._spec.actions
+        matches = {i: m for i, action in enumerate(actions) if (m := re.fullmatch(_form(action), self._text))}
+        found: dict[int, dict[str, str]] = {}
+        errors = []
+        for number, match in matches.items():
+            parts = {name: text for name, text in match.groupdict().items() if text}
+            try:
+                self._nodes(actions[number], parts)
+                found[number] = parts
+            except SpecError as error:
+                errors.append(error)
+        if not found:
+            raise errors[0] if errors else self._unknown_step_error()
+        # A step of a role can be named with its node. A global one has only this name.
+        found = {number: parts for number, parts in found.items() if actions[number].role is None} or found
+        names = {(actions[i].role, "lie") if actions[i].kind == "lie" else i: self._example(actions[i]) for i in found}
+        if len(names) > 1:
+            hint = f"write one of {_listed(names.values())}"
+            raise self._error(f"`{self._text}` can mean {_listed(actions[i].qualified for i in found)}", hint)
         return found
 
-    def _names_without_arguments(self, number: int, state: State) -> Iterator[str]:
-        """The names of the steps of an action, for each node and for each other end of its message."""
-        action, domains = self._spec.actions[number], self._interpreter.domains(state)
-
-        def nodes(type_: ty.Type | None) -> Sequence[ShownValue]:
-            values = () if type_ is None else domains.values(type_, action.span)
-            return [to_value(domains, type_, each) for each in values if type_] or [None]
-
-        message, end = self._message_of(action), "from" if action.is_handler else "to"
-        role = None if action.role is None else action.parameters[0].type
-        for node, other in product(nodes(role), nodes(dict(message.layout).get(end) if message else None)):
-            step = Step(action.qualified, action.kind, node=None if node is None else brief_text(node))
-            if message is not None:
-                shown = RecordValue(message.name, () if other is None else ((end, other),))
-                step = replace(step, received=shown) if action.is_handler else replace(step, arguments=(("m", shown),))
-            yield event_text(step)
-
-    def _message_of(self, action: ir.ActionDecl) -> ir.MessageDecl | None:
-        """The message that the names of the action's steps show."""
-        return next((each for each in self._spec.messages if each.name == action.message), None)
-
-    def _positional_arguments(self, action: ir.ActionDecl) -> Sequence[tuple[str, ty.Type]]:
-        if message := self._message_of(action):
-            return message.fields
-        return [(binder.name, binder.type) for binder in action.parameters[action.role is not None :]]
-
-    def _argument_errors(self, number: int, state: State) -> Iterator[SpecError]:
-        action = self._spec.actions[number]
-        positional = self._positional_arguments(action)
-        unused = [*positional, *((pick.name, pick.type) for pick in self._picks[number])]
-        names = [name for name, _ in unused]
-        for i, (label, text) in enumerate(self._name.arguments):
-            meant = [each for each in unused if (each[0] == label if label else each in positional[i : i + 1])]
-            if not meant:
-                known = f"its arguments are {', '.join(f'`{name}`' for name in names)}" if names else "it has none"
-                message = f"`{action.label}` has no {'second ' * (label in names)}argument `{label or text}`"
-                yield self._error(message, known)
-            elif fitting := [each for each in meant if self._printed_value(text, each[1], state) == text != ""]:
-                unused.remove(fitting[0])
-            else:
-                name, type_ = meant[0]
-                printed = self._printed_value(text, type_, state)
-                hint = f"write `{printed}`" if printed else f"write a value of `{ty.show(type_)}` as reports print it"
-                yield self._error(f"`{text}` is not a value of the argument `{name}` in this instance", hint)
-
-    def _printed_value(self, text: str, type_: ty.Type, state: State) -> str:
-        """The value of an expression as reports print it, without blanks. Empty if it is not one of the type."""
-        domains = self._interpreter.domains(state)
-        try:
-            value = self._interpreter.evaluate(self._read(text, type_), state)
-        except (SpecError, EvaluationError):
-            return ""
-        is_outside = domains.range_checker(type_)
-        return "" if is_outside and is_outside(value) else _compact(brief_text(to_value(domains, type_, value)))
+    def _example(self, action: ir.ActionDecl) -> str:
+        """The line with what sets the action apart from others of its name."""
+        if action.role is None or self._value(node := action.parameters[0].type, self._text.split()[0]):
+            return f"{self._text} and restarts" if action.kind == "crash" else self._text
+        return f"{printed(self._domains[0], node, 0)} {self._text}"
 
     def _unknown_step_error(self) -> SpecError:
         labels = list(dict.fromkeys(action.label for action in self._spec.actions))
         known = ["blocked", "assert", *(word for label in labels for word in label.split())]
-        near = (
-            did_you_mean(word, known) for word in sorted(self._name.words, key=len, reverse=True) if word not in known
-        )
-        steps = ", ".join(f"`{label}`" for label in labels[:8]) + ", …" * (len(labels) > 8)
-        hint = next(filter(None, near), f"the steps are {steps}; a condition begins with `assert`")
-        return self._error(f"`{self.text}` does not name a step", hint)
+        words = sorted(re.findall(r"\w+", self._text.partition("(")[0]), key=len, reverse=True)
+        near = (did_you_mean(word, known) for word in words if word not in known)
+        hint = f"write it as reports print it; the steps are {_listed(labels)}; a condition begins with `assert`"
+        if self._text.startswith("partition") and "partition" in labels:
+            hint = "name the nodes of one side: `partition: n0, n1 | all others`"
+        return self._error(f"`{self._text}` does not name a step", next(filter(None, near), hint))
+
+    # --- its choices --------------------------------------------------------------------------------
+
+    def _nodes(self, action: ir.ActionDecl, parts: Mapping[str, str]) -> dict[_Slot, str]:
+        """The node that takes the step, and the other ends of its message or link."""
+        own_end = "to" if action.is_handler else "from" if action.role else None
+        slots = {slot.name: slot for slot in self._message_slots(action) if slot.name != own_end}
+        for i, (name, binder) in enumerate(zip(("node", "peer"), action.parameters, strict=False)):
+            slots[name] = _Slot(name, binder.type, i)
+        found = {}
+        for name in (name for name in ("node", "peer", "from", "to") if name in parts):
+            if name not in slots:
+                raise self._error(f"the steps of `{action.label}` have no `{name}`", f"remove `{name} {parts[name]}`")
+            type_ = slots[name].type
+            if not (value := self._value(type_, parts[name])):
+                nodes = (printed(self._domains[0], type_, i) for i in range(self._domains[0].size(type_)))
+                message = f"`{parts[name]}` is not a node for `{action.label}` in this instance"
+                raise self._error(message, f"it can be {_listed(nodes)}")
+            found[slots[name]] = value
+        return found
+
+    def _sides(self, action: ir.ActionDecl, text: str | None) -> dict[_Slot, str]:
+        """The nodes of each role that a partition separates from all others."""
+        if text is None:
+            return {}
+        nodes, found = [each.strip() for each in text.split(",")], {}
+        for slot in _own_slots(action):
+            own = [node for node in nodes if self._value(slot.type, f"{{{node}}}")]
+            found[slot] = self._value(slot.type, f"{{{','.join(own)}}}")
+            nodes = [node for node in nodes if node not in own]
+        if nodes:
+            raise self._error(
+                f"a partition cannot separate `{nodes[0]}`", "name nodes of a role with `fault partition`"
+            )
+        return found
+
+    def _bind(
+        self,
+        action: ir.ActionDecl,
+        text: str | None,
+        allowed: Sequence[_Slot],
+        slots: dict[_Slot, str],
+        picks: dict[str, list[str]] | None,
+    ) -> None:
+        """Add each argument in the text to `slots`, or else to `picks` if there can be any."""
+        most = Counter[str]() if picks is None else _most_picks(self._spec, action.body)
+        names = [*(slot.name for slot in allowed), *most]
+        for i, (label, value) in enumerate(map(parse_argument, split_outside_brackets(text or "", ","))):
+            meant = [slot for slot in allowed if slot.name == label] if label else allowed[i : i + 1]
+            if meant and meant[0] not in slots:
+                slots[meant[0]] = self._required_value(meant[0].name, [meant[0].type], value)
+            elif picks is not None and len(picks.get(label, ())) < most[label]:
+                binders = (x.binder for x in walk_with_callees(self._spec, (action,)) if isinstance(x, ir.Pick))
+                types = [binder.type for binder in binders if _is_shown(binder, label)]
+                picks.setdefault(label, []).append(self._required_value(label, types, value))
+            else:
+                message = f"`{action.label}` has no {'further ' * (label in names)}argument `{label or value}`"
+                raise self._error(message, f"here it has {_listed(names) or 'none'}")
+
+    def _message_slots(self, action: ir.ActionDecl) -> list[_Slot]:
+        if not (action.takes_message or action.sends_queued_message):
+            return []
+        layout = next(each.layout for each in self._spec.messages if each.name == action.message)
+        return [_Slot(name, type_, len(action.parameters) - 1, i) for i, (name, type_) in enumerate(layout)]
+
+    def _required_value(self, name: str, types: Sequence[ty.Type], text: str) -> str:
+        if value := next(filter(None, (self._value(type_, text) for type_ in types)), ""):
+            return value
+        hint = f"write a value of `{ty.show(types[0])}` as reports print it"
+        raise self._error(f"`{text}` is not a value of the argument `{name}` in this instance", hint)
+
+    def _value(self, type_: ty.Type, text: str) -> str:
+        """The `printed` form of the value, or an empty text if the type has no such value."""
+        for domains in self._domains:
+            with suppress(ValueError):
+                return printed(domains, type_, read_printed(domains, type_, text))
+        return ""
 
     def _error(self, message: str, hint: str) -> SpecError:
         return SpecError([Diagnostic("Q0514", message, self._line.span, hint)])
 
 
-def _picks_of(spec: ir.Spec, action: ir.ActionDecl) -> list[ir.Binder]:
-    picks = (part.binder for part in walk_with_callees(spec, (action,)) if isinstance(part, ir.Pick))
-    return [binder for binder in picks if binder.origin is not ir.Origin.DUPLICATED]  # no name shows this one
+def _form(action: ir.ActionDecl) -> str:
+    """A regular expression for the `event_text` of the steps of an action. Nodes and arguments are optional."""
+    node = "" if action.role is None else r"(?:(?P<node>[\w:]+) )?"
+    name, message = re.escape(action.name), re.escape(action.message or "")
+    match action.kind:
+        case "on":
+            return f"{node}on {message}{_MESSAGE}{_CHOICES}"
+        case "lose":
+            return f"{message}{_MESSAGE} is lost"
+        case "crash" | "stop":
+            step, at, sync = action.name.partition(" in ")[2].partition(" at sync ")
+            within = f" in {message}{_MESSAGE}" if action.is_handler else f" in {re.escape(step)}" if step else ""
+            verb, end = ("crashes", "(?: and restarts)?") if action.kind == "crash" else ("stops", "")
+            return f"{node}{verb}{within}{at}{sync}{end}{_CHOICES}"
+        case "lie":
+            return rf"{node}acts arbitrarily(?: ?\(Byzantine\))?"
+        case "partition" if action.role:
+            return rf"{node}no longer reaches(?: (?P<peer>\S+))?"
+        case "heal" if action.role:
+            return rf"{node}reaches(?: (?P<peer>\S+))? again"
+        case "partition":
+            return r"partition(?: ?: ?(?P<side>[^|]+)\| ?all others)?"
+        case "heal":
+            return "(?:the )?partition heals"
+        case "timeout":
+            return f"{node}(?:timeout )?{name}{_ARGUMENTS}"
+        case "action":
+            return f"{node}{name}{_MESSAGE if action.sends_queued_message else _ARGUMENTS}"
 
 
-def _ranges_over_order(spec: ir.Spec, binder: ir.Binder) -> bool:
-    """Whether a choice has more values if an order is longer, because they do not all come from the state."""
-    ends = {order.name for order in spec.orders} - node_orders(spec)
-    if not any(isinstance(part, ty.Order) and part.name in ends for part in ty.types_in(binder.type, spec)):
-        return False
-    if binder.domain is None:
-        return True
-    parts = walk_with_callees(spec, (binder.domain,))
-    return any(_ranges_over_order(spec, each) for each in parts if isinstance(each, ir.Binder) and each.domain is None)
+def _own_slots(action: ir.ActionDecl) -> list[_Slot]:
+    """The parameters other than the node and the message."""
+    slots = [_Slot(binder.name, binder.type, i) for i, binder in enumerate(action.parameters)]
+    return slots[action.role is not None : len(slots) - (action.takes_message or action.sends_queued_message)]
 
 
-def _compact(text: str) -> str:
-    return "".join(text.split())
+def _most_picks(spec: ir.Spec, body: Sequence[ir.Statement]) -> Counter[str]:
+    """How often one run of the body can pick each name."""
+    most = Counter[str]()
+    for statement in body:
+        match statement:
+            case ir.Pick(binder) if _is_shown(binder, binder.name):
+                most[binder.name] += 1
+            case ir.Invoke(procedure=name):
+                most += _most_picks(spec, next(each.body for each in spec.procedures if each.name == name))
+            case ir.Choice(branches=branches, otherwise=otherwise):
+                of_one = _most_picks(spec, otherwise)
+                for _, branch in branches:
+                    of_one |= _most_picks(spec, branch)
+                most += of_one
+    return most
+
+
+def _is_shown(binder: ir.Binder, name: str) -> bool:
+    """Whether reports show the picked value, under this name."""
+    return binder.name == name and binder.origin is not ir.Origin.DUPLICATED
+
+
+def _listed(names: Iterable[str]) -> str:
+    quoted = [f"`{name}`" for name in names]
+    return ", ".join(quoted[:8]) + ", …" * (len(quoted) > 8)

@@ -1,7 +1,8 @@
 """Runs the scenarios of an instance in the interpreter.
 
 A scenario stands for all runs that have its steps, from any initial state. A step must continue at least one of these
-runs, and drops the others. `blocked` and `assert` must be true at the end of each.
+runs, and drops the others. `blocked` and `assert` must be true at the end of each, so they stay undecided
+once a bound has cut a run.
 """
 
 from __future__ import annotations
@@ -9,11 +10,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import cached_property
 
 from quorate.bounds import EndOf
-from quorate.check.scenarios.patterns import StepPattern
+from quorate.check.beyond.instances import LargerSettings, Settings, setting_words
+from quorate.check.scenarios.patterns import StepPattern, resolve_line
 from quorate.check.steps.why import explain_action
 from quorate.conform.stepping.single_step import Driver
+from quorate.hunt.growing import AllowedSizes
 from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, EnabledStep, FailedStep, Interpreter, State
@@ -30,8 +34,8 @@ from quorate.language.passes.pipelines import prepare_for_scenarios
 from quorate.language.syntax import tree as s
 from quorate.report.text.trace import event_text
 from quorate.search.problem import first_state
-from quorate.source import SpecError
-from quorate.support.budget import Budget
+from quorate.source import Span, SpecError
+from quorate.support.budget import Budget, Stopped
 from quorate.verdict import Clause, Obstacle, PropertyResult, Status, Trace
 
 MAX_STATES = 10_000
@@ -43,13 +47,19 @@ _MAX_OBSTACLES = 3
 def run_scenarios(
     spec: ir.Spec, decl: ir.InstanceDecl, scenarios: Sequence[s.ScenarioBlock], budget: Budget
 ) -> tuple[PropertyResult, ...]:
-    """Return a result for each scenario. Raises SpecError if one misspells a step, and Stopped.
+    """Return a result for each scenario. Raises SpecError if one misspells a step.
 
     In an instance that was changed from outside the file, such a scenario is unknown: its node or value may be gone.
     """
     with guard_recursion(spec):
         runner = _Runner(spec, decl, budget)
-        return tuple(map(runner.run if decl in spec.instances else runner.run_if_valid, scenarios))
+        return tuple(map(runner.decide, scenarios))
+
+
+def _unknown(scenario: s.ScenarioBlock, message: str) -> PropertyResult:
+    return PropertyResult(
+        scenario.name.text, "scenario", Status.UNKNOWN, span_place(scenario.name.span), message=message
+    )
 
 
 class _NotPassed(Exception):
@@ -62,63 +72,95 @@ class _NotPassed(Exception):
 
 class _Runner:
     def __init__(self, spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget) -> None:
-        self._budget = budget
+        self._spec, self._decl, self._budget = spec, decl, budget
         self._interpreter = Interpreter(instantiate(without_liveness(prepare_for_scenarios(spec, decl)), decl))
-        self._first = first_state(self._interpreter)
-        self._read = make_expression_reader(spec, self._interpreter.domains(self._first).sizes)
+        self._read = make_expression_reader(spec, self._interpreter.domains(first_state(self._interpreter)).sizes)
+        self._larger = LargerSettings(AllowedSizes(spec), decl)
         self._last_nodes = frozenset(map(EndOf, node_orders(spec)))
 
-    def run(self, scenario: s.ScenarioBlock) -> PropertyResult:
-        patterns = {line: self._pattern_of(line) for line in scenario.lines if isinstance(line, s.StepLine)}
-        result = PropertyResult(scenario.name.text, "scenario", Status.HOLDS, span_place(scenario.name.span))
+    def decide(self, scenario: s.ScenarioBlock) -> PropertyResult:
+        """The result in this instance. It holds only if it also does with more room."""
+        try:
+            result = self._run(scenario)
+            return self._confirm_with_room(scenario, result) if result.status is Status.HOLDS else result
+        except Stopped as stop:
+            return _unknown(scenario, f"out of {stop.limit}")
+        except SpecError as error:
+            if self._decl in self._spec.instances:
+                raise
+            return _unknown(scenario, f"it does not fit the changed instance: {error.diagnostics[0].message}")
+
+    def _confirm_with_room(self, scenario: s.ScenarioBlock, result: PropertyResult) -> PropertyResult:
+        """A quantifier or a choice meets the end of an order without a cut, so only a second run can notice that."""
+        claims = [i for i, line in enumerate(scenario.lines) if isinstance(line, s.AssertLine) or line.is_blocked]
+        if not claims or not self._room:
+            return result
+        options = " ".join(f"--set {word}" for word in setting_words(self._room))
+        try:
+            other = self._runner_with_room._run(replace(scenario, lines=scenario.lines[: claims[-1] + 1]))
+        except SpecError as error:
+            other = _unknown(scenario, error.diagnostics[0].message)
+        if other.status is Status.HOLDS:
+            return result
+        message = f"it passes in this instance, but not with `{options}`: {other.message}"
+        return replace(result, status=Status.UNKNOWN, place=other.place, message=message)
+
+    @cached_property
+    def _room(self) -> Settings:
+        """Longer orders and higher bounds of numbers, where the spec allows them."""
+        return self._larger.with_room({})
+
+    @cached_property
+    def _runner_with_room(self) -> _Runner:
+        return _Runner(self._spec, self._larger.instance(self._room), self._budget)
+
+    def _run(self, scenario: s.ScenarioBlock) -> PropertyResult:
+        instance = self._interpreter.instance
+        patterns = {line: resolve_line(instance, line) for line in scenario.lines if isinstance(line, s.StepLine)}
         if (starts := self._interpreter.initial_if_few(MAX_STATES)) is None:
-            message = f"the instance has more than {MAX_STATES:,} initial states; give its constants values"
-            return replace(result, status=Status.UNKNOWN, message=message)
-        runs = {start: Run(start) for start in starts}
+            return _unknown(
+                scenario, f"the instance has more than {MAX_STATES:,} initial states; give its constants values"
+            )
+        result = PropertyResult(scenario.name.text, "scenario", Status.HOLDS, span_place(scenario.name.span))
+        runs, missing = {start: Run(start) for start in starts}, ""
+        if (beyond := self._interpreter.cut_interpreter) and next(beyond.initial(), None):
+            missing = "a constraint of the instance excludes an initial state"
         for line in scenario.lines:
+            is_step = isinstance(line, s.StepLine) and not line.is_blocked
             try:
                 if isinstance(line, s.AssertLine):
                     self._require_true(line, runs)
                 elif line.is_blocked:
                     self._require_blocked(patterns[line], runs)
                 else:
-                    runs = self._take_step(patterns[line], runs)
+                    runs, missing = self._take_step(patterns[line], runs, missing)
+                if missing and not is_step:
+                    raise _NotPassed(f"it is true in the runs that remain, but {missing}")
             except _NotPassed as end:
-                place = span_place(line.span)
-                result = replace(
-                    result,
-                    status=Status.UNKNOWN if end.run is None else Status.VIOLATED,
-                    place=place,
-                    trace=None if end.run is None else self._trace_of(end.run),
-                    clauses=end.clauses,
-                    message=f"line {place.line}: {end.message}",
-                )
-                # An undecided `blocked` changes no run, so it need not hide a later failure.
-                if end.run is not None or not (isinstance(line, s.StepLine) and line.is_blocked):
+                if end.run is not None or result.status is Status.HOLDS:
+                    result = self._not_passed(result, line.span, end)
+                # An undecided `blocked` or `assert` changes no run, so it need not hide a later failure.
+                if end.run is not None or is_step:
                     break
         return result
 
-    def run_if_valid(self, scenario: s.ScenarioBlock) -> PropertyResult:
-        try:
-            return self.run(scenario)
-        except SpecError as error:
-            message = f"it does not fit the changed instance: {error.diagnostics[0].message}"
-            place = span_place(scenario.name.span)
-            return PropertyResult(scenario.name.text, "scenario", Status.UNKNOWN, place, message=message)
-
-    def _pattern_of(self, line: s.StepLine) -> StepPattern:
-        pattern = StepPattern(self._interpreter, line, self._read)
-        if line.is_blocked:
-            pattern.require_valid(self._first)
-        return pattern
+    def _not_passed(self, result: PropertyResult, span: Span, end: _NotPassed) -> PropertyResult:
+        return replace(
+            result,
+            status=Status.UNKNOWN if end.run is None else Status.VIOLATED,
+            place=span_place(span),
+            trace=None if end.run is None else self._trace_of(end.run),
+            clauses=end.clauses,
+            message=f"line {span.line}: {end.message}",
+        )
 
     def _trace_of(self, run: Run) -> Trace:
         return trace_of_steps(self._interpreter, run.start, run.steps)
 
     # --- the three kinds of lines -------------------------------------------------------------------
 
-    def _take_step(self, pattern: StepPattern, runs: dict[State, Run]) -> dict[State, Run]:
-        """Return a run to each state that the step can lead to."""
+    def _take_step(self, pattern: StepPattern, runs: dict[State, Run], missing: str) -> tuple[dict[State, Run], str]:
+        """Return a run to each state that the step can lead to, and the reason why others are `missing`, if any are."""
         following: dict[State, Run] = {}
         cut: CutStep | None = None
         for run, step in self._attempts(pattern, runs):
@@ -129,10 +171,13 @@ class _Runner:
             if len(following) > MAX_STATES:
                 raise _NotPassed(f"`{pattern.text}` leads to more than {MAX_STATES:,} states; add arguments")
         if following:
-            return following
-        pattern.require_valid(self._first)
+            if cut is not None and not missing:
+                missing = f"a bound of the instance ({cut.bound}) stops a run at `{pattern.text}`; raise it"
+            return following, missing
         if cut is not None:
             raise _NotPassed(f"`{pattern.text}` is stopped by a bound of the instance ({cut.bound}); raise it")
+        if missing:
+            raise _NotPassed(f"`{pattern.text}` is not possible in the runs that remain, but {missing}")
         state, run = next(iter(runs.items()))
         obstacles = self._obstacles(pattern, state)
         reasons = dict.fromkeys(text for each in obstacles for text in each.differences)
@@ -149,8 +194,6 @@ class _Runner:
             cut = step
         if cut is not None:
             raise _NotPassed(f"only a bound of the instance ({cut.bound}) blocks `{pattern.text}`; raise it")
-        if names := pattern.open_elements():
-            raise _NotPassed(f"a longer order may allow `{pattern.text}`; give a value for `{names[0]}`")
 
     def _require_true(self, line: s.AssertLine, runs: dict[State, Run]) -> None:
         formula, place = self._read(line.condition.span.text, ty.Bool()), span_place(line.span)
@@ -169,7 +212,7 @@ class _Runner:
         """Yield the fitting steps that no guard disables. An undefined one fails the scenario."""
         for state, run in runs.items():
             self._budget.check_time()
-            for step in pattern.attempts(state):
+            for step in pattern.attempts(self._interpreter, state):
                 if isinstance(step, FailedStep):
                     clause = Clause(step.error.span.text, place=span_place(step.error.span))
                     raise _NotPassed(f"`{pattern.text}` has an error: {step.error.message}", run, [clause])

@@ -15,7 +15,7 @@ from quorate.report.text.trace import event_text
 from quorate.support.frozen import frozen
 from quorate.verdict import Step
 
-_ARGUMENT = re.compile(r"(\w+)[:=](?![:=])(.*)", re.DOTALL)
+_ARGUMENT = re.compile(r"(\w+(?:::\w+)*)[:=](?![:=])(.*)", re.DOTALL)
 _OTHER_NODE = ("from", "to", "reaches")  # the node after such a word is not the one that takes the step
 
 
@@ -69,24 +69,24 @@ def parse_step_name(text: str) -> StepName:
     arguments: list[tuple[str, str]] = []
     step, _, picked = text.partition(" with ")  # a handler with values that it picks: `a0 on Prepare with b = 1`
     before = ""
-    for piece in _split_outside_brackets(step, " "):
+    for piece in split_outside_brackets(step, " "):
         word, _, inner = piece.partition("(")
         word = word.strip(":,|")
         words.add(f"{before} {word}" if before in _OTHER_NODE else word)
         before = word
-        arguments += map(_parse_argument, _split_outside_brackets(inner.removesuffix(")"), ","))
-    arguments += map(_parse_argument, _split_outside_brackets(picked, ","))
+        arguments += map(parse_argument, split_outside_brackets(inner.removesuffix(")"), ","))
+    arguments += map(parse_argument, split_outside_brackets(picked, ","))
     return StepName(frozenset(words - {""}), tuple(arguments))
 
 
-def _parse_argument(text: str) -> tuple[str, str]:
+def parse_argument(text: str) -> tuple[str, str]:
     """The name of an argument, which may be empty, and its value without blanks."""
     compact = "".join(text.split())
     named = _ARGUMENT.fullmatch(compact)
     return (named[1], named[2]) if named else ("", compact)
 
 
-def _split_outside_brackets(text: str, separator: str) -> Iterator[str]:
+def split_outside_brackets(text: str, separator: str) -> Iterator[str]:
     """The parts of the text between separators that are not in brackets. Empty parts are left out."""
     depth, begin = 0, 0
     for i, character in enumerate(text):
