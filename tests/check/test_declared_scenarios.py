@@ -81,6 +81,7 @@ network reordering
 state a: 0..2 = 0
 state c: Count = 0
 state t: Token = zero
+state few: Set[0..2] = {}
 state later: Set[Token] = {}
 
 procedure one()
@@ -114,6 +115,9 @@ action divide
 action add
     pick big in Bool
     c := c + (if big then 5 else 1)
+
+action wide(n in few union {4})
+    skip
 
 action alarm
     require c >= 3
@@ -256,6 +260,7 @@ def test_a_misspelt_step_is_an_error_at_its_line(line):
         ("reset", Status.VIOLATED),
         ("blocked reset; n0 reset; S tick; assert S.got == 2", Status.HOLDS),
         ("divide(d: 1); assert a == 2", Status.HOLDS),
+        ("wide(4); blocked wide(1)", Status.HOLDS),
         ("divide(d: 0)", Status.VIOLATED),
         ("divide", Status.VIOLATED),
         ("table(f: [_ -> 0], s: {n1, n0}); blocked table([n1 -> 1, _ -> 0], {n1})", Status.HOLDS),

@@ -104,6 +104,7 @@ def compare(text, chance):
 def test_scenarios_agree_with_the_steps_of_the_interpreter():
     families = ("safety", "disks", "values", "links", "protocols", "choices", "maps", "unions", "steps")
     texts = (KINDS[family][0](1, number) for family in families for number in range(2))
+    texts = (*texts, KINDS["transit"][0](2, 1))  # its crashes have a choice with blanks in its name
     statuses = [status for seed, text in enumerate(texts) for status in compare(text, Random(seed))]
     assert min(statuses.count(Status.HOLDS), statuses.count(Status.VIOLATED)) > 50
 

@@ -25,6 +25,7 @@ from quorate.support.frozen import frozen
 
 Attempt = EnabledStep | CutStep | FailedStep
 
+_OWN_KINDS = ("action", "timeout", "on")
 _ARGUMENTS = r"(?: ?\((?P<arguments>.*?)\))?"
 _MESSAGE = _ARGUMENTS + r"(?: from (?P<from>\S+))?(?: to (?P<to>\S+))?"
 _CHOICES = r"(?: with (?P<choices>.+))?"
@@ -71,7 +72,7 @@ class StepPattern:
         action, is_enabled = domains.spec.actions[step.action], isinstance(step, EnabledStep)
         picks = step.choices[len(action.parameters) :] if isinstance(step, EnabledStep) else step.picks
         for name, wanted in self.picks.items():
-            values = [printed(domains, each.type, value) for each, value in picks if _is_shown(each, name)]
+            values = [printed(domains, each.type, value) for each, value in picks if _label(each) == name]
             found = 0
             for value in values:
                 found += found < len(wanted) and value == wanted[found]
@@ -95,7 +96,7 @@ class _Resolver:
         matches = self._matching_actions()
         number, parts = next(iter(matches.items()))
         action = self._spec.actions[number]
-        if self._line.is_blocked and action.kind not in ("action", "timeout", "on"):
+        if self._line.is_blocked and action.kind not in _OWN_KINDS:
             raise self._error("only an action, a timeout or a handler can be `blocked`", "use `assert` instead")
         slots = self._nodes(action, parts) | self._sides(action, parts.get("side"))
         picks: dict[str, list[str]] = {}
@@ -139,12 +140,20 @@ class _Resolver:
         return f"{printed(self._domains[0], node, 0)} {self._text}"
 
     def _unknown_step_error(self) -> SpecError:
-        labels = list(dict.fromkeys(action.label for action in self._spec.actions))
-        known = ["blocked", "assert", *(word for label in labels for word in label.split())]
+        labels = list(dict.fromkeys(action.label for action in self._spec.actions if action.kind in _OWN_KINDS))
+        known = [
+            "blocked",
+            "assert",
+            "crashes",
+            "stops",
+            "partition",
+            "lost",
+            *(word for label in labels for word in label.split()),
+        ]
         words = sorted(re.findall(r"\w+", self._text.partition("(")[0]), key=len, reverse=True)
         near = (did_you_mean(word, known) for word in words if word not in known)
-        hint = f"write it as reports print it; the steps are {_listed(labels)}; a condition begins with `assert`"
-        if self._text.startswith("partition") and "partition" in labels:
+        hint = f"write it as reports print it; the actions are {_listed(labels)}; a condition begins with `assert`"
+        if self._text.startswith("partition"):
             hint = "name the nodes of one side: `partition: n0, n1 | all others`"
         return self._error(f"`{self._text}` does not name a step", next(filter(None, near), hint))
 
@@ -200,7 +209,7 @@ class _Resolver:
                 slots[meant[0]] = self._required_value(meant[0].name, [meant[0].type], value)
             elif picks is not None and len(picks.get(label, ())) < most[label]:
                 binders = (x.binder for x in walk_with_callees(self._spec, (action,)) if isinstance(x, ir.Pick))
-                types = [binder.type for binder in binders if _is_shown(binder, label)]
+                types = [_type_of(binder) for binder in binders if _label(binder) == label]
                 picks.setdefault(label, []).append(self._required_value(label, types, value))
             else:
                 message = f"`{action.label}` has no {'further ' * (label in names)}argument `{label or value}`"
@@ -261,7 +270,7 @@ def _form(action: ir.ActionDecl) -> str:
 
 def _own_slots(action: ir.ActionDecl) -> list[_Slot]:
     """The parameters other than the node and the message."""
-    slots = [_Slot(binder.name, binder.type, i) for i, binder in enumerate(action.parameters)]
+    slots = [_Slot(binder.name, _type_of(binder), i) for i, binder in enumerate(action.parameters)]
     return slots[action.role is not None : len(slots) - (action.takes_message or action.sends_queued_message)]
 
 
@@ -270,8 +279,8 @@ def _most_picks(spec: ir.Spec, body: Sequence[ir.Statement]) -> Counter[str]:
     most = Counter[str]()
     for statement in body:
         match statement:
-            case ir.Pick(binder) if _is_shown(binder, binder.name):
-                most[binder.name] += 1
+            case ir.Pick(binder) if label := _label(binder):
+                most[label] += 1
             case ir.Invoke(procedure=name):
                 most += _most_picks(spec, next(each.body for each in spec.procedures if each.name == name))
             case ir.Choice(branches=branches, otherwise=otherwise):
@@ -282,9 +291,14 @@ def _most_picks(spec: ir.Spec, body: Sequence[ir.Statement]) -> Counter[str]:
     return most
 
 
-def _is_shown(binder: ir.Binder, name: str) -> bool:
-    """Whether reports show the picked value, under this name."""
-    return binder.name == name and binder.origin is not ir.Origin.DUPLICATED
+def _label(binder: ir.Binder) -> str:
+    """The name under which reports show a picked value, without blanks. Empty if they leave it out."""
+    return "" if binder.origin is ir.Origin.DUPLICATED else binder.name.replace(" ", "")
+
+
+def _type_of(binder: ir.Binder) -> ty.Type:
+    """A set such as `small union {9}` can have numbers outside the range of its type."""
+    return ty.Int() if binder.domain is not None and isinstance(binder.type, ty.Range) else binder.type
 
 
 def _listed(names: Iterable[str]) -> str:

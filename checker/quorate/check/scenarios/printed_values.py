@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
+from typing import assert_never
 
 from quorate.check.steps.names import parse_argument, split_outside_brackets
 from quorate.interpret.display import from_value, to_value
@@ -52,8 +53,13 @@ def _read(domains: Domains, type_: ty.Type, text: str) -> ShownValue:
             raise ValueError(text)
         case ty.Record(name) | ty.Message(name):
             return _read_record(domains, name, domains.fields(type_), text)
-    values = _all_values(domains, type_)
-    return values[[*map(_compact, values)].index(text)]
+        case ty.Bool() | ty.Sort() | ty.Order() | ty.Enum() | ty.Quorum():
+            values = _all_values(domains, type_)
+            return values[[*map(_compact, values)].index(text)]
+        case ty.Queue():  # only the network has queues
+            raise ValueError(text)
+        case _:
+            assert_never(type_)
 
 
 def _read_record(domains: Domains, name: str, fields: Sequence[tuple[str, ty.Type]], text: str) -> RecordValue:
