@@ -1,7 +1,8 @@
 """A random spec as the component of another one, which must then behave in the same way.
 
 The outer spec binds some of its types and constants. It also declares the names that the component binds or gives to
-the members of its roles, so that a captured name shows.
+the members of its roles, at top level or in a role, so that a captured name shows. Its own steps are never possible,
+and must get no guard and no fairness from the component. Some have the names of groups of steps.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from quorate.source import Source
 from quorate.verdict import Verdict
 
 _WORD = re.compile(r"\w+(?:::\w+)*")
+_GROUP_WORDS = ("handlers", "timeouts", "any")
 
 
 def load_files(texts: dict[str, str], name: str) -> ir.Spec:
@@ -32,6 +34,7 @@ def outer_text(inner: ir.Spec, file: str, alias: str, rng: Random) -> str:
     """A spec that only uses `inner`, and has its instance. It keeps the names of the types that it binds."""
     items = parse(inner.source)[0].items
     roles = {item.name.text: item for item in items if isinstance(item, s.RoleItem)}
+    roles = {name: role for name, role in roles.items() if "::" not in name}
     types = {item.name.text: item for item in items if isinstance(item, s.SortItem | s.OrderItem)}
     conditional = {name for name, role in roles.items() if any(fault.where for fault in _faults(role))}
     bound = [name for name in sorted({*types, *roles} - conditional) if rng.random() < 0.6]
@@ -42,12 +45,21 @@ def outer_text(inner: ir.Spec, file: str, alias: str, rng: Random) -> str:
     lines = ["spec Outer", f"component {alias} of {file}", *(f"    {name} = {name}" for name in bound + constants)]
     lines += [types[name].span.text for name in bound if name in types]
     lines += [item.span.text for item in items if isinstance(item, s.ConstantItem) and item.name.text in constants]
-    for role in (roles[name] for name in bound if name in roles):
-        lines += [f"{'single ' * role.single}role {role.name.text}", *(f"    {f.span.text}" for f in _faults(role))]
 
     (instance,) = (item for item in items if isinstance(item, s.InstanceItem))
-    lines += [f"define {name} = 7" for name in sorted(_local_names(items) - _local_names((instance,)))]
     names = _outer_names(inner, alias, {*bound, *constants})
+    hostile = sorted(_local_names(items) - {word for line in instance.lines for word in _WORD.findall(line.span.text)})
+    members = [name for name in hostile if inner.roles and rng.random() < 0.5]
+    for name in (role.name for role in inner.roles):
+        if name in bound:
+            lines += [f"{'single ' * roles[name].single}role {name}"]
+            lines += [f"    {fault.span.text}" for fault in _faults(roles[name])]
+            lines += [f"    define {member} = 7" for member in members]
+        else:
+            lines += [f"role {names[name]}"]
+        lines += [f"    timeout own_{alias}", "        require false"]
+    lines += [f"define {name} = 7" for name in hostile if name not in members]
+    lines += [f"action {name}\n    require false" for name in _GROUP_WORDS]
     settings = (_WORD.sub(lambda word: names.get(word[0], word[0]), line.span.text) for line in instance.lines)
     return "\n".join([*lines, "instance small", *(f"    {line}" for line in settings), ""])
 
@@ -59,7 +71,7 @@ def _outer_names(inner: ir.Spec, alias: str, bound: set[str]) -> dict[str, str]:
     names = {name: f"{alias}::{name}" for name in members | {name for name in declared if "." not in name} - bound}
     sorts = [sort.name for sort in inner.sorts]
     before, after = element_prefixes(sorts), element_prefixes(names.get(sort, sort) for sort in sorts)
-    return names | {f"{before[sort]}{i}": f"{after[names.get(sort, sort)]}{i}" for sort in sorts for i in range(10)}
+    return {f"{before[sort]}{i}": f"{after[names.get(sort, sort)]}{i}" for sort in sorts for i in range(10)} | names
 
 
 def _faults(role: s.RoleItem) -> list[s.FaultItem]:
@@ -77,7 +89,23 @@ def _local_names(items: tuple[s.Declaration, ...]) -> set[str]:
     kinds = s.LetStatement | s.VariableItem | s.DefineItem | s.ActionItem
     names |= {tree.name.text for tree in s.walk(items) if isinstance(tree, kinds)}
     built_in = {"head", "tail", "keys", "merge", "moved", "copies", "size", "length", "restart", "stopped"}
+    built_in |= {*_GROUP_WORDS, *(name for name in names if name.startswith("own_"))}
     return {name for name in {*names, "m"} - all_keywords() - built_in if not re.fullmatch(r"[a-z_]+\d", name)}
+
+
+def step_conditions(spec: ir.Spec) -> set[tuple[str, str, tuple[str, ...], tuple[str, ...]]]:
+    """Each step with its guards and fairness as written, without qualifiers. Those of `outer_text` must have none."""
+    found = set()
+    for action in spec.actions:
+        name = re.sub(r"\w+::", "", action.qualified)
+        guards = tuple(each.span.text for each in action.body if isinstance(each, ir.Require) and not each.origin)
+        guards = tuple(text for text in guards if text.startswith("require"))
+        fairness = tuple(each.strength for each in action.fairness_conditions)
+        is_added = ".own_" in name or name in _GROUP_WORDS
+        if not is_added or (guards, fairness) != (("require false",), ()):
+            found.add((name, action.kind, guards, fairness))
+    slow = (re.sub(r"\w+::", "", step.action) for each in spec.liveness for step in each.slow)
+    return found | {(name, "slow", (), ()) for name in slow}
 
 
 def summary(verdict: Verdict) -> tuple[object, ...]:

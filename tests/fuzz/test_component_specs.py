@@ -1,4 +1,4 @@
-"""A random spec has the same states and verdicts as the component of another one, also in the export."""
+"""A random spec has the same states and verdicts as the component of a component, also in the export."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.catalogue import THOROUGH
 from tests.fuzz.campaign import KINDS
 from tests.fuzz.case import Case, check_few
 from tests.fuzz.checks.export import export_agrees
-from tests.fuzz.component_specs import load_files, outer_text, summary
+from tests.fuzz.component_specs import load_files, outer_text, step_conditions, summary
 
 ABOUT_THE_WHOLE = re.compile(r"^(refinement|terminal|network synchronous)| extends ", re.MULTILINE)
 REACHABLE = re.compile(r"^reachable .*\n(    .*\n)*", re.MULTILINE)  # a component comes without these
@@ -28,10 +28,13 @@ def test_a_component_behaves_as_it_does_alone(kind: str) -> None:
         case = Case(REACHABLE.sub("", text))
         exports = export_agrees in KINDS[kind][1]
         wanted = outcome(case, exports)
-        outer = outer_text(case.spec, "inner", "c", Random(f"{kind} {number}"))
-        case.spec = load_files({"inner": text, "outer": outer}, "outer")
+        rng, files, steps = Random(f"{kind} {number}"), {"inner": text}, step_conditions(case.spec)
+        for used, user, alias in ("inner", "middle", "c"), ("middle", "outer", "k"):
+            files[user] = outer_text(case.spec, used, alias, rng)
+            case.spec = load_files(files, user)
+            assert step_conditions(case.spec) == steps, files
         (case.decl,) = case.spec.instances
-        assert outcome(case, exports) == wanted, outer
+        assert outcome(case, exports) == wanted, files
 
 
 def outcome(case: Case, exports: bool) -> list[object]:

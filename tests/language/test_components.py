@@ -153,7 +153,7 @@ def test_a_component_can_have_components_and_bases() -> None:
 
 
 def test_an_extension_can_replace_a_part_of_an_inherited_component() -> None:
-    text = "spec Top extends twice\nrole a::Server\n    replace on a::Ask(m)\n        count := 1\n"
+    text = "spec Top extends twice\nrole a::Server\n    replace on a::Ask(m)\n        self.count := 1\n"
     text += "instance small\n    Node = 1\n    b::most = 1\n    crashes <= 0\n"
     assert explore(load(text, twice=TWICE))[1]["a::Low"] == "holds"
 

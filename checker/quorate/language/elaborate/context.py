@@ -19,6 +19,7 @@ from quorate.language.name_uses import Alternatives, NameUses
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.habits import Habit, add_habit_advice
 from quorate.language.syntax.keywords import BINARY, CONDITIONAL, PREFIX, TYPES, VALUES, word_set
+from quorate.language.syntax.qualified_names import is_private_name
 from quorate.language.syntax.visible_names import single_role_marker
 from quorate.language.traverse import substitute, subterms, with_fresh_uids
 from quorate.source import Diagnostic, Fix, Span, most_similar, replacing
@@ -410,7 +411,7 @@ class Symbols:
         types may be bound to.
         """
         found = members.get(word.text) or self.names.get(word.text)
-        is_hidden = word.span.source.qualifier and "::" not in word.text
+        is_hidden = is_private_name(word.span, word.text)
         return None if is_hidden and not isinstance(self.names.get(word.text), TypeName | ir.MessageDecl) else found
 
     def report_if_reserved(self, word: s.Word) -> bool:

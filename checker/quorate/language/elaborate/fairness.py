@@ -9,7 +9,6 @@ from quorate.language.analyses.liveness import is_about_steps
 from quorate.language.elaborate.context import Scope, StateAccesses, Symbols
 from quorate.language.elaborate.formulas.expressions import Expressions
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.components import covers_step
 from quorate.source import Risky, Span
 from quorate.support.frozen import frozen
 
@@ -49,8 +48,6 @@ class StepFairness:
 
     def with_group_fairness(self, action: ir.ActionDecl, fairness: ir.Fairness) -> ir.ActionDecl:
         """The step with the fairness of a line about many steps, unless it has its own. That of rounds is not."""
-        if not covers_step(fairness.span, action.qualified, action.span):
-            return action
         own, network = action.fairness, self.symbols.network
         if own is None or not action.is_fair_alone:
             return self.add_condition(action, fairness)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count
 from typing import Literal, TypeVar
@@ -20,6 +20,7 @@ from quorate.language.elaborate.system.step_patterns import StepPatterns
 from quorate.language.elaborate.topological_order import format_cycle, sort_topologically
 from quorate.language.ir import build
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.qualified_names import is_private_name
 from quorate.language.traverse import with_fresh_uids
 from quorate.source import Risky, Span
 
@@ -108,8 +109,9 @@ class LivenessProperties:
             if network.synchronous:
                 hint = "delete the line: a round already waits for its messages"
                 report.error("Q0436", "`assuming slow` does not apply to a `synchronous` network", line.span, hint)
-        if name == "timeouts" and name not in self.steps.positions:
-            actions, scope = [action for action in self.steps.actions if action.kind == "timeout"], Scope()
+        if name == "timeouts" and not self._names_step(line.step, self.steps.positions):
+            timeouts = (action for action in self.steps.actions if action.kind == "timeout")
+            actions, scope = [action for action in timeouts if self.steps.covers(line.span, action)], Scope()
             if line.names:
                 report.error("Q0303", "`timeouts` has no parameters", line.span, "name one timeout instead")
             if not actions and not self.steps.failed and not self.symbols.broken:
@@ -322,8 +324,9 @@ class LivenessProperties:
                     case s.FairChoiceItem():
                         for name, fairness in patterns.elaborate_fair_choice(item, next(numbers)):
                             found[name] = self.steps.fairness.add_condition(found[name], fairness)
-                    case s.FairItem(_, _, target) if (group := groups.get(qualified_step_name(target))) is not None:
-                        of_groups.append((group, self._elaborate_group_fairness(item, group)))
+                    case s.FairItem(_, _, (word,)) if word.text in groups and not self._names_step((word,), found):
+                        own = [name for name in groups[word.text] if self.steps.covers(item.span, found[name])]
+                        of_groups.append((own, self._elaborate_group_fairness(item, groups[word.text])))
                     case s.FairItem(_, _, target):
                         if qualified_step_name(target) not in found:
                             self.steps.fail_unknown_step(target, "fair", [*found, *filter(groups.get, groups)])
@@ -355,11 +358,15 @@ class LivenessProperties:
         )
 
     def _step_groups(self, actions: Mapping[str, ir.ActionDecl]) -> dict[str, list[str]]:
-        """The steps that `handlers` and each role stand for after `fair`. A step of such a name takes precedence."""
+        """The steps that `handlers` and each role stand for after `fair`."""
         steps = [action for action in actions.values() if action.kind in ("action", "timeout", "on")]
         groups = {_HANDLERS: [action.qualified for action in steps if action.kind == "on"]}
-        groups |= {role: [action.qualified for action in steps if action.role == role] for role in self.symbols.roles}
-        return {name: group for name, group in groups.items() if name not in actions and name not in self.steps.failed}
+        return groups | {role: [each.qualified for each in steps if each.role == role] for role in self.symbols.roles}
+
+    def _names_step(self, words: tuple[s.Word, ...], steps: Container[str]) -> bool:
+        """Whether a step takes the word for a group, such as `handlers`. It cannot take it from a component."""
+        name = qualified_step_name(words)
+        return (name in steps or name in self.steps.failed) and not is_private_name(words[0].span, name)
 
     def _elaborate_group_fairness(self, item: s.FairItem, group: Sequence[str]) -> ir.Fairness:
         report, word = self.symbols.report, item.target[0]

@@ -56,6 +56,7 @@ from quorate.language.passes.transit_reads import replace_transit_reads_by_sent
 from quorate.language.passes.unbounded import assume_sufficient_bounds
 from quorate.language.refinement.elaboration import Refinements
 from quorate.language.syntax import tree as s
+from quorate.language.syntax.qualified_names import is_private_name
 from quorate.source import Diagnostic, Fix, SpecError
 
 
@@ -402,7 +403,7 @@ class _Elaborator:
 def _variable_and_definition_names(file: s.File) -> frozenset[str]:
     """The names of variables and definitions, in roles and at top level, except those that a component hides."""
     trees = (tree for tree in _items_and_role_members(file) if isinstance(tree, s.VariableItem | s.DefineItem))
-    return frozenset(tree.name.text for tree in trees if "::" in tree.name.text or not tree.span.source.qualifier)
+    return frozenset(tree.name.text for tree in trees if not is_private_name(tree.span, tree.name.text))
 
 
 def _action_and_property_names(file: s.File) -> dict[str, str]:

@@ -38,7 +38,7 @@ _KEYWORDS = {"role": "sort"}
 
 def instantiate_component(item: s.ComponentItem, alone: s.File) -> s.Component:
     """The component for this use of a composed spec. Raises SpecError if it binds names that cannot be bound."""
-    if errors := [*_line_errors(item, alone), *_round_errors(item, alone)]:
+    if errors := [*_line_errors(item, alone), *_round_errors(item, alone)] or [*_shared_type_errors(item, alone)]:
         raise SpecError(errors)
     kinds, lines = _kinds(alone.items), {line.name.text: line for line in item.lines}
     types = {name: line.value for name, line in lines.items() if kinds[name] != "constant"}
@@ -79,15 +79,6 @@ def hint_bound_type(diagnostic: Diagnostic, components: Iterable[s.Component]) -
                 hint = f"`{line.name.text}` is bound to `{name}`: write `{name}`"
                 return replace(diagnostic, hint=hint, fixes=replacing(span, name, safe=False))
     return diagnostic
-
-
-def covers_step(line: Span, step: str, declared: Span) -> bool:
-    """Whether a line about many steps, such as `fair handlers`, applies to the step with this qualified name.
-
-    In a component, it applies only to the steps of that component, also if the outer spec has replaced them.
-    """
-    names = (declared.source.qualifier, *step.replace(".", " ").split())
-    return any(name.startswith(line.source.qualifier) for name in names)
 
 
 def _copied_items(alone: s.File) -> Iterator[s.Declaration]:
@@ -157,17 +148,74 @@ def _line_errors(item: s.ComponentItem, alone: s.File) -> Iterator[Diagnostic]:
         seen.setdefault(name.text, name.span)
 
 
+def _synchronous_networks(file: s.File) -> list[s.NetworkItem]:
+    networks = (item for item in file.items if isinstance(item, s.NetworkItem))
+    return [network for network in networks if any(flag.text == "synchronous" for flag in network.flags)]
+
+
 def _round_errors(item: s.ComponentItem, alone: s.File) -> Iterator[Diagnostic]:
-    for network in alone.items:
-        if isinstance(network, s.NetworkItem) and any(flag.text == "synchronous" for flag in network.flags):
-            message = f"`{item.file.text}` cannot be a component, because its rounds would apply to all nodes"
-            note = ("its network is synchronous", network.span)
-            yield Diagnostic(
-                "Q0222", message, item.file.span, f"write `extends {item.file.text}` after `spec`", (note,)
-            )
+    for network in _synchronous_networks(alone):
+        message = f"`{item.file.text}` cannot be a component, because its rounds would apply to all nodes"
+        note = ("its network is synchronous", network.span)
+        yield Diagnostic("Q0222", message, item.file.span, f"write `extends {item.file.text}` after `spec`", (note,))
 
 
-def binding_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic]:
+def _imposed_round_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic]:
+    file = component.item.file
+    for network in _synchronous_networks(whole) if _roles(component.alone.items) else ():
+        message = f"`{file.text}` cannot be a component here, because the rounds would restrict the steps of its roles"
+        note = ("this network is synchronous", network.span)
+        yield Diagnostic("Q0222", message, file.span, f"write `extends {file.text}` after `spec`", (note,))
+
+
+def _new_names(item: s.ComponentItem, names: Iterable[str]) -> dict[str, s.Word]:
+    """The names that these types of a component have in the outer spec, each at the place that decides it."""
+    bound = {line.name.text: line.value for line in item.lines if isinstance(line.value, s.Name)}
+    return {
+        name: s.Word(bound[name].span, bound[name].text)
+        if name in bound
+        else s.Word(item.name.span, f"{item.name.text}::{name}")
+        for name in names
+    }
+
+
+def _shared_type_errors(item: s.ComponentItem, alone: s.File) -> Iterator[Diagnostic]:
+    """The errors for a role that would share its nodes with a type from which the component must tell it apart."""
+    roles, kinds = _roles(alone.items), _kinds(alone.items)
+    new = _new_names(item, (name for name, kind in kinds.items() if kind in _ALLOWED_KINDS["role"]))
+    for name in (line.name.text for line in item.lines if line.name.text in roles.keys() & new):
+        value = new[name]
+        if "::" in value.text:
+            message = f"the role `{name}` cannot be bound to `{value.text}`, which belongs to a component"
+            hint = "declare a sort or a single role in this spec, and bind both to it"
+            yield Diagnostic("Q0222", message, value.span, hint)
+            continue
+        members = (member.rpartition("::")[2] for member, _ in declared_names(roles[name].members))
+        neighbour = next((member for member in members if member in ("next", "prev")), None)
+        for other in (other for other, word in new.items() if other != name and word.text == value.text):
+            if other in roles:
+                why = "their fields, guards and faults would mix"
+            elif roles[name].single:
+                why = "one name would mean both a node and a set"
+            elif kinds[other] == "order" and neighbour is not None:
+                why = f"`.{neighbour}` would be both a member of the role and a neighbour in the order"
+            else:
+                continue
+            message = f"`{name}` and `{other}` cannot both be bound to `{value.text}`: {why}"
+            yield Diagnostic("Q0222", message, value.span, "bind them to different types, or delete one of the lines")
+            return
+
+
+def use_errors(component: s.Component, whole: s.File) -> list[Diagnostic]:
+    """The errors for what a component needs, and does not have in the merged spec."""
+    return [*_binding_errors(component, whole)] or [
+        *_lost_crash_errors(component, whole),
+        *_lost_intersection_errors(component, whole),
+        *_imposed_round_errors(component, whole),
+    ]
+
+
+def _binding_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic]:
     """The errors in what the types of a component stand for in the merged spec."""
     inner, outer = _kinds(component.alone.items), _kinds(whole.items)
     for line in component.item.lines:
@@ -208,6 +256,47 @@ def _requirement_errors(component: s.Component, name: str, value: s.Name, whole:
             message = f"the role `{name}` of `{alias}` has `fault {kind}`, but `{value.text}` does not"
             hint = f"add `fault {kind}{' where …' if fault.where else ''}` to `role {value.text}`"
             yield Diagnostic("Q0222", message, value.span, hint, (("the fault is declared here", fault.span),))
+
+
+def _lost_crash_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic]:
+    """The errors for roles that crash without a `fault` line, which a `fault stop` of the outer spec would prevent."""
+    roles, outer = _roles(component.alone.items), _roles(whole.items)
+    for name, new in _new_names(component.item, roles).items():
+        faults, cause = _faults(outer.get(new.text)), next(filter(_implies_crashes, s.walk(roles[name])), None)
+        if cause is not None and "stop" in faults and "crash" not in faults and "stop" not in _faults(roles[name]):
+            message = f"the role `{name}` of `{component.item.name.text}` can crash and restart, but `{new.text}` has "
+            hint, note = f"add `fault crash` to `role {new.text}`", ("this line lets it crash", cause.span)
+            yield Diagnostic("Q0222", message + "only `fault stop`", faults["stop"].span, hint, (note,))
+
+
+def _implies_crashes(tree: s.Tree) -> bool:
+    match tree:
+        case s.VariableItem(_, "volatile") | s.BufferedItem() | s.SyncStatement():
+            return True
+        case _:
+            return isinstance(tree, s.HandlerItem) and tree.message.text == "restart"
+
+
+def _lost_intersection_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic]:
+    """The errors for quorums that meet in the component, and need not meet under their new names."""
+    inner, outer = _quorums(component.alone), _quorums(whole)
+    new = _new_names(component.item, inner)
+    for name, quorum in inner.items():
+        for met in (met for met in _met_by(quorum) if met in new):
+            one, other = outer.get(new[name].text), outer.get(new[met].text)
+            if one and other and other.name.text not in _met_by(one) and one.name.text not in _met_by(other):
+                message = f"`{name}` meets `{met}`, but `{one.name.text}` need not meet `{other.name.text}`"
+                listed = ", ".join((*_met_by(one), other.name.text))
+                hint = f"write `quorum {one.name.text} of {one.of.text} meets {listed}`"
+                yield Diagnostic("Q0222", message, new[name].span, hint, (("it is declared here", quorum.span),))
+
+
+def _quorums(file: s.File) -> dict[str, s.QuorumItem]:
+    return {item.name.text: item for item in file.items if isinstance(item, s.QuorumItem)}
+
+
+def _met_by(quorum: s.QuorumItem) -> list[str]:
+    return [word.text for word in quorum.meets or (quorum.name,)]
 
 
 def _faults(role: s.RoleItem | None) -> Mapping[str, s.FaultItem]:

@@ -20,16 +20,17 @@ from typing import TypeAlias, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import declare_invariants
+from quorate.language.syntax.ambiguous_names import ambiguous_name_errors
 from quorate.language.syntax.captured_words import captured_word_diagnostics
 from quorate.language.syntax.components import (
-    binding_errors,
     component_name_errors,
     hint_bound_type,
     instantiate_component,
     note_use,
+    use_errors,
 )
 from quorate.language.syntax.deprecated import resolve_deprecated_names
-from quorate.language.syntax.extended_steps import extend_step, extension_mismatch_errors
+from quorate.language.syntax.extended_steps import Step, extend_step, extension_mismatch_errors
 from quorate.language.syntax.inherited_proofs import remove_uninherited_parts
 from quorate.language.syntax.parser import parse, parse_head, parse_named_files, read_source
 from quorate.language.syntax.visible_names import VisibleNames
@@ -180,7 +181,7 @@ def combine_parsed_files(
     components = tuple(each for file in written for each in file.components)
     before_merge = tuple(problems)  # a wrong binding also makes the merge fail
     files, whole = _inherit_and_merge(written, lines, problems)
-    if errors := [hint_bound_type(error, components) for each in components for error in binding_errors(each, whole)]:
+    if errors := [hint_bound_type(error, components) for each in components for error in use_errors(each, whole)]:
         raise SpecError([*before_merge, *errors])
 
     def alone(file: s.File) -> s.File:
@@ -189,6 +190,7 @@ def combine_parsed_files(
 
     problems += _replacement_conflict_errors(files, lines)
     problems += _lost_member_warnings(files, lines)
+    problems += dict.fromkeys(ambiguous_name_errors(whole)) if components else ()
     visible = VisibleNames(written, alone, components)
     problems += captured_word_diagnostics(files, visible)
     used = {source.name: source for each in components for source in (each.alone.source, *each.alone.bases)}
@@ -362,10 +364,14 @@ class _Extension:
 
 
 def _merge_declarations(
-    base: tuple[AnyDeclaration, ...], new: tuple[AnyDeclaration, ...], extension: _Extension, problems: list[Diagnostic]
+    base: tuple[AnyDeclaration, ...],
+    new: tuple[AnyDeclaration, ...],
+    extension: _Extension,
+    problems: list[Diagnostic],
+    role: str = "",
 ) -> tuple[AnyDeclaration, ...]:
     """The declarations of a base combined with new ones, which are added, replace others, or extend a role."""
-    merging = _DeclarationMerger(list(base), extension, problems)
+    merging = _DeclarationMerger(list(base), extension, problems, role)
     for item in new:
         merging.add(item)
     return tuple(merging.items)
@@ -373,7 +379,7 @@ def _merge_declarations(
 
 @dataclass
 class _DeclarationMerger:
-    """The state of a merge: the declarations of a base (or the members of a role), followed by the new ones.
+    """The state of a merge: the declarations of a base (or the members of a `role`), followed by the new ones.
 
     A `replace` that is probably a mistake is only a warning (Q0218), because released versions accepted it.
     """
@@ -381,6 +387,7 @@ class _DeclarationMerger:
     items: list[AnyDeclaration]
     extension: _Extension
     problems: list[Diagnostic]
+    role: str
     taken: dict[Key, Span] = field(default_factory=dict)  # declarations replaced or extended so far
 
     def add(self, item: AnyDeclaration) -> None:
@@ -413,7 +420,7 @@ class _DeclarationMerger:
         )
         known = self.items[position] if position is not None else None
         base = known if isinstance(known, s.RoleItem) else replace(role, members=())
-        members = _merge_declarations(base.members, role.members, self.extension, self.problems)
+        members = _merge_declarations(base.members, role.members, self.extension, self.problems, role.name.text)
         whole = replace(base, single=base.single or role.single, members=cast(tuple[s.RoleDeclaration, ...], members))
         if position is None:
             self.items.append(whole)
@@ -477,11 +484,19 @@ class _DeclarationMerger:
     def _replace(self, new: AnyDeclaration, span: Span) -> None:
         wanted = declaration_key(new)
         shown = _format_key(wanted)
-        positions = self._positions_with_same_key(new)
+        found = self._positions_with_same_key(new)
+        positions = [i for i in found if self._protected_part(self.items[i]) is None]
         other = _declaration_kind(self.items[positions[0]]) if positions else ""
         if not self.extension.origins:
             message = f"`{shown}` replaces nothing: this spec does not extend another"
             self._report("Q0216", message, span, "delete `replace`, or start the file with `spec Name extends base`")
+        elif not positions and found and (part := self._protected_part(self.items[found[0]])):
+            name = part.span.source.qualifier.partition("::")[0]
+            message = f"this `replace` would remove lines of the component `{name}`"
+            hint = Risky(
+                f"delete `replace` to keep them, or replace them in a spec that extends `{_stem(part.span.source)}`"
+            )
+            self._report("Q0222", message, span, hint, ("the component has this", part.span))
         elif not positions or (_declaration_kind(new) == "liveness") != (other == "liveness"):
             bases = " or ".join(f"`{word.text}`" for word in self.extension.origins)
             message = f"`{shown}` replaces nothing: there is no such {_declaration_kind(new)} in {bases}"
@@ -492,9 +507,18 @@ class _DeclarationMerger:
         else:
             self.taken[wanted] = span
             self._warn_of_loss(new, [self.items[i] for i in positions], span)
+            if isinstance(new, Step) and isinstance(old := self.items[positions[0]], Step):
+                new = replace(new, owner=old.owner)
             self.items[positions[0]] = self._unwrap_replacing_role(new) if isinstance(new, s.RoleItem) else new
             if isinstance(new, s.AfterItem | s.GuardItem | s.FairChoiceItem | s.ProofItem):  # these can be repeated
                 self.items = [item for i, item in enumerate(self.items) if i not in positions[1:]]
+
+    def _protected_part(self, old: AnyDeclaration) -> s.Tree | None:
+        """A part of a declaration that comes from a component which a `replace` of it does not name."""
+        words = " ".join((self.role, *declaration_key(old))).split()
+        named = {"", *(word.partition("::")[0] for word in words if "::" in word)}
+        parts = (old, *_extensible_parts(old))
+        return next((part for part in parts if part.span.source.qualifier.partition("::")[0] not in named), None)
 
     def _unwrap_replacing_role(self, role: s.RoleItem) -> s.RoleItem:
         """A role that replaces another. It inherits nothing, so `replace` before a member just declares it."""

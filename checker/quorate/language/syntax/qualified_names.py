@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import lru_cache
-from typing import Any, Literal, TypeAlias, TypeVar, cast
+from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.visible_names import ACTION_ANY, declared_names, single_role_marker
@@ -73,6 +73,33 @@ MEANINGS: dict[type[s.Tree], dict[str, Meaning]] = {
 _BUILT_IN_FIELDS = ("next", "prev", "from", "to", "case", "moved", "reaches", "queued")
 
 
+class _Role(NamedTuple):
+    """A role of the file, with the new names of its members and steps."""
+
+    name: str
+    members: _Names
+    steps: _Names
+
+
+def is_private_name(place: Span, text: str) -> bool:
+    """Whether this is a name in a component that has no qualifier, so that the spec around it can have it too."""
+    return bool(place.source.qualifier) and "::" not in text
+
+
+def step_with_open_parameters(tree: s.Tree) -> tuple[s.Word, ...]:
+    """The step that a block or line is about, if it uses the step's own names for the parameters and the node."""
+    match tree:
+        case (
+            s.AfterItem(target=step, names=())
+            | s.FairItem(target=step, names=())
+            | s.ProofItem(step=step, names=())
+            | s.AssumingSlowLine(step=step, names=() | None)
+        ):
+            return step
+        case _:
+            return ()
+
+
 @lru_cache(maxsize=1024)
 def qualified_source(source: Source, qualifier: str) -> Source:
     """The source for one use of a file. Spans of two uses differ, but those of two loads of one use are equal."""
@@ -108,7 +135,7 @@ class Renaming:
 
     def apply(self, tree: _T) -> _T:
         """A declaration of the file, or a part of one outside of roles, with its new names and source."""
-        return cast(_T, self._rename(tree, {}, {}))
+        return cast(_T, self._rename(tree, _Role("", {}, {})))
 
     def sees(self, place: Span, name: str) -> bool:
         """Like `VisibleNames.sees`, for a place in the result of `apply` and a new name."""
@@ -140,64 +167,67 @@ class Renaming:
 
     # --- trees --------------------------------------------------------------------------------------
 
-    def _rename(self, part: object, members: _Names, steps: _Names) -> object:
-        """A part of a tree, in a place that can name these `members` and `steps` of a role without a node."""
+    def _rename(self, part: object, within: _Role) -> object:
+        """A part of a tree, in a place that can name the members and steps of this role without a node."""
         if isinstance(part, tuple):
-            return tuple(self._rename(each, members, steps) for each in part)
+            return tuple(self._rename(each, within) for each in part)
         if not isinstance(part, s.Tree):
             return part
-        members, steps = self._role_names_within(part) or (members, steps)
+        within = self._role_within(part) or within
         meanings = MEANINGS.get(type(part), {})
         fields: dict[str, Any] = {
-            name: self._rename_field(part, value, meanings[name], members, steps)
+            name: self._rename_field(part, value, meanings[name], within)
             if name in meanings
-            else self._rename(value, members, steps)
+            else self._rename(value, within)
             for name, value in vars(part).items()
         }
         if isinstance(part, s.AssignStatement):
             fields["left_out"] = frozenset(
                 (self._rename_left_out(name), self.apply(type_)) for name, type_ in part.left_out
             )
+        if isinstance(part, s.ActionItem | s.HandlerItem):
+            fields["owner"] = self._qualifier + part.owner
         return type(part)(**fields | {"span": self._move(part.span)})
 
-    def _role_names_within(self, tree: s.Tree) -> tuple[_Names, _Names] | None:
-        """The members and steps of a role that the parts of this tree can name, if it has a node `self`."""
-        match tree:
-            case s.RoleItem(_, role):
-                return self._members[role.text], self._role_steps[role.text]
-            case (
-                s.AfterItem(target=(role, *step), names=())
-                | s.FairItem(target=(role, *step), names=())
-                | s.ProofItem(step=(role, *step), names=())
-                | s.AssumingSlowLine(step=(role, *step), names=() | None)
-            ) if step:
-                is_lie = len(step) == 2 and step[0].text == "lie"  # the fields of its message hide those of the node
-                return {
-                    old: new
-                    for old, new in self._members[role.text].items()
-                    if not (is_lie and self._sees_in_file(tree.span, f"{step[1].text}.{old}"))
-                    and (old != "m" or self._sees_in_file(tree.span, f"{role.text}.m"))
-                }, {}
-            case _:
-                return None
+    def _role(self, name: str) -> _Role:
+        return _Role(name, self._members[name], self._role_steps[name])
 
-    def _rename_field(self, tree: s.Tree, value: Any, meaning: Meaning, members: _Names, steps: _Names) -> object:
+    def _role_within(self, tree: s.Tree) -> _Role | None:
+        """The members and steps of a role that the parts of this tree can name, if it has a node `self`."""
+        if isinstance(tree, s.RoleItem):
+            return self._role(tree.name.text)
+        if len(words := step_with_open_parameters(tree)) < 2:
+            return None
+        role, *step = (word.text for word in words)
+        is_lie = len(step) == 2 and step[0] == "lie"  # the fields of its message hide those of the node
+        members = {
+            old: new
+            for old, new in self._members[role].items()
+            if not (is_lie and self._sees_in_file(tree.span, f"{step[1]}.{old}"))
+            and (old != "m" or self._sees_in_file(tree.span, f"{role}.m"))
+        }
+        return _Role(role, members, {})
+
+    def _rename_field(self, tree: s.Tree, value: Any, meaning: Meaning, within: _Role) -> object:
         if value is None or value == ():
             return value
         if meaning == "step":
             return self._rename_step(value)
         if meaning == "exception":
-            return tuple(self._rename_in_role(words, members, steps) for words in value)
+            return tuple(self._rename_in_role(words, within) for words in value)
         if isinstance(value, tuple):
-            return tuple(self._rename_field(tree, word, meaning, members, steps) for word in value)
+            return tuple(self._rename_field(tree, word, meaning, within) for word in value)
         if isinstance(value, str):
-            is_parameter = isinstance(tree, s.Name) and self._is_implicit_parameter(tree)
-            return members.get(value) or (value if is_parameter else self._values.get(value, value))
+            is_parameter = (
+                isinstance(tree, s.Name) and value not in within.members and self._is_implicit_parameter(tree)
+            )
+            return value if is_parameter else self._rename_value(tree.span, value, within)
         if meaning == "after dot":
             return self._rename_after_dot(value)
-        return self._word(value, self._rename_text(value.text, meaning, members, steps))
+        return self._word(value, self._rename_text(value, meaning, within))
 
-    def _rename_text(self, text: str, meaning: Meaning, members: _Names, steps: _Names) -> str:
+    def _rename_text(self, word: s.Word, meaning: Meaning, within: _Role) -> str:
+        text = word.text
         match meaning:
             case "property":
                 return self._qualifier + text
@@ -207,10 +237,17 @@ class Renaming:
                 return text
             case "handled" if text not in self._messages:  # `on restart`
                 return text
-            case "member" if text in steps or text in self._steps:
-                return members.get(text) or steps.get(text) or self._steps[text]
+            case "member" if text in within.steps or text in self._steps:
+                return within.members.get(text) or within.steps.get(text) or self._steps[text]
             case _:
-                return members.get(text) or self._values.get(text, text)
+                return self._rename_value(word.span, text, within)
+
+    def _rename_value(self, place: Span, text: str, within: _Role) -> str:
+        """A member or a top-level name. In a component of the file, a name that it does not see is a bound one."""
+        for names, declared in (within.members, f"{within.name}.{text}"), (self._values, text):
+            if text in names and (not is_private_name(place, text) or self._sees_in_file(place, declared)):
+                return names[text]
+        return text
 
     def _word(self, word: s.Word, text: str) -> s.Word:
         return s.Word(self._move(word.span), text)
@@ -243,20 +280,21 @@ class Renaming:
         """`prepare`, `lose Vote`, `Server` for all its steps, `Server.start` or `Server.on Vote`."""
         first, *rest = words
         if rest:
-            inner = self._rename_in_role(tuple(rest), self._members[first.text], self._role_steps[first.text])
+            inner = self._rename_in_role(tuple(rest), self._role(first.text))
             return self._word(first, self._values.get(first.text, first.text)), *inner
         kind, blank, last = first.text.rpartition(" ")
         if kind and first.text != s.EVERY_STEP:
             return (self._word(first, kind + blank + self._values.get(last, last)),)
         is_role = any(isinstance(item, s.RoleItem) and item.name.text == first.text for item in self._file.items)
         is_every_step = first.text == "any" and not self._sees_in_file(first.span, ACTION_ANY)
-        names = self._values if is_role else {} if is_every_step else self._steps
+        is_built_in = is_every_step or is_private_name(first.span, first.text)  # such as `handlers`
+        names = self._values if is_role else {} if is_built_in else self._steps
         return (self._word(first, names.get(first.text, first.text)),)
 
-    def _rename_in_role(self, words: tuple[s.Word, ...], members: _Names, steps: _Names) -> tuple[s.Word, ...]:
+    def _rename_in_role(self, words: tuple[s.Word, ...], within: _Role) -> tuple[s.Word, ...]:
         """`start`, `crash`, `on Vote` or `sync log`."""
         *kind, last = words
-        names = self._values | members if kind else steps
+        names = self._values | within.members if kind else within.steps
         return *self.apply(tuple(kind)), self._word(last, names.get(last.text, last.text))
 
 

@@ -666,19 +666,23 @@ class InitiallyItem(Tree):
 
 @frozen
 class ActionItem(Tree):
+    """`owner` is the qualifier of the component that the step belongs to. A replacement keeps it."""
+
     kind: Literal["action", "timeout", "procedure"]
     name: Word
     parameters: tuple[Binding, ...]
     body: tuple[StatementTree, ...]
+    owner: str = field(default="", repr=False)
 
 
 @frozen
 class HandlerItem(Tree):
-    """`on M(m)`; `parameter` is None for `on M`."""
+    """`on M(m)`; `parameter` is None for `on M`. `owner` is as in `ActionItem`."""
 
     message: Word
     parameter: Word | None
     body: tuple[StatementTree, ...]
+    owner: str = field(default="", repr=False)
 
 
 @frozen

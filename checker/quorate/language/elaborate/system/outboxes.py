@@ -30,8 +30,8 @@ class Outbox(Networking):
     # --- declarations -------------------------------------------------------------------------------
 
     def enter_waiting_kinds(self, items: Sequence[s.Declaration]) -> None:
-        """Find the kinds of messages that can wait in this role."""
-        for tree in s.walk(self.role.item):
+        """Find the kinds of messages that can wait in this role. A component comes first, so that it owns the step."""
+        for tree in sorted(s.walk(self.role.item), key=lambda tree: -len(tree.span.source.qualifier)):
             if isinstance(tree, s.WaitItem) or (isinstance(tree, s.SendStatement) and tree.after_sync):
                 with self.symbols.report.continue_after_failure():
                     self._enter_waiting_kind(tree, items)
