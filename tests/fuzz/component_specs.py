@@ -71,7 +71,8 @@ def _outer_names(inner: ir.Spec, alias: str, bound: set[str]) -> dict[str, str]:
     names = {name: f"{alias}::{name}" for name in members | {name for name in declared if "." not in name} - bound}
     sorts = [sort.name for sort in inner.sorts]
     before, after = element_prefixes(sorts), element_prefixes(names.get(sort, sort) for sort in sorts)
-    return {f"{before[sort]}{i}": f"{after[names.get(sort, sort)]}{i}" for sort in sorts for i in range(10)} | names
+    elements = {f"{before[sort]}{i}": f"{after[names.get(sort, sort)]}{i}" for sort in sorts for i in range(10)}
+    return {old: new for old, new in elements.items() if old not in declared} | names
 
 
 def _faults(role: s.RoleItem) -> list[s.FaultItem]:
@@ -91,6 +92,18 @@ def _local_names(items: tuple[s.Declaration, ...]) -> set[str]:
     built_in = {"head", "tail", "keys", "merge", "moved", "copies", "size", "length", "restart", "stopped"}
     built_in |= {*_GROUP_WORDS, *(name for name in names if name.startswith("own_"))}
     return {name for name in {*names, "m"} - all_keywords() - built_in if not re.fullmatch(r"[a-z_]+\d", name)}
+
+
+def with_group_lines(spec: ir.Spec) -> str:
+    """The text of the spec with each kind of line that is about many steps."""
+    text = re.sub(r"^(single )?role .*\n", r"\g<0>    require true\n", spec.source.text, flags=re.M)
+    steps = [action for action in spec.actions if action.kind in ("action", "timeout", "on")]
+    lines = sorted({f"fair {step.role}" for step in steps if step.role})
+    if any(step.kind == "on" for step in steps):
+        lines += ["strongly fair handlers"]
+    if any(step.kind == "timeout" for step in steps):
+        lines += ["liveness Patient", "    assuming slow timeouts", "    eventually true"]
+    return "\n".join([text, *lines, ""])
 
 
 def step_conditions(spec: ir.Spec) -> set[tuple[str, str, tuple[str, ...], tuple[str, ...]]]:

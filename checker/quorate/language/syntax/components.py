@@ -185,11 +185,6 @@ def _shared_type_errors(item: s.ComponentItem, alone: s.File) -> Iterator[Diagno
     new = _new_names(item, (name for name, kind in kinds.items() if kind in _ALLOWED_KINDS["role"]))
     for name in (line.name.text for line in item.lines if line.name.text in roles.keys() & new):
         value = new[name]
-        if "::" in value.text:
-            message = f"the role `{name}` cannot be bound to `{value.text}`, which belongs to a component"
-            hint = "declare a sort or a single role in this spec, and bind both to it"
-            yield Diagnostic("Q0222", message, value.span, hint)
-            continue
         members = (member.rpartition("::")[2] for member, _ in declared_names(roles[name].members))
         neighbour = next((member for member in members if member in ("next", "prev")), None)
         for other in (other for other, word in new.items() if other != name and word.text == value.text):
@@ -224,7 +219,10 @@ def _binding_errors(component: s.Component, whole: s.File) -> Iterator[Diagnosti
             continue
         wanted = [name for name, other in outer.items() if other in _ALLOWED_KINDS[kind]]
         keyword = _KEYWORDS.get(kind, kind)
-        if value.text in wanted:
+        if value.text in wanted and "::" in value.text and line.name.text in _roles(component.alone.items):
+            message = f"the role `{line.name.text}` cannot be bound to `{value.text}`, which belongs to a component"
+            yield Diagnostic("Q0222", message, value.span, f"declare the {keyword} in this spec, and bind both to it")
+        elif value.text in wanted:
             yield from _requirement_errors(component, line.name.text, value, whole)
         elif value.text in outer:
             other = _KEYWORDS.get(outer[value.text], outer[value.text])
