@@ -491,12 +491,7 @@ class _DeclarationMerger:
             message = f"`{shown}` replaces nothing: this spec does not extend another"
             self._report("Q0216", message, span, "delete `replace`, or start the file with `spec Name extends base`")
         elif not positions and found and (part := self._protected_part(self.items[found[0]])):
-            name = part.span.source.qualifier.partition("::")[0]
-            message = f"this `replace` would remove lines of the component `{name}`"
-            hint = Risky(
-                f"delete `replace` to keep them, or replace them in a spec that extends `{_stem(part.span.source)}`"
-            )
-            self._report("Q0222", message, span, hint, ("the component has this", part.span))
+            self._report_protected(part, span)
         elif not positions or (_declaration_kind(new) == "liveness") != (other == "liveness"):
             bases = " or ".join(f"`{word.text}`" for word in self.extension.origins)
             message = f"`{shown}` replaces nothing: there is no such {_declaration_kind(new)} in {bases}"
@@ -519,6 +514,12 @@ class _DeclarationMerger:
         named = {"", *(word.partition("::")[0] for word in words if "::" in word)}
         parts = (old, *_extensible_parts(old))
         return next((part for part in parts if part.span.source.qualifier.partition("::")[0] not in named), None)
+
+    def _report_protected(self, part: s.Tree, span: Span) -> None:
+        source = part.span.source
+        message = f"this `replace` would remove lines of the component `{source.qualifier.partition('::')[0]}`"
+        hint = Risky(f"delete `replace` to keep them, or replace them in a spec that extends `{_stem(source)}`")
+        self._report("Q0222", message, span, hint, ("the component has this", part.span))
 
     def _unwrap_replacing_role(self, role: s.RoleItem) -> s.RoleItem:
         """A role that replaces another. It inherits nothing, so `replace` before a member just declares it."""
