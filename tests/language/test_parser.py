@@ -61,7 +61,8 @@ def shown(tree: object) -> str:
         case None:
             return "-"
         case s.Tree():
-            parts = [shown(getattr(tree, part.name)) for part in fields(tree) if part.name not in ("span", "left_out")]
+            unwritten = ("span", "left_out", "owner")
+            parts = [shown(getattr(tree, part.name)) for part in fields(tree) if part.name not in unwritten]
             return f"{type(tree).__name__}[{'; '.join(parts)}]"
         case _:
             return str(tree)

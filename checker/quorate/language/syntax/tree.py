@@ -672,7 +672,7 @@ class ActionItem(Tree):
     name: Word
     parameters: tuple[Binding, ...]
     body: tuple[StatementTree, ...]
-    owner: str = field(default="", repr=False)
+    owner: str = ""
 
 
 @frozen
@@ -682,7 +682,7 @@ class HandlerItem(Tree):
     message: Word
     parameter: Word | None
     body: tuple[StatementTree, ...]
-    owner: str = field(default="", repr=False)
+    owner: str = ""
 
 
 @frozen
