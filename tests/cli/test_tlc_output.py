@@ -233,6 +233,6 @@ def test_pcal_only_adds_to_a_configuration(
     for _ in range(2):
         assert java(f"pcal.trans {flags} New.tla")[0] == 0
         assert config.read_text() == (f"{mine}\n{expected.format('defaultInitValue')}" if expected else mine)
-    for mine in ("not valid", "INIT Init NEXT Next PROPERTY Termination CONSTANT defaultInitValue = 0"):
+    for mine in ("not valid", "INIT Init NEXT Next CONSTANT defaultInitValue = 0"):
         config.write_text(mine)
         assert java(f"pcal.trans {flags} New.tla")[0] == 0 and config.read_text() == mine

@@ -70,7 +70,8 @@ def _complete_config(module: str) -> None:
     except SpecError:  # a check reports it
         return
     lines = ["SPECIFICATION Spec"] * (not config.specification and not config.init)
-    if options.termination and all(word.text != "Termination" for word in config.properties):
+    is_listed = any(word.text == "Termination" for word in config.properties)
+    if options.termination and not is_listed and not config.init:  # `INIT` and `NEXT` lack the fairness for it
         lines.append("PROPERTY Termination")
     has_default = re.search(rf"^\s*CONSTANTS?\s+{DEFAULT_VALUE}\b", source.text, re.MULTILINE)
     if has_default and all(setting.name.text != DEFAULT_VALUE for setting in config.settings):
