@@ -256,6 +256,7 @@ def test_a_misspelt_step_is_an_error_at_its_line(line):
         ("go(false); S on M(x: 0) with x = 2; assert S.got == 2", Status.HOLDS),
         ("both(v: 1, v: 2)", Status.HOLDS),
         ("both(v: 2, v: 1)", Status.VIOLATED),
+        ("both(v: 2)", Status.VIOLATED),
         ("both(v: 1, v: 1)", Status.VIOLATED),
         ("reset", Status.VIOLATED),
         ("blocked reset; n0 reset; S tick; assert S.got == 2", Status.HOLDS),

@@ -105,6 +105,14 @@ def test_ci_sees_an_edited_scenario_and_a_baseline_can_list_it(door):
 
 
 @pytest.mark.slow
+@pytest.mark.every_commit
+def test_a_scenario_in_the_baseline_does_not_end_the_look(door, capsys):
+    door.write_text(replaced(DOOR + SCENARIO, BUG, ("timeouts <= 2", "timeouts <= 1")))
+    Path("quorate.toml").write_text('baseline = ["door.spec:one:OnlyOnce"]\n')
+    assert run(["ci"]) == 1 and "Once is violated" in capsys.readouterr().out
+
+
+@pytest.mark.slow
 def test_pytest_has_a_test_for_each_scenario(door):
     door.write_text(replaced(DOOR + SCENARIO, BUG, UNCHECKED))
     command = [sys.executable, "-m", "pytest", "-q", "-pno:hypothesispytest", "door.spec"]
@@ -118,6 +126,33 @@ def test_explore_turns_a_repaired_bug_into_a_scenario(door, monkeypatch):
     assert explore(monkeypatch, "scenario OnlyOnce\n", "--from", "bug.json") == 0
     assert door.read_text() == DOOR + SCENARIO
     assert run(["check", "door.spec"]) == 0
+
+
+ELECTION = """\
+spec Door
+sort Node
+message Go to Node
+network reordering
+role Node
+    fault crash
+    durable boss: Node? = none
+    buffered boss
+    action go
+        send Go to self
+    on Go
+        pick n in Node
+        boss := n
+instance one
+    Node = 2
+    messages <= 1
+"""
+
+
+def test_a_saved_scenario_has_each_choice(door, monkeypatch):
+    door.write_text(ELECTION)
+    steps = ["n0 go", "n0 on Go with n = n0", "n0 crashes and restarts with keeps_boss = false"]
+    assert explore(monkeypatch, "\n".join([*steps[:2], "n0 crashes and restarts", "scenario Lost\n"])) == 0
+    assert [line.strip() for line in door.read_text().splitlines()[-3:]] == steps
 
 
 @pytest.mark.parametrize("commands", ["scenario Empty", "enter\nscenario Once", "enter\nscenario two words"])

@@ -63,7 +63,7 @@ class SpecChecker:
 
     @property
     def property_names(self) -> list[str]:
-        return [claim.name for claim in self.spec.claims]
+        return [each.name for each in (*self.spec.claims, *scenario_agenda(self.spec, self.decl))]
 
     def agenda(self) -> tuple[Item, ...]:
         return *instance_agenda(self.spec, self.decl), *scenario_agenda(self.spec, self.decl)

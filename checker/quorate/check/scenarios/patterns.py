@@ -73,11 +73,8 @@ class StepPattern:
         picks = step.choices[len(action.parameters) :] if isinstance(step, EnabledStep) else step.picks
         for name, wanted in self.picks.items():
             values = [printed(domains, each.type, value) for each, value in picks if _label(each) == name]
-            found = 0
-            for value in values:
-                found += found < len(wanted) and value == wanted[found]
             to_come = 0 if is_enabled else _most_picks(domains.spec, action.body)[name] - len(values)
-            if found + to_come < len(wanted):
+            if len(values) + to_come < len(wanted) or any(a != b for a, b in zip(values, wanted, strict=False)):
                 return False
         return True
 

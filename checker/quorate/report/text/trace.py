@@ -143,8 +143,11 @@ def _summary_row(trace: Trace, part: Fold | range, shown: tuple[int, ...], style
     return _Row(numbers, f"{len(steps) // part.period:,} more {like}", changed, watched=watched, is_summary=True)
 
 
-def event_text(step: Step) -> str:
-    """The event of a step: `a0 on Prepare(ballot: 0)`, `propose(b: 0, v: v1)`, `n2 crashes and restarts`."""
+def event_text(step: Step, *, is_complete: bool = False) -> str:
+    """The event of a step: `a0 on Prepare(ballot: 0)`, `propose(b: 0, v: v1)`, `n2 crashes and restarts`.
+
+    Only if it `is_complete`, a fault also lists the choices that are false.
+    """
     who = f"{step.node} " if step.node is not None else ""
     name = short_step_name(step)
     match step.kind:
@@ -156,10 +159,10 @@ def event_text(step: Step) -> str:
             return printable(f"{what}{'' if step.node is None else f' to {step.node}'} is lost")
         case "crash":
             return printable(
-                f"{who}crashes{_interrupted_step_text(step)} and restarts{_choices_text(step, with_false=False)}"
+                f"{who}crashes{_interrupted_step_text(step)} and restarts{_choices_text(step, with_false=is_complete)}"
             )
         case "stop":
-            return printable(f"{who}stops{_interrupted_step_text(step)}{_choices_text(step, with_false=False)}")
+            return printable(f"{who}stops{_interrupted_step_text(step)}{_choices_text(step, with_false=is_complete)}")
         case "lie":
             return printable(f"{who}acts arbitrarily (Byzantine)")
         case "partition" | "heal":
@@ -207,8 +210,7 @@ def _arguments_text(pairs: tuple[tuple[str, ShownValue], ...]) -> str:
 
 def _choices_text(step: Step, *, with_false: bool = True) -> str:
     """The choices of a handler or a crash, other than its message."""
-    picked = [(name, v) for name, v in step.arguments if v != step.received and show(v) != step.node]
-    picked = [(name, v) for name, v in picked if with_false or v is not False]
+    picked = [(name, v) for name, v in step.arguments if v != step.received and (with_false or v is not False)]
     return f" with {', '.join(f'{name} = {brief_text(v)}' for name, v in picked)}" if picked else ""
 
 
