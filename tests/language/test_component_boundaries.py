@@ -171,6 +171,7 @@ QUORUMS = "sort N\ncomponent c of meets\n    R = N\n    Write = Q\n"
         (SHARED + "role N\n    replace on restart\n        skip", "replace on restart", "lines of the component"),
         (SHARED + "replace role N\n    durable x: Bool = false", "replace role N", "lines of the component"),
         (SHARED + "network synchronous", "guarded", "the rounds would restrict"),
+        ("component c of emit\nnetwork fifo\nreplace network lossy for c::Note", "c", "`for c::Note, c::Go`"),
     ],
 )
 def test_a_use_that_would_change_a_meaning_is_refused(lines: str, place: str, text: str) -> None:
@@ -178,6 +179,14 @@ def test_a_use_that_would_change_a_meaning_is_refused(lines: str, place: str, te
     assert error.span is not None
     assert (error.code, error.span.source.name, error.span.text) == ("Q0222", "top.spec", place)
     assert text in f"{error.message} {error.hint}"
+
+
+@pytest.mark.parametrize("own", ["constant n: 0..3", "state n: 0..3 = 0", "define n = 1"])
+@pytest.mark.parametrize("use", ["after put\n    assert Low: n < 3", "fair put where n > 0"])
+def test_a_parameter_that_a_replaced_step_has_lost_is_no_name_of_the_outer_spec(own: str, use: str) -> None:
+    text = f"spec Top\ncomponent c of put\n{own}\nreplace action c::put(given in 0..3)\n    c::total := given\n"
+    error = error_of(text, put=f"{PUT}{use}\n")
+    assert (error.code, error.message) == ("Q0201", "`n` is not declared in this component")
 
 
 def test_the_fixes_for_lost_crashes_and_intersections_work() -> None:

@@ -206,6 +206,7 @@ def use_errors(component: s.Component, whole: s.File) -> list[Diagnostic]:
     return [*_binding_errors(component, whole)] or [
         *_lost_crash_errors(component, whole),
         *_lost_intersection_errors(component, whole),
+        *_lost_network_errors(component, whole),
         *_imposed_round_errors(component, whole),
     ]
 
@@ -273,6 +274,16 @@ def _implies_crashes(tree: s.Tree) -> bool:
             return True
         case _:
             return isinstance(tree, s.HandlerItem) and tree.message.text == "restart"
+
+
+def _lost_network_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic]:
+    """The errors for messages that a `replace network` leaves out, which would get the network of the outer spec."""
+    listed = {word.text for item in whole.items if isinstance(item, s.NetworkItem) for word in item.messages}
+    for network in (item for item in component.qualified.items if isinstance(item, s.NetworkItem)):
+        if lost := [word.text for word in network.messages if word.text not in listed]:
+            hint = f"write `for {', '.join(word.text for word in network.messages)}` in your `replace network`"
+            note = ("its network is declared here", network.span)
+            yield Diagnostic("Q0222", f"`{lost[0]}` has lost its network", component.item.name.span, hint, (note,))
 
 
 def _lost_intersection_errors(component: s.Component, whole: s.File) -> Iterator[Diagnostic]:

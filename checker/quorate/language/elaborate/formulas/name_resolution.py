@@ -44,6 +44,7 @@ from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import habits
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import quantifier_hint
+from quorate.language.syntax.qualified_names import is_private_name
 from quorate.language.traverse import subterms, with_fresh_uids
 from quorate.source import Span
 
@@ -70,9 +71,19 @@ def elaborate_name(ex: Expressions, tree: s.Name, scope: Scope, wanted: t.Type |
     if text == "self":
         hint = "`self` is available in the steps and definitions of a role; elsewhere, use a parameter"
         ex.report.error("Q0416", "`self` is not allowed outside of roles", span, hint)
+    if is_private_name(span, text) and text != "Bool":
+        _require_in_component(ex, tree, scope)
     if scope.role is not None and (member := ex.symbols.lookup_member(tree, scope.role)) is not None:
         return _elaborate_role_member(ex, s.Word(span, text), span, member, scope, scope.node)
     return _elaborate_global_name(ex, tree, scope, wanted)
+
+
+def _require_in_component(ex: Expressions, tree: s.Name, scope: Scope) -> None:
+    """Report a name that its component does not declare, such as a parameter that a replaced step has lost."""
+    names = [tree.text, *([f"{scope.role.name}.{tree.text}"] if scope.role is not None else [])]
+    if not any(ex.symbols.sees(tree.span, name) for name in names):
+        hint = "if you have replaced a step, keep the names of its parameters, or replace these lines too"
+        ex.report.error("Q0201", f"`{tree.text}` is not declared in this component", tree.span, hint)
 
 
 def _elaborate_zero(ex: Expressions, span: Span, wanted: t.Type | None) -> ir.Expr:
