@@ -101,8 +101,6 @@ def with_group_lines(spec: ir.Spec) -> str:
     lines = sorted({f"fair {step.role}" for step in steps if step.role})
     if any(step.kind == "on" for step in steps):
         lines += ["strongly fair handlers"]
-    if any(step.kind == "timeout" for step in steps):
-        lines += ["liveness Patient", "    assuming slow timeouts", "    eventually true"]
     return "\n".join([text, *lines, ""])
 
 
@@ -117,8 +115,7 @@ def step_conditions(spec: ir.Spec) -> set[tuple[str, str, tuple[str, ...], tuple
         is_added = ".own_" in name or name in _GROUP_WORDS
         if not is_added or (guards, fairness) != (("require false",), ()):
             found.add((name, action.kind, guards, fairness))
-    slow = (re.sub(r"\w+::", "", step.action) for each in spec.liveness for step in each.slow)
-    return found | {(name, "slow", (), ()) for name in slow}
+    return found
 
 
 def summary(verdict: Verdict) -> tuple[object, ...]:

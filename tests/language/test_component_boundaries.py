@@ -43,9 +43,6 @@ single role Source
     on Go
         skip
 fair handlers
-liveness Calm
-    assuming slow timeouts
-    eventually true
 """
 GUARDED = """spec Guarded
 sort Client
@@ -120,9 +117,12 @@ def test_the_guard_of_a_role_is_for_the_steps_of_its_component(step: str, states
     assert explore(load(f"{text}        bad := true\n{INSTANCE}", **FILES))[0] == states
 
 
-def test_a_component_that_is_used_twice_assumes_only_that_its_own_timeouts_are_slow() -> None:
-    spec = load("spec Top\ncomponent a of emit\ncomponent b of emit\ntimeout timeouts\n    skip\n", **FILES)
-    assert [[step.action for step in each.slow] for each in spec.liveness] == [["a::Source.emit"], ["b::Source.emit"]]
+def test_slow_steps_are_stated_for_the_whole_design() -> None:
+    lines = "    assuming slow timeouts\n    eventually true\n"
+    text, calm = "spec Top\ncomponent a of calm\ntimeout flush\n    skip\n", f"{EMIT}liveness Calm\n{lines}"
+    assert error_of(text, calm=calm).message == "`assuming slow` cannot come with a component"
+    (replaced,) = load(f"{text}replace liveness a::Calm\n{lines}", calm=calm).liveness
+    assert [step.action for step in replaced.slow] == ["a::Source.emit", "flush"]
 
 
 def test_a_replacement_for_the_lines_of_a_base_keeps_those_of_a_component() -> None:

@@ -105,13 +105,15 @@ class LivenessProperties:
 
     def _elaborate_slow_steps(self, line: s.AssumingSlowLine) -> list[ir.SlowStep]:
         report, name = self.symbols.report, qualified_step_name(line.step)
+        if line.span.source.qualifier:  # a fair step of another part could stop the slow ones for good
+            hint = "write this property again after `replace`, with the steps that are slow in the whole design"
+            report.error("Q0222", "`assuming slow` cannot come with a component", line.span, hint)
         for network in map(self.symbols.network_of, self.symbols.messages):
             if network.synchronous:
                 hint = "delete the line: a round already waits for its messages"
                 report.error("Q0436", "`assuming slow` does not apply to a `synchronous` network", line.span, hint)
-        if name == "timeouts" and not self._names_step(line.step, self.steps.positions):
-            timeouts = (action for action in self.steps.actions if action.kind == "timeout")
-            actions, scope = [action for action in timeouts if self.steps.covers(line.span, action)], Scope()
+        if name == "timeouts" and name not in self.steps.positions:
+            actions, scope = [action for action in self.steps.actions if action.kind == "timeout"], Scope()
             if line.names:
                 report.error("Q0303", "`timeouts` has no parameters", line.span, "name one timeout instead")
             if not actions and not self.steps.failed and not self.symbols.broken:
