@@ -318,6 +318,12 @@ def test_an_exit_from_the_last_level_decides_a_register_only_after_a_single_run(
     assert verdict.properties[-1].status.name == status
 
 
+def test_registers_are_refused_if_init_reads_the_level(tlc):
+    more = 'Start == x = TLCGet("level") /\\ (x < 5 \\/ TLCSet(1, 7))\n'
+    code, output = tlc("TRUE", "TLCGet(1) = 7", more + "-- CONSTANT Init <- Start")[:2]
+    assert code != 0 and "write 0 in its place" in output
+
+
 def test_the_level_does_not_make_init_evaluate_a_skipped_disjunct(tlc):
     more = 'Start == x = 0 /\\ (x < 5 \\/ TLCSet(1, 7))\nBound == TLCGet("level") < 9\n'
     assert tlc("TRUE", "TLCGet(1) = 0", more + "-- CONSTRAINT Bound CONSTANT Init <- Start")[0] == 0

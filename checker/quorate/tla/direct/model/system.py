@@ -100,6 +100,7 @@ class System:
         self._initial = [
             lowering.statements.to_statement(lowering.lower_closure(each), Mode.INITIAL) for each in behaviour.inits
         ]
+        self._init_reads_level = lowering.uses_level
         self.actions = Actions(lowering, behaviour.next)
         self.claims = [self._invariant_claim(each) for each in config.invariants if each.text not in left_out]
         self.claims += (
@@ -179,6 +180,9 @@ class System:
         return {node: use for node, use in calls.items() if node in evaluated}
 
     def _check_registers(self) -> None:
+        if self._init_reads_level and self.effects.register_calls:  # it would run updates that TLC skips
+            message = '`TLCGet("level")` is not supported in the initial predicate of a module with registers'
+            raise Unsupported(message, None, "write 0 in its place")
         model, config, behaviour = self.model, self.model.config, self.model.behaviour()
         steps = [*map(self.lowering.lower_closure, (*behaviour.inits, behaviour.next))]
         names = {word.text for word in model.config.properties}
@@ -257,8 +261,10 @@ class System:
     def roots(self) -> Roots:
         """Return the parts of the model, without goals, view and fairness."""
         g, initial = self.graph, [*self._initial]
-        if self.has_level:  # first, because disjuncts are skipped only when all variables have a value
-            initial.insert(0, g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
+        if self.has_level:
+            # A disjunct is skipped only once all variables have a value. But `Init` itself must read the level as 0.
+            place = len(initial) if self._init_reads_level else 0
+            initial.insert(place, g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
         of_states = [each.formula for each in self.constraints if not each.is_of_steps]
         of_steps = [each.formula if each.is_of_steps else g.primed(each.formula) for each in self.constraints]
         step = self._with_level_increment(self.actions.statement)
