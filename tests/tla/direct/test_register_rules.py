@@ -318,10 +318,18 @@ def test_an_exit_from_the_last_level_decides_a_register_only_after_a_single_run(
     assert verdict.properties[-1].status.name == status
 
 
-def test_registers_are_refused_if_init_reads_the_level(tlc):
-    more = 'Start == x = TLCGet("level") /\\ (x < 5 \\/ TLCSet(1, 7))\n'
-    code, output = tlc("TRUE", "TLCGet(1) = 7", more + "-- CONSTANT Init <- Start")[:2]
-    assert code != 0 and "write 0 in its place" in output
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    "start",
+    [
+        'x \\in 2..3 \\/ (TLCGet("level") = 0 /\\ x = 1)',
+        'x \\in 1..3 /\\ (x = 1 \\/ ENABLED (TLCGet("level") = 1 /\\ x\' = x))',
+        'x = 3 * TLCEval(TLCGet("level"))',
+    ],
+)
+def test_the_initial_predicate_cannot_read_the_level(tlc, start):
+    code, output = tlc("TRUE", "TRUE", f"Start == {start}\n-- CONSTANT Init <- Start")[:2]
+    assert code == 255 and "not supported in the initial predicate" in output
 
 
 def test_the_level_does_not_make_init_evaluate_a_skipped_disjunct(tlc):

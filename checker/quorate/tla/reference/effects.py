@@ -111,7 +111,7 @@ def _convert_to_json(form: Effect, m: Machine, host: Host, value: Value) -> str:
 def _get_rule(m: Machine, t: Term, loose: bool) -> Code:
     def level(frame: Frame) -> Any:
         m.reads |= NOW
-        return 0 if m.is_initial else m.now[LEVEL] if LEVEL in m.now else compile_unsupported(m, t, loose)(frame)
+        return m.now[LEVEL] if LEVEL in m.now else compile_unsupported(m, t, loose)(frame)
 
     return level if (t.parts[0].kind, t.parts[0].detail) == ("literal", "level") else _with_host(_tlc_get)(m, t, loose)
 

@@ -97,10 +97,7 @@ class System:
         self.lowering = lowering = Lowering(config.model_values(model.order), effects)
         self.graph = g = lowering.graph
         self.variables = [*map(g.variable, model.variables)]
-        self._initial = [
-            lowering.statements.to_statement(lowering.lower_closure(each), Mode.INITIAL) for each in behaviour.inits
-        ]
-        self._init_reads_level = lowering.uses_level
+        self._initial = [*map(self._lower_initial, behaviour.inits)]
         self.actions = Actions(lowering, behaviour.next)
         self.claims = [self._invariant_claim(each) for each in config.invariants if each.text not in left_out]
         self.claims += (
@@ -142,6 +139,13 @@ class System:
         if self.liveness_claims:
             self._refuse_obstacles_to_liveness()
 
+    def _lower_initial(self, predicate: Closure) -> Node:
+        formula = self.lowering.lower_closure(predicate)
+        if self.lowering.uses_level:  # TLC reads it as 0, but as 1 within `ENABLED` and some standard operators
+            message = '`TLCGet("level")` is not supported in the initial predicate'
+            raise Unsupported(message, predicate.expr.span, "write 0 in its place")
+        return self.lowering.statements.to_statement(formula, Mode.INITIAL)
+
     def _refuse_obstacles_to_liveness(self) -> None:
         """Raise Unsupported unless a run can repeat a loop. Its steps may draw random values."""
         effects, formulas = self.effects, [each.formula for each in self.liveness_claims]
@@ -180,9 +184,6 @@ class System:
         return {node: use for node, use in calls.items() if node in evaluated}
 
     def _check_registers(self) -> None:
-        if self._init_reads_level and self.effects.register_calls:  # it would run updates that TLC skips
-            message = '`TLCGet("level")` is not supported in the initial predicate of a module with registers'
-            raise Unsupported(message, None, "write 0 in its place")
         model, config, behaviour = self.model, self.model.config, self.model.behaviour()
         steps = [*map(self.lowering.lower_closure, (*behaviour.inits, behaviour.next))]
         names = {word.text for word in model.config.properties}
@@ -261,10 +262,8 @@ class System:
     def roots(self) -> Roots:
         """Return the parts of the model, without goals, view and fairness."""
         g, initial = self.graph, [*self._initial]
-        if self.has_level:
-            # A disjunct is skipped only once all variables have a value. But `Init` itself must read the level as 0.
-            place = len(initial) if self._init_reads_level else 0
-            initial.insert(place, g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
+        if self.has_level:  # first, because disjuncts are skipped only when all variables have a value
+            initial.insert(0, g.node(Code.ASSIGN, self.variables[-1], g.literal(1)))
         of_states = [each.formula for each in self.constraints if not each.is_of_steps]
         of_steps = [each.formula if each.is_of_steps else g.primed(each.formula) for each in self.constraints]
         step = self._with_level_increment(self.actions.statement)
