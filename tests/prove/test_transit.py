@@ -93,7 +93,7 @@ FAULTS = {
     "another kind blocks": (
         "order_of_two_kinds",
         transit._starts_with_kind,
-        "is_older(kind, age, x, queue.age(x, ONE))",
+        "is_older(kind, ages[kind], x, ages[x])",
         "t.FALSE",
     ),
     "ahead is reversed": (
