@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
 import subprocess
 import sys
@@ -93,6 +94,18 @@ def test_each_result_has_its_code_and_its_line(tlc: Tlc, config: str, code: int,
     found, output = tlc("Stairs", config)
     assert (found, SUCCESS in output) == (code, code == 0) and line in output, output
     assert code != 0 or "unknown" not in output
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(
+    ("words", "names", "shown"),
+    [("", "Low Shallow", ["Low"]), ("", "Shallow Low", ["Shallow"]), ("-continue", "Low Shallow", ["Low", "Shallow"])],
+)
+def test_only_the_first_violation_is_printed_unless_the_search_continues(
+    tlc: Tlc, words: str, names: str, shown: list[str]
+) -> None:
+    code, output = tlc(f"{words} Stairs", f"SPECIFICATION Spec INVARIANTS {names}")
+    assert (code, re.findall(r"Invariant (\w+) is violated", output)) == (12, shown)
 
 
 def test_errors_before_the_search_have_their_codes(tlc: Tlc) -> None:

@@ -44,14 +44,17 @@ def tlc_error(code: TlcExit, text: str, kind: Code = Code.GENERAL) -> TlcResult:
     return TlcResult(code, (Message(kind, text, Level.ERROR),))
 
 
-def tlc_result(verdict: Verdict, warnings: Sequence[Diagnostic] = (), predicates: Collection[str] = ()) -> TlcResult:
-    """Return each violation with its run and the code of the first, or else a success, or else an error.
+def tlc_result(
+    verdict: Verdict, warnings: Sequence[Diagnostic] = (), predicates: Collection[str] = (), *, continues: bool = False
+) -> TlcResult:
+    """Return the first violation with its run and its code, or else a success, or else an error.
 
+    If the search `continues` after a violation, the messages have the others too.
     `warnings` are warnings that TLC's result may differ. With one of them, there is no success, and a violation counts
     only if it is real in any case. `predicates` names the results that are about only the initial states.
     """
     if real := [each for each in verdict.failures if all(_is_real_despite(each, doubt) for doubt in warnings)]:
-        failures = [_describe_failure(each, predicates) for each in real]
+        failures = [_describe_failure(each, predicates) for each in (real if continues else real[:1])]
         return TlcResult(failures[0].code, tuple(message for failure in failures for message in failure.messages))
     if verdict.cut == "interrupted":  # scripts accept a `timeout` unless there is an error
         return TlcResult(TlcExit.INTERRUPTED, ())
