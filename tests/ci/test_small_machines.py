@@ -1,10 +1,11 @@
 """`quorate ci` with little memory, and the forking of its jobs."""
 
 import threading
+import time
 from types import SimpleNamespace
 
 import pytest
-from quorate.ci import pool
+from quorate.ci import job_process, pool
 from quorate.ci.job_events import JobFinished, JobPostponed, JobProgress, JobStarted
 from quorate.ci.plan import plan_specs
 from quorate.ci.settings import ProjectSettings
@@ -21,13 +22,25 @@ pytestmark = pytest.mark.slow
 
 def test_jobs_that_do_not_fit_together_run_one_after_the_other(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(pool, "_POLL_SECONDS", 0)
+
+    def main_after_the_first_postponement(*arguments):
+        deadline = time.monotonic() + 60
+        while not (tmp_path / "postponed").exists() and time.monotonic() < deadline:
+            time.sleep(0.01)
+        return job_process.main(*arguments)
+
+    monkeypatch.setattr(pool, "main", main_after_the_first_postponement)
     for name in "ab":
         (tmp_path / f"{name}.spec").write_text(good(2))
     jobs = plan_specs(ProjectSettings(tmp_path), ["a.spec", "b.spec"], VerdictCache(None)).jobs
     small = pool.Pool(jobs, 2)
     small.memory = 1
-    events = [event for event in small.events() if not isinstance(event, JobProgress)]
+    events = []
+    for event in small.events():
+        if isinstance(event, JobPostponed):
+            (tmp_path / "postponed").touch()
+        if not isinstance(event, JobProgress):
+            events.append(event)
     assert [*map(type, events)] == [JobStarted, JobStarted, JobPostponed, JobFinished, JobStarted, JobFinished]
     outcomes = {e.job: e.answer.verdict.outcome for e in events if isinstance(e, JobFinished)}
     assert outcomes == dict.fromkeys(jobs, Outcome.PASSED)
