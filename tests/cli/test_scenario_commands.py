@@ -52,11 +52,11 @@ def test_a_failed_scenario_fails_the_check_and_its_verdict_can_be_shown_again(do
     door.write_text(replaced(DOOR + SCENARIO, BUG, UNCHECKED))
     assert run(["check", "door.spec", "--json=door.json", "--junit", "door.xml"]) == 1
     said = "`timeout enter` must be blocked, but step 2 is `timeout enter`"
-    assert said in capsys.readouterr().out
+    assert said in " ".join(capsys.readouterr().out.split())
     assert '<failure message="OnlyOnce is violated after 2 steps" type="scenario">' in Path("door.xml").read_text()
     assert json.loads(Path("door.json").read_text())["verdicts"][0]["assurance"] == "violated"
     run(["show", "door.json"])
-    assert said in capsys.readouterr().out
+    assert said in " ".join(capsys.readouterr().out.split())
 
 
 @pytest.mark.parametrize("options", [[], ["--depth", "1"]])

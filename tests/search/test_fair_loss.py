@@ -187,7 +187,7 @@ def test_the_page_shows_the_same_fair_runs() -> None:
 
 
 @pytest.mark.every_commit
-def test_liveness_is_not_proved() -> None:
+def test_a_message_that_is_sent_once_gives_no_proof_of_liveness() -> None:
     """The ranking would be right if a fair handler received each message that was sent once."""
     text = replaced(ASKS_ONCE, ("eventually n.answered", "sent Ask to n leads to n.served"))
     text += "fair Node.on Ask\nproof Answered\n    decreases {x in Node | not x.served}\n"
@@ -195,7 +195,7 @@ def test_liveness_is_not_proved() -> None:
     assert result(prove(spec(replaced(text, ("fair lossy", "lossy"))), options)).status is Status.HOLDS
     found = result(prove(spec(text), options))
     assert found.status is Status.UNKNOWN
-    assert "`fair lossy`" in found.message
+    assert "only while one fair step keeps causing the same message" in found.message
 
 
 def test_the_export_has_a_module_with_losses() -> None:
