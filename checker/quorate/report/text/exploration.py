@@ -398,7 +398,7 @@ def _needs_last_state(result: PropertyResult) -> bool:
     return result.status is Status.VIOLATED and bool(result.clauses) and not explained
 
 
-def headline(result: PropertyResult, verdict: Verdict) -> str:
+def headline(result: PropertyResult, verdict: Verdict, word_for_lemma: str = "lemma") -> str:
     """The result for one property, as a sentence without a full stop."""
     when = _trace_length_phrase(result)
     match result.status, result.kind:
@@ -424,7 +424,7 @@ def headline(result: PropertyResult, verdict: Verdict) -> str:
         case _, "step" if result.trace is not None:
             return f"{result.name} is violated by step {len(result.trace.steps)}"
         case _, "lemma":
-            return f"The lemma {result.name} is violated {when}".rstrip()
+            return f"The {word_for_lemma} {result.name} is violated {when}".rstrip()
         case _:
             return f"{result.name} is violated {when}".rstrip()
 

@@ -187,7 +187,7 @@ def _failure_reason(found: ProofRepair) -> str:
 def _guess_blocks(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
     """Each false guess with its run, and the others that were left out."""
     for guess in found.guesses.false:
-        yield style.paragraph(printable(f"The guess {headline(guess, found.verdict)}"), "warn")
+        yield style.paragraph(printable(headline(guess, found.verdict, "guess")), "warn")
         yield from run_paragraphs(SharedRun(guess.trace, (guess,)), style, view)
     for each in found.guesses.unused:
         where = f"{each.place.file}:{each.place.line}"
@@ -197,8 +197,7 @@ def _guess_blocks(found: ProofRepair, style: Style, view: View) -> Iterator[str]
 def _false_lemma_blocks(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
     """Each false lemma with its run. The usual headline would name the instance of the proof, not that of the run."""
     for lemma in found.false_lemmas:
-        opening = printable(f"The lemma {headline(lemma, found.verdict)}")
-        yield style.paragraph(opening, "bad")
+        yield style.paragraph(printable(headline(lemma, found.verdict)), "bad")
         yield from run_paragraphs(SharedRun(lemma.trace, (lemma,)), style, view)
 
 
