@@ -182,10 +182,12 @@ class _ModuleCheck:
                 members = self._read_instance(child(unit, "definition"), inner)
                 return {name_of(names[0]): _Declaration(_declaration_of(unit).arities, members)}
             case "operator_definition":
-                self._check_expression(
-                    child(unit, "definition"), visible.new_child(_declarations_of(children(unit, "parameter")))
-                )
-                return {name_of(names[0]): _declaration_of(unit)}
+                defined = {name_of(names[0]): _declaration_of(unit)}
+                # `RECURSIVE` does not say which parameters are operators, but the definition's own calls know.
+                announced = defined if name_of(names[0]) in visible else {}
+                inner = visible.new_child(announced | _declarations_of(children(unit, "parameter")))
+                self._check_expression(child(unit, "definition"), inner)
+                return defined
             case "function_definition":
                 self._check_parts(unit, visible, names)
                 return _declarations_of(names)
