@@ -17,7 +17,7 @@ from quorate.source import Source
 from quorate.tla.loading import LoadedModule
 from quorate.tla.request import Request
 from quorate.tla.shown import to_shown
-from quorate.tla.slicing import add_key_steps
+from quorate.tla.slicing import add_slice
 from quorate.verdict import MapValue, PropertyResult, SetValue, Status, Step, Trace, Variable
 from quorate.verdict.trace import ReadPart
 
@@ -242,9 +242,7 @@ def test_the_slice_of_a_module_has_the_same_steps(any_length, tmp_path, body, ex
         run.append(next(each for each in module.reference.successors(run[-1]) if each != run[-1]))
     states = tuple(tuple(to_shown(value, module.model.order) for value in state.values()) for state in run)
     trace = Trace(tuple(map(Variable, run[0])), states, (Step("Next", "action"),) * FINISH)
-    result = add_key_steps(
-        PropertyResult("Empty", "invariant", Status.VIOLATED, trace=trace), "Empty", module.model, run
-    )
+    result = add_slice(PropertyResult("Empty", "invariant", Status.VIOLATED, trace=trace), "Empty", module.model, run)
     assert set(result.trace.key_steps) == {*expected, FINISH}
 
 

@@ -51,7 +51,7 @@ CASES = {
     "F == LET RECURSIVE R(_) R(a) == R(a) IN R(1)": "",
     "RECURSIVE F(_, _)\nF(Op(_), n) == Op(F(Op, n))": "",
     "RECURSIVE F(_, _)\nF(Op(_), n) == F(LAMBDA a : a, n)": "",
-    "F == LET RECURSIVE R(_) R(Op(_, _)) == R(Op) IN 1": "",
+    "F == LET RECURSIVE R(_, _, _) R(Op(_, _), a, b) == R(Op, b, a) IN 1": "",
     "G(a) == a\nRECURSIVE F(_)\nH == F(G)\nF(Op(_)) == Op(1)": "`G` takes 1 argument",
     "f[n \\in Nat] == f[n]": "",
     "f[n \\in DOMAIN f] == 1": "`f` is used before",
