@@ -21,6 +21,7 @@ nav:
       - docs/language/properties.md
       - docs/language/liveness.md
       - docs/language/instances.md
+      - docs/language/components.md
       - docs/language/extending.md
       - docs/language/traps.md
   - Use:

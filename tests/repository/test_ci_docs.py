@@ -86,8 +86,9 @@ def test_the_gitlab_job_keeps_the_cache_where_no_merge_request_can_add_files(pro
     cache = job["variables"]["QUORATE_CACHE"].replace("$CI_PROJECT_DIR", str(project))
     checked = ran(project, "quorate", "ci", QUORATE_CACHE=cache)
     assert checked.returncode == 0 and "Q0735" not in checked.stderr
-    (kept,) = job["cache"]["paths"]
-    assert list((project / kept / "verdicts").iterdir()) and Path(kept).parts[0] == ".git"
+    kept = job["cache"]["paths"]
+    assert {Path(each).parts[0] for each in kept} == {".git"}
+    assert [verdict for each in kept for verdict in (project / each).glob("verdicts/*")]
 
 
 @pytest.mark.slow
