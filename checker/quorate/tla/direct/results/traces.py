@@ -12,8 +12,7 @@ from quorate.tla.direct.evaluator.interface import Row, Runtime, Successor
 from quorate.tla.direct.model.system import System
 from quorate.tla.direct.search.liveness import Lasso
 from quorate.tla.reference.reasons import Reason
-from quorate.tla.shown import to_shown
-from quorate.tla.values import Value
+from quorate.tla.shown import shown_converter
 from quorate.verdict import Clause, ShownValue, Step, Trace, show
 from quorate.verdict.trace import ActionBody, Variable
 
@@ -24,10 +23,8 @@ class TraceFormatter:
     """Converts states and reasons for reports, which needs no evaluator."""
 
     def __init__(self, system: System) -> None:
-        self._system, self._order = system, system.model.order
-
-    def _show_value(self, value: Value) -> ShownValue:
-        return to_shown(value, self._order)
+        self._system = system
+        self._show_value = shown_converter(system.model.order)  # `explore` shows the same run after each step
 
     def show_state(self, row: Row) -> tuple[ShownValue, ...]:
         return tuple(map(self._show_value, row[: len(self._system.model.variables)]))
