@@ -63,6 +63,7 @@ from quorate.verdict import (
 )
 from quorate.verdict.check import COMPLETE
 from quorate.verdict.proof import UNPROVED_SUGGESTIONS
+from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import sizes_text
 from quorate.verdict.words import Word, word_of_verdict
 
@@ -205,6 +206,7 @@ def _render_page(runs: Sequence[_RunTexts], summaries: Sequence[Summary], top: S
         data=data,
         nowhere=NOWHERE,
         overview=_OVERVIEW,
+        long_run=LONG_RUN,
     )
 
 
