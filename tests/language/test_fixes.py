@@ -49,6 +49,10 @@ action a(n in Node)
     skip
 """
 ABSTRACT = "spec Abstract\nstate x: 0..3 = 0\naction set(i in 0..3)\n    x := i\n"
+POOL = (
+    "spec Pool\nsort Client\nstate users: Set[Client] = {}\naction enter(c in Client)\n    users := users union {c}\n"
+)
+COMPONENT = "component p of pool\n    Client = Node\n"
 HANDLER = "role Node\n    on Ask(request)\n        "
 
 
@@ -159,6 +163,8 @@ SAFE = {
     "refines abstract\n    x = x": "refinement RefinesAbstract of abstract\n    x = x",
 }
 GUESSES = {
+    COMPONENT.replace("Client", "Clent"): COMPONENT,
+    f"{COMPONENT}state first: p::Client? = none": f"{COMPONENT}state first: Node? = none",
     **guards(
         {
             "ownr == n": "owner == n",
@@ -301,7 +307,9 @@ def source(text: str) -> Source:
 
 
 def meaning(spec: Source) -> tuple[object, ...]:
-    return canonical_form(load_source(spec, read=lambda name: Source(name, ABSTRACT)).written)
+    return canonical_form(
+        load_source(spec, read=lambda name: Source(name, POOL if "pool" in name else ABSTRACT)).written
+    )
 
 
 def errors(spec: Source) -> tuple[Diagnostic, ...]:
