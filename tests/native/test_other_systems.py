@@ -110,16 +110,15 @@ def test_a_page_that_is_released_as_on_macos_is_empty_and_usable(tmp_path):
 
 
 @pytest.mark.parametrize("is_refused", [False, True])
-def test_macos_allows_as_many_nested_calls_as_linux_unless_that_is_unsafe(is_refused, monkeypatch):
+def test_macos_allows_as_many_nested_calls_as_linux(is_refused, monkeypatch):
     def refuse(*_):
         raise ValueError("not allowed to raise maximum limit")
 
     with large_stack():
         on_linux = sys.getrecursionlimit()
-    usual = sys.getrecursionlimit()
     monkeypatch.setattr(sys, "platform", "darwin")
     if is_refused:
         monkeypatch.setattr(resource, "getrlimit", lambda _: (8 << 20, 64 << 20))
         monkeypatch.setattr(resource, "setrlimit", refuse)
     with large_stack():
-        assert sys.getrecursionlimit() == (usual if is_refused and sys.version_info < (3, 12) else on_linux)
+        assert sys.getrecursionlimit() == on_linux

@@ -7,9 +7,8 @@ import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
-_BYTES_PER_CALL = 1024
-"""More than a call of Python takes on the stack of C."""
-_USUAL_STACK_BYTES, _LARGE_STACK_BYTES = 8 << 20, 64 << 20
+_USUAL_STACK_CALLS, _LARGE_STACK_CALLS = 8_192, 65_536
+_LARGE_STACK_BYTES = 64 << 20
 
 
 def stack_limit() -> str:
@@ -19,35 +18,44 @@ def stack_limit() -> str:
 
 def allow_deep_values() -> None:
     """Raise Python's limit to what a usual stack holds. It stays, because reports walk nested values much later."""
-    sys.setrecursionlimit(max(sys.getrecursionlimit(), _USUAL_STACK_BYTES // _BYTES_PER_CALL))
+    sys.setrecursionlimit(max(sys.getrecursionlimit(), _USUAL_STACK_CALLS))
 
 
 @contextmanager
 def large_stack() -> Iterator[None]:
     """Allow more nested calls during the `with` block. Only the stack of the main thread can be enlarged.
 
-    macOS can refuse that. Python guards the stack of C by itself since 3.12, so only 3.11 then keeps its limit.
+    Calls from Python to Python take no stack of C. For the others, Python raises a RecursionError when it is full.
     """
     allow_deep_values()
     with ExitStack() as restore:
         if sys.platform in ("linux", "darwin") and threading.current_thread() is threading.main_thread():
-            size = _enlarge_stack(restore)
+            _enlarge_stack(restore)
             restore.callback(sys.setrecursionlimit, calls := sys.getrecursionlimit())
-            usable = _LARGE_STACK_BYTES if sys.version_info >= (3, 12) else size
-            sys.setrecursionlimit(max(calls, usable // _BYTES_PER_CALL))
+            sys.setrecursionlimit(max(calls, _LARGE_STACK_CALLS))
         yield
 
 
-def _enlarge_stack(restore: ExitStack) -> int:
-    """Return the bytes that the stack can have until `restore` ends."""
+def _enlarge_stack(restore: ExitStack) -> None:
+    """Enlarge the stack of C until `restore` ends. macOS can refuse that."""
     import resource
 
     soft, hard = resource.getrlimit(resource.RLIMIT_STACK)
     size = _LARGE_STACK_BYTES if hard == resource.RLIM_INFINITY else min(hard, _LARGE_STACK_BYTES)
     if soft == resource.RLIM_INFINITY or soft >= size:
-        return size
+        return
     with suppress(OSError, ValueError):
         resource.setrlimit(resource.RLIMIT_STACK, (size, hard))
         restore.callback(resource.setrlimit, resource.RLIMIT_STACK, (soft, hard))
-        return size
-    return soft
+        _let_python_use(size - soft // 4, restore)  # the arguments and the environment take at most that quarter
+
+
+def _let_python_use(size: int, restore: ExitStack) -> None:
+    """Python measures its stack only when it starts. It keeps that size without glibc, and in version 3.14.0."""
+    from ctypes import PYFUNCTYPE, c_size_t, c_void_p, pythonapi
+
+    with suppress(AttributeError, ValueError):
+        top = c_size_t.in_dll(pythonapi, "__libc_stack_end").value
+        thread = c_void_p(PYFUNCTYPE(c_void_p)(("PyThreadState_Get", pythonapi))())
+        pythonapi.PyUnstable_ThreadState_SetStackProtection(thread, c_void_p(top - size), c_size_t(size))
+        restore.callback(pythonapi.PyUnstable_ThreadState_ResetStackProtection, thread)
