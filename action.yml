@@ -35,7 +35,7 @@ runs:
     - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
       id: python
       with:
-        python-version: "3.13"
+        python-version: "3.15"
         update-environment: false
 
     # The job's environment stays as it is, so each step says where libpython is. Self-hosted runners need that.

@@ -11,7 +11,7 @@ parser = argparse.ArgumentParser(prog="python -m playground", description=__doc_
 parser.add_argument("directory", nargs="?", type=Path, default=ROOT / "build" / "site" / "playground")
 target = parser.parse_args().directory
 if not shutil.which("npm"):
-    parser.exit(1, "`npm` is not installed: install Node.js 20 or later\n")
+    parser.exit(1, "`npm` is not installed: install Node.js 26 or later\n")
 try:
     build(target)
 except subprocess.SubprocessError as error:

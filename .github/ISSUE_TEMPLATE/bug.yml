@@ -26,6 +26,6 @@ body:
     attributes:
       label: Versions
       description: The output of `quorate --version`, your Python version, and your system
-      placeholder: quorate 0.1.1.dev1300+g1a2b3c4d5, Python 3.13.1, macOS 15
+      placeholder: quorate 0.1.1.dev1300+g1a2b3c4d5, Python 3.15.1, macOS 15
     validations:
       required: true

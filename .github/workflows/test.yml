@@ -25,7 +25,7 @@ jobs:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, macos-latest]
-        python: ["3.11", "3.12", "3.13", "3.14"]
+        python: ["3.14", "3.15"]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -53,7 +53,7 @@ jobs:
           fetch-depth: 0 # the number of commits chooses the rotation
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version-file: .python-version # the long tests need Ray
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq clang spin vim
       - run: .ci/run "$SHARD"
         env:
@@ -69,10 +69,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     container:
-      image: debian:12 # has ZooKeeper 3.8.0, and starts no service on installation
+      image: python:3.15-bookworm # Debian 12 has ZooKeeper 3.8.0, and starts no service on installation
       options: --cap-add SYS_ADMIN --security-opt apparmor=unconfined # to create namespaces
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends zookeeper iproute2 python3-venv
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends zookeeper iproute2
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
@@ -94,7 +94,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       - run: pip install -q -c .ci/constraints.txt -e '.[dev]'
       - run: zensical build --strict && python -m playground
       - run: quorate explain reference > build/site/llms.txt

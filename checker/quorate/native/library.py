@@ -174,7 +174,7 @@ def run_in_thread(
     """
     result: list[_T] = []
     errors: list[BaseException] = []
-    # An interrupt can leave an `Event` locked forever. In `join`, it makes Python 3.11 consider the thread ended.
+    # An interrupt can leave an `Event` locked forever.
     running, has_ended = threading.Lock(), False
     may_begin: SimpleQueue[None] = SimpleQueue()  # only once an interrupt would stop the function
 
