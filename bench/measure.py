@@ -12,11 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory, TemporaryFile
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 import click
-
-_F = TypeVar("_F", bound=Callable[..., object])
 
 
 class Failed(Exception):
@@ -116,21 +114,21 @@ def package(checkout: Path) -> Path:
     return current if current.is_dir() else current.parent
 
 
-def baseline_option(
+def baseline_option[F: Callable[..., object]](
     text: str = "Another checkout of Quorate to compare with.", default: Path | None = None
-) -> Callable[[_F], _F]:
+) -> Callable[[F], F]:
     """The option `--baseline`, which names a checkout."""
     checkout = click.Path(exists=True, file_okay=False, resolve_path=True, path_type=Path)
     return click.option("--baseline", type=checkout, default=default, help=text)
 
 
-def jars_option(*, required: bool) -> Callable[[_F], _F]:
+def jars_option[F: Callable[..., object]](*, required: bool) -> Callable[[F], F]:
     """The option `--tlc`. Its parameter is `jars`."""
     file = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
     return click.option("--tlc", "jars", type=file, multiple=True, required=required, help="A JAR for TLC; repeatable.")
 
 
-def time_limit(default: float) -> Callable[[_F], _F]:
+def time_limit[F: Callable[..., object]](default: float) -> Callable[[F], F]:
     """The option for the time after which a case counts as failed. Its parameter is `limit`."""
     positive, text = click.FloatRange(0, min_open=True), "Seconds for each case."
     return click.option("--time-limit", "limit", type=positive, default=default, show_default=True, help=text)

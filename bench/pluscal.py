@@ -26,7 +26,7 @@ def _files_with_algorithms(directory: Path) -> Iterator[Path]:
         try:
             if file.is_file() and b"algorithm" in file.read_bytes() and find_algorithm(module_text(file)):
                 yield file
-        except (SpecError, IndexError):
+        except SpecError, IndexError:
             click.echo(f"{file}: not a module", err=True)
 
 

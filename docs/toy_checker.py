@@ -30,10 +30,10 @@ class State(NamedTuple):
     def managers(self, phase: str) -> set[int]:
         return {m for m in MANAGERS if self.phases[m] == phase}
 
-    def enter(self, manager: int, phase: str) -> "State":
+    def enter(self, manager: int, phase: str) -> State:
         return self._replace(phases=(*self.phases[:manager], phase, *self.phases[manager + 1 :]))
 
-    def send(self, message: str) -> "State":
+    def send(self, message: str) -> State:
         return self._replace(sent=self.sent | {message})
 
 

@@ -12,7 +12,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from functools import wraps
-from typing import Any, ClassVar, Concatenate, ParamSpec, TypeVar
+from typing import Any, ClassVar, Concatenate
 
 State = Mapping[str, object]
 
@@ -107,12 +107,8 @@ class Effects:
 
 # --- nodes ----------------------------------------------------------------------------------------
 
-N = TypeVar("N", bound="Node")
-M = TypeVar("M", bound=Message)
-P = ParamSpec("P")
 
-
-def action(method: Callable[Concatenate[N, P], None]) -> Callable[Concatenate[N, P], None]:
+def action[N: "Node", **P](method: Callable[Concatenate[N, P], None]) -> Callable[Concatenate[N, P], None]:
     """Mark a method as the step of the spec with the same name. The trace records it, with its parameters. Parameters
     that begin with `_` are not in the spec, and are left out."""
     name = method.__name__
@@ -129,7 +125,7 @@ def action(method: Callable[Concatenate[N, P], None]) -> Callable[Concatenate[N,
     return recorded
 
 
-def handler(method: Callable[[N, M, str], None]) -> Callable[[N, M, str], None]:
+def handler[N: "Node", M: Message](method: Callable[[N, M, str], None]) -> Callable[[N, M, str], None]:
     """Mark a method `on_…(message, sender)` as the spec's handler `on …` for its message."""
 
     @wraps(method)

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from cProfile import Profile
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
-def counted(work: Callable[[], T]) -> tuple[T, int]:
+def counted[T](work: Callable[[], T]) -> tuple[T, int]:
     """Return the result of `work` and the number of function calls that it made."""
     profile = Profile()
     result = profile.runcall(work)

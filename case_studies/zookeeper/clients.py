@@ -49,7 +49,7 @@ class Clients:
     def _finish(self, number: int, function: str, key: str, value: int | None, pending: Any) -> None:
         try:
             answer = pending.get(timeout=5)
-        except (ConnectionLoss, KazooTimeoutError):
+        except ConnectionLoss, KazooTimeoutError:
             self._note(number, "fail" if function == "read" else "info", function, key, value)
             if function == "write":  # it may still happen, and a process has only one operation at a time
                 self._processes[number] += len(self._clients)

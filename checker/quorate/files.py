@@ -17,7 +17,7 @@ import re
 import shlex
 from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing, suppress
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from quorate.source import Diagnostic, Source, Span, SpecError
 from quorate.support.checkout import ALLOW_VARIABLE, why_forbidden
@@ -53,9 +53,6 @@ _WIDE_LINE = re.compile(rb"\0(?:[\t-~]\0{1,3}){7}\n")
 
 _CONTROL = re.compile(r"[\0-\x08\x0e-\x1f]")
 _ESCAPE = re.compile(r"\x1b(?:\[[0-?]{0,40}[@-~]|[()][0-~])")
-
-_Pause = TypeVar("_Pause", bytes, None)
-"""None stands for "nothing new yet" in a file that is still being written."""
 
 
 class NotUtf8(SpecError):
@@ -93,7 +90,7 @@ def read_file_lines(name: str) -> Iterator[bytes]:
     return split_lines(name, read_blocks(name))
 
 
-def read_blocks(name: str) -> Generator[bytes, None, None]:
+def read_blocks(name: str) -> Generator[bytes]:
     """The content of a file in parts, without a byte order mark. Raises SpecError (Q0701 to Q0705, Q1020)."""
     with open_stored(name) as stream:
         try:
@@ -232,8 +229,8 @@ def stray_byte_error(source: Source, first_line: int = 1) -> NotUtf8:
     return encoding_error(source.name, f"line {line} is not UTF-8", "LATIN1", span)
 
 
-def checked_blocks(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
-    """The parts of a text, without its byte order mark.
+def checked_blocks[Pause: (bytes, None)](name: str, parts: Iterable[bytes | Pause]) -> Iterator[bytes | Pause]:
+    """The parts of a text, without its byte order mark. None means "nothing new yet" in a file that still grows.
 
     Raises SpecError if the text is UTF-16 or UTF-32, or continues with such text (Q0703) or compressed data (Q1020).
     """
@@ -251,7 +248,7 @@ def checked_blocks(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes
         yield part
 
 
-def _without_mark(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
+def _without_mark[Pause: (bytes, None)](name: str, parts: Iterable[bytes | Pause]) -> Iterator[bytes | Pause]:
     start, rest = b"", iter(parts)
     for part in rest:
         if part is None:
@@ -281,7 +278,7 @@ def is_text(line: str) -> bool:
     return not _CONTROL.search(line) and 2 * line.count("\ufffd") < max(len(line.strip()), 1)
 
 
-def split_lines(name: str, parts: Iterable[bytes | _Pause]) -> Iterator[bytes | _Pause]:
+def split_lines[Pause: (bytes, None)](name: str, parts: Iterable[bytes | Pause]) -> Iterator[bytes | Pause]:
     """The lines in the parts of a text. CR alone ends a line only in a file without any LF."""
     rest, has_lf = bytearray(), False
     for part in parts:

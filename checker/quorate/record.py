@@ -18,12 +18,10 @@ import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from contextlib import contextmanager
 from io import FileIO
-from typing import Any, ParamSpec, Self, TypeVar
+from typing import Any, Self
 
 __all__ = ["RecordedStep", "Recorder", "recorded"]
 
-_P = ParamSpec("_P")
-_T = TypeVar("_T")
 
 _BLOCK = 1 << 16
 """The size of the buffer in bytes."""
@@ -43,7 +41,7 @@ class RecordedStep:
         self._sent.append({"id": name, "type": kind, "to": to, "fields": _plain(fields)})
         return name
 
-    def defer(self, function: Callable[_P, object], /, *args: _P.args, **kwargs: _P.kwargs) -> None:
+    def defer[**P](self, function: Callable[P, object], /, *args: P.args, **kwargs: P.kwargs) -> None:
         """Call a function when the step is in the file. Use this to transmit messages."""
         self._deferred.append(functools.partial(function, *args, **kwargs))
 
@@ -152,9 +150,9 @@ class Recorder:
             self._file.flush()
 
 
-def recorded(
+def recorded[**P, T](
     action: str | None = None, *, args: Iterable[str] = (), received: str | None = None
-) -> Callable[[Callable[_P, _T]], Callable[_P, _T]]:
+) -> Callable[[Callable[P, T]], Callable[P, T]]:
     """Return a decorator that records each call of a method as a step, with the attribute `recorder` of its object.
 
     `action` is the name in the spec, by default that of the method. `args` names the parameters that the action also
@@ -164,11 +162,11 @@ def recorded(
         raise TypeError("`recorded` needs parentheses: write `@recorded()`")
     names = tuple(args)
 
-    def decorate(method: Callable[_P, _T]) -> Callable[_P, _T]:
+    def decorate(method: Callable[P, T]) -> Callable[P, T]:
         signature = _signature(method, (*names, received) if received else names)
 
         @functools.wraps(method)
-        def call(*positional: _P.args, **keywords: _P.kwargs) -> _T:
+        def call(*positional: P.args, **keywords: P.kwargs) -> T:
             bound = signature.bind(*positional, **keywords)
             bound.apply_defaults()
             values = bound.arguments

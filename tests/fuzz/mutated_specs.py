@@ -52,7 +52,7 @@ def _changed(case: Case, change: Change, random: Random) -> Case:
     try:
         changed = Case(change(case, random))
         instantiate(changed.spec, changed.decl)
-    except (SpecError, IndexError):
+    except SpecError, IndexError:
         return case
     return changed
 

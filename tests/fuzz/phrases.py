@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from random import Random
-from typing import TYPE_CHECKING, Literal, TypeVar
+from typing import TYPE_CHECKING, Literal
 
 if TYPE_CHECKING:
     from tests.fuzz.generate import Step
 
-T = TypeVar("T")
 Kind = Literal["Bool", "Int", "Sort", "Order", "Quorum", "Enum", "Record", "Option", "Set", "Map", "Seq"]
 FAR = 99
 """Larger than all integers in the specs."""
@@ -126,7 +125,7 @@ class Phrases:
     def chance(self, probability: float = 0.5) -> bool:
         return self.random.random() < probability
 
-    def pick(self, options: Sequence[T]) -> T:
+    def pick[T](self, options: Sequence[T]) -> T:
         return self.random.choice(options)
 
     def fresh(self, prefix: str = "v") -> str:

@@ -8,11 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from random import Random
-from typing import TypeVar
 
 from tests.fuzz.generate import indented
-
-T = TypeVar("T")
 
 MODES = ("idle", "busy", "done")
 KINDS = ("Ask", "Tell", "Note")
@@ -45,7 +42,7 @@ class _Writer:
         self.risks = self.pick([0, 0, 0, 0.2])
         self.monotone = self.network != SET or self.chance(0.4)
 
-    def pick(self, choices: Sequence[T]) -> T:
+    def pick[T](self, choices: Sequence[T]) -> T:
         return self.random.choice(choices)
 
     def chance(self, probability: float = 0.5) -> bool:

@@ -91,7 +91,7 @@ def compare(text, chance):
         spec = load_source(Source("random.spec", text)).spec
         interpreter = interpreter_of(spec)
         claims = [*random_claims(interpreter, chance), *random_run(interpreter, chance)]
-    except (SpecError, IndexError):
+    except SpecError, IndexError:
         return []
     results = results_of(spec, [lines for lines, _ in claims]) if claims else ()
     for (lines, holds), result in zip(claims, results, strict=True):

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Callable, Generator
-from typing import TypeVar
 
 import pytest
 
@@ -28,10 +27,8 @@ ALLOWED_SKIPS: dict[str, Callable[[], bool]] = {
 LIMIT = 4 * BUDGET
 """The measured CPU seconds of the quick tier. A machine may be slower than the one that recorded the durations."""
 
-Report = TypeVar("Report", pytest.TestReport, pytest.CollectReport)
 
-
-def _fail_unexpected_skip(report: Report) -> Report:
+def _fail_unexpected_skip[Report: (pytest.TestReport, pytest.CollectReport)](report: Report) -> Report:
     if IS_STRICT and report.skipped and not hasattr(report, "wasxfail"):
         reason = report.longrepr[2].removeprefix("Skipped: ")
         if not (reason in ALLOWED_SKIPS and ALLOWED_SKIPS[reason]()):

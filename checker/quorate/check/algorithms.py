@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 from dataclasses import replace
-from typing import TypeVar
 
 from quorate.source import SpecError
 from quorate.support.budget import Budget
@@ -19,22 +18,19 @@ from quorate.verdict.check import outcome, unchecked
 from quorate.verdict.repair import ProofRepair
 from quorate.verdict.translations import UNCHECKED_ALGORITHM, StaleTranslation
 
-_Subject = TypeVar("_Subject")
-_Result = TypeVar("_Result", Verdict, ProofRepair)
-
 _SUCCESSES = Outcome.PASSED, Outcome.KNOWN
 _SEVERITY = {Outcome.PASSED: 0, Outcome.KNOWN: 1, Outcome.INTERRUPTED: 3, Outcome.VIOLATED: 4}
 _OTHER_SEVERITY = 2
 
 
-def decide_with_algorithm(
+def decide_with_algorithm[Subject, Result: (Verdict, ProofRepair)](
     module: LoadedModule,
-    translation: _Subject,
-    load: Callable[[Request], _Subject],
-    decide: Callable[[_Subject, Budget], _Result],
+    translation: Subject,
+    load: Callable[[Request], Subject],
+    decide: Callable[[Subject, Budget], Result],
     budget: Budget,
     known: Collection[str] = (),
-) -> _Result:
+) -> Result:
     """Return what `decide` gives for the `translation` of a module, or for its algorithm if that result is worse.
 
     If the two differ, `load` gets the request for the algorithm, which has the first half of the time. If the algorithm
@@ -73,7 +69,9 @@ def _severity(result: Verdict | ProofRepair, known: Collection[str]) -> tuple[in
     return _SEVERITY.get(outcome(verdict, known), _OTHER_SEVERITY), lacks_repair, *limits
 
 
-def _name_subject(result: _Result, module: LoadedModule, *, is_algorithm: bool, other: Outcome) -> _Result:
+def _name_subject[Result: (Verdict, ProofRepair)](
+    result: Result, module: LoadedModule, *, is_algorithm: bool, other: Outcome
+) -> Result:
     """Return the result with the one of the two that it is about, and with the outcome of the other."""
     verdict = _verdict_of(result)
     stale: list[StaleTranslation] = [
@@ -83,7 +81,7 @@ def _name_subject(result: _Result, module: LoadedModule, *, is_algorithm: bool, 
     return _with_verdict(result, replace(verdict, stale_translations=tuple(stale)))
 
 
-def _withhold_success(result: _Result, reason: str, known: Collection[str]) -> _Result:
+def _withhold_success[Result: (Verdict, ProofRepair)](result: Result, reason: str, known: Collection[str]) -> Result:
     """Return an undecided result in place of one that passes."""
     if outcome(verdict := _verdict_of(result), known) not in _SUCCESSES:
         return result
@@ -99,7 +97,7 @@ def _verdict_of(result: Verdict | ProofRepair) -> Verdict:
     return result.verdict if isinstance(result, ProofRepair) else result
 
 
-def _with_verdict(result: _Result, verdict: Verdict) -> _Result:
+def _with_verdict[Result: (Verdict, ProofRepair)](result: Result, verdict: Verdict) -> Result:
     if isinstance(result, Verdict):
         return verdict  # type: ignore[return-value]
     return replace(result, verdict=verdict)

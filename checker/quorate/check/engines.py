@@ -228,7 +228,7 @@ def _explore_trial(problem: Problem, options: Options, _: OnProgress, *, on_disk
     try:
         metered = MeteredInterpreter(problem.interpreter, meter)
         return interpreter_up_to(SMALL_STATES).explore(replace(problem, interpreter=metered), options, None)
-    except (TooCostly, RecursionError):
+    except TooCostly, RecursionError:
         if has_compiler() if is_last else _has_evaluator():
             raise TooCostly from None
         return interpreter_up_to(SMALL_STATES).explore(problem, options, None)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from contextlib import AbstractContextManager
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from quorate.bounds import Bound
 from quorate.check.steering.saved_runs import SavedRun
@@ -18,8 +18,6 @@ from quorate.source import Diagnostic, Span, SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, PropertyResult, ShownValue, Step, Trace
 
-_T = TypeVar("_T")
-
 
 class StepError(Protocol):
     @property
@@ -30,10 +28,10 @@ class StepError(Protocol):
 
 
 @frozen
-class NamedStep(Generic[_T]):
+class NamedStep[T]:
     """An enabled step and its name, as reports print it."""
 
-    taken: _T
+    taken: T
     shown: Step
 
     @property
@@ -49,14 +47,14 @@ class DisabledSteps:
     errors: tuple[StepError, ...]
 
 
-class Walk(ABC, Generic[_T]):
+class Walk[T](ABC):
     """A run, a position in it, and expressions to watch. The run is kept when going back, until another step is taken.
 
     Methods raise SpecError with a diagnostic for each error in their arguments, and then change nothing.
     """
 
     def __init__(self) -> None:
-        self._taken: tuple[_T, ...] = ()
+        self._taken: tuple[T, ...] = ()
         self.position = 0
         self.watched: tuple[str, ...] = ()
 
@@ -65,12 +63,12 @@ class Walk(ABC, Generic[_T]):
         """The number of steps of the run, including those after the current position."""
         return len(self._taken)
 
-    def steps_named(self, text: str) -> tuple[NamedStep[_T], ...]:
+    def steps_named(self, text: str) -> tuple[NamedStep[T], ...]:
         """The enabled steps that the text fits: a name such as `propose(b: 1)`, or a part of it."""
         steps = self.steps()
         return tuple(steps[i] for i in matching_indices(text, [notation_of(text)(step.shown) for step in steps]))
 
-    def take(self, step: NamedStep[_T]) -> None:
+    def take(self, step: NamedStep[T]) -> None:
         """Take an enabled step."""
         if self._taken[self.position : self.position + 1] != (step.taken,):
             self._taken = (*self._taken[: self.position], step.taken)
@@ -93,7 +91,7 @@ class Walk(ABC, Generic[_T]):
             raise command_error(f"there is no watched expression {number}", "`watch` lists them")
         self.watched = (*self.watched[: number - 1], *self.watched[number:])
 
-    def _extend(self, steps: Sequence[_T]) -> None:
+    def _extend(self, steps: Sequence[T]) -> None:
         """Take several steps."""
         if steps:
             self._taken = (*self._taken[: self.position], *steps)
@@ -129,13 +127,13 @@ class Walk(ABC, Generic[_T]):
     def recursion_guard(self) -> AbstractContextManager[object]: ...
 
     @abstractmethod
-    def steps(self) -> tuple[NamedStep[_T], ...]: ...
+    def steps(self) -> tuple[NamedStep[T], ...]: ...
 
     @abstractmethod
     def disabled_steps(self) -> DisabledSteps: ...
 
     @abstractmethod
-    def preview(self, step: NamedStep[_T]) -> Trace: ...
+    def preview(self, step: NamedStep[T]) -> Trace: ...
 
     @abstractmethod
     def is_step(self, text: str) -> bool: ...

@@ -6,7 +6,6 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from shlex import quote
-from typing import TypeVar
 
 from quorate.history.models import MODELS, TRANSACTIONAL, levels_of
 from quorate.history.objects.bank import Bank
@@ -24,8 +23,6 @@ from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Consistency, Cut
-
-_Object = TypeVar("_Object", bound=ObjectModel)
 
 _Decide = Callable[[Consistency, Budget], Consistency]
 """Gives the answer for a level within a budget. Its argument is the inconclusive answer, which names the level."""
@@ -119,7 +116,7 @@ def _decide_with_doubt(decide: _Decide, doubt: str, about: Consistency, budget: 
     return replace(found, answer="inconclusive", reason=doubt) if found.answer == "consistent" else found
 
 
-def _with_initial_value(of: _Object, initial: str | None, notation: Notation) -> _Object:
+def _with_initial_value[Object: ObjectModel](of: Object, initial: str | None, notation: Notation) -> Object:
     try:
         return of if initial is None else of.with_initial(parse_value(initial, notation))
     except ValueError as error:

@@ -127,6 +127,6 @@ def _sort_for_display(items: frozenset[Any]) -> list[Any]:
 def _is_json(text: str) -> bool:
     try:
         json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return True

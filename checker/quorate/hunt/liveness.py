@@ -404,7 +404,7 @@ class LivenessHunt:
         if run is None and unbounded.bounds.orders and hunted.can_lengthen and not hunted.idle:
             try:
                 truncated = self._longer_truncated_runs(hunted, memory)
-            except (Unavailable, SpecError, EvaluationError):  # a domain is too large, or a constant is undefined
+            except Unavailable, SpecError, EvaluationError:  # a domain is too large, or a constant is undefined
                 hunted.can_lengthen = False
             else:
                 worth = LONGER_WORK_FACTOR * self.states

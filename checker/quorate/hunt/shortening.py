@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from random import Random
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from quorate.hunt.novelty import NoveltyWalks
 from quorate.hunt.strategies import Strategy, usual_strategy
@@ -36,8 +36,6 @@ OnStop: TypeAlias = Callable[[Cause], None]
 
 OnLength: TypeAlias = Callable[[int], None]
 """Called from time to time with the steps of the shortest run so far. It can end the work with one of `STOPS`."""
-
-_T = TypeVar("_T")
 
 
 def tidy_run(
@@ -96,7 +94,7 @@ class _ShorteningWork:
     length: int
     offers_left: int
 
-    def run_search(self, walking: WalkSearch, function: Callable[[], _T]) -> _T:
+    def run_search[T](self, walking: WalkSearch, function: Callable[[], T]) -> T:
         """The result of the function that runs this search."""
         try:
             self.on_length(self.length)

@@ -7,14 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import TypeVar
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.element_names import element_position, element_prefixes
 from quorate.source import Diagnostic, SpecError, did_you_mean
-
-_T = TypeVar("_T")
 
 
 def with_overrides(spec: ir.Spec, decl: ir.InstanceDecl, overrides: Mapping[str, str]) -> ir.InstanceDecl:
@@ -42,7 +39,7 @@ def with_overrides(spec: ir.Spec, decl: ir.InstanceDecl, overrides: Mapping[str,
     )
 
 
-def _override_pairs(old: tuple[tuple[str, _T], ...], new: Mapping[str, _T]) -> tuple[tuple[str, _T], ...]:
+def _override_pairs[T](old: tuple[tuple[str, T], ...], new: Mapping[str, T]) -> tuple[tuple[str, T], ...]:
     return tuple({**dict(old), **new}.items())
 
 

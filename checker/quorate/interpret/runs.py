@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from itertools import pairwise
-from typing import TypeVar
 
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.replay import step_between
 from quorate.support.frozen import frozen
-
-_Mark = TypeVar("_Mark")
 
 
 @frozen
@@ -40,8 +37,8 @@ class Run:
         return Run(states[0], tuple(steps))
 
     @staticmethod
-    def from_marks(
-        interpreter: Interpreter, start: State, marks: Iterable[_Mark], mark_of: Callable[[EnabledStep], _Mark]
+    def from_marks[Mark](
+        interpreter: Interpreter, start: State, marks: Iterable[Mark], mark_of: Callable[[EnabledStep], Mark]
     ) -> Run | None:
         """The run that takes the first step with each mark in turn, such as a label. None if one is not enabled."""
         state, steps = start, []

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from uuid import uuid4
 
 from lsprotocol import types as lsp
@@ -31,8 +31,6 @@ from quorate.lsp.requests import OPTIONS, REQUESTS, REQUESTS_FOR_MODULES, Docume
 from quorate.lsp.runs import CHECK, GRACE_SECONDS, PROVE, REPAIR, SHOW, STOP, CommandRun, Target, proof_answer, targets
 from quorate.lsp.workspace import Workspace
 from quorate.source import Diagnostic, Source, SpecError
-
-_T = TypeVar("_T")
 
 REPORT = "quorate/report"
 """The notification with an HTML report, for clients with the initialization option `showsReports`."""
@@ -157,7 +155,7 @@ class Server(LanguageServer):
     def _converter(self) -> Converter:
         return Converter(self.workspace.position_codec, dict(self._uris))
 
-    async def _run_in_worker(self, function: Callable[..., _T], *arguments: object) -> _T:
+    async def _run_in_worker[T](self, function: Callable[..., T], *arguments: object) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._worker, function, *arguments)
 
     def _start_task(self, work: Coroutine[None, None, None]) -> asyncio.Task[None]:

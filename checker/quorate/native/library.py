@@ -11,7 +11,7 @@ from array import array
 from collections.abc import Callable, Iterator, Sequence
 from enum import IntEnum
 from queue import SimpleQueue
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from quorate.search.answer import End
 from quorate.support import machine
@@ -20,8 +20,6 @@ from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.search.problem import Problem
-
-_T = TypeVar("_T")
 
 
 class SearchEnd(IntEnum):
@@ -165,14 +163,14 @@ class OutOfMemory(MemoryError):
     """The system does not provide the memory that a search needs to start, or to give its results."""
 
 
-def run_in_thread(
-    function: Callable[[], _T], poll: Callable[[], None], every: float, stop: Callable[[Cause], None]
-) -> _T:
+def run_in_thread[T](
+    function: Callable[[], T], poll: Callable[[], None], every: float, stop: Callable[[Cause], None]
+) -> T:
     """The result of a function, which runs in its own thread. Calls `poll` every `every` seconds.
 
     If one of `STOPS` arrives meanwhile, `stop` must make the function end soon, and keep the cause for the caller.
     """
-    result: list[_T] = []
+    result: list[T] = []
     errors: list[BaseException] = []
     # An interrupt can leave an `Event` locked forever.
     running, has_ended = threading.Lock(), False
@@ -264,7 +262,7 @@ class Search:
         most_depth = 0xFFFFFFFF if depth is None else min(depth, 0xFFFFFFFF)
         self._c.search_set_break(self._search, ctypes.c_uint64(states), ctypes.c_uint32(most_depth))
 
-    def call(self, function: Callable[[], _T], poll: Callable[[], None] = lambda: None, every: float = 0.1) -> _T:
+    def call[T](self, function: Callable[[], T], poll: Callable[[], None] = lambda: None, every: float = 0.1) -> T:
         """The result of a function of the library, which runs in its own thread. Each of `STOPS` stops the search."""
         return run_in_thread(function, poll, every, self._stop)
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from hashlib import blake2b
-from typing import Literal, TypeVar
+from typing import Literal
 
 from quorate.report.results import PLAIN, Report, Result
 from quorate.report.shared_runs import trace_length
@@ -22,7 +22,6 @@ from quorate.verdict import Assurance, ObligationResult, Outcome, Place, Propert
 from quorate.verdict.trace import LONG_RUN
 
 Level = Literal["error", "warning", "note"]
-_T = TypeVar("_T")
 
 
 @frozen
@@ -357,5 +356,5 @@ def _taken_actions(verdict: Verdict) -> Iterator[str]:
     yield from (step.action for p in verdict.properties if p.trace is not None for step in p.trace.steps)
 
 
-def _intersect_all(sets: list[set[_T]]) -> set[_T]:
+def _intersect_all[T](sets: list[set[T]]) -> set[T]:
     return set.intersection(*sets) if sets else set()

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from quorate.support.breadth_first import BreadthFirst
 from quorate.support.frozen import frozen
-
-_State = TypeVar("_State", bound=Hashable)
-_Step = TypeVar("_Step")
 
 
 @frozen
@@ -23,26 +20,26 @@ class CoverageGoal:
         return f"{self.kind} {self.name}"
 
 
-class CoveringRun(NamedTuple, Generic[_State, _Step]):
+class CoveringRun[State: Hashable, Step](NamedTuple):
     """A run, and the goals that it covers. `steps` has the step from each state to the next one."""
 
-    states: tuple[_State, ...]
-    steps: tuple[_Step, ...]
+    states: tuple[State, ...]
+    steps: tuple[Step, ...]
     covers: tuple[CoverageGoal, ...]
 
 
-class ShortestRuns(Generic[_State, _Step]):
+class ShortestRuns[State: Hashable, Step]:
     """The `states` of a search, and the place where it has first `reached` each goal.
 
     A place is a state, alone or with a step from it and the next state.
     """
 
-    def __init__(self, starts: Iterable[_State] = ()) -> None:
+    def __init__(self, starts: Iterable[State] = ()) -> None:
         self.states = BreadthFirst(starts)
-        self.reached: dict[CoverageGoal, tuple[_State, tuple[_Step, _State] | None]] = {}
-        self._first_steps: dict[_State, _Step] = {}  # the step by which each state was found
+        self.reached: dict[CoverageGoal, tuple[State, tuple[Step, State] | None]] = {}
+        self._first_steps: dict[State, Step] = {}  # the step by which each state was found
 
-    def add_step(self, state: _State, step: _Step, after: _State, goals: Iterable[CoverageGoal]) -> bool:
+    def add_step(self, state: State, step: Step, after: State, goals: Iterable[CoverageGoal]) -> bool:
         """Record a step that reaches some goals. Return whether the state `after` it is new."""
         if is_new := self.states.add(after, state):
             self._first_steps[after] = step
@@ -50,13 +47,13 @@ class ShortestRuns(Generic[_State, _Step]):
             self.reached.setdefault(goal, (after, None) if is_new else (state, (step, after)))
         return is_new
 
-    def add_goal(self, goal: CoverageGoal, state: _State) -> None:
+    def add_goal(self, goal: CoverageGoal, state: State) -> None:
         self.reached.setdefault(goal, (state, None))
 
-    def covering_runs(self) -> list[CoveringRun[_State, _Step]]:
+    def covering_runs(self) -> list[CoveringRun[State, Step]]:
         """Return runs that together cover the reached goals, from the shortest to the longest."""
-        ends = list[tuple[_State, tuple[_Step, _State] | None, list[CoverageGoal]]]()
-        by_state, by_last_step = dict[_State, list[CoverageGoal]](), dict[tuple[_State, int], list[CoverageGoal]]()
+        ends = list[tuple[State, tuple[Step, State] | None, list[CoverageGoal]]]()
+        by_state, by_last_step = dict[State, list[CoverageGoal]](), dict[tuple[State, int], list[CoverageGoal]]()
         for goal in sorted(self.reached, key=self._length_of_run, reverse=True):
             state, last = self.reached[goal]
             if (goals := by_last_step.get((state, id(last[0]))) if last else by_state.get(state)) is None:
@@ -73,8 +70,8 @@ class ShortestRuns(Generic[_State, _Step]):
         return self.states.depths[self.states.numbers[state]] + (last is not None)
 
     def _build_run(
-        self, state: _State, last: tuple[_Step, _State] | None, goals: Iterable[CoverageGoal]
-    ) -> CoveringRun[_State, _Step]:
+        self, state: State, last: tuple[Step, State] | None, goals: Iterable[CoverageGoal]
+    ) -> CoveringRun[State, Step]:
         states = self.states.path_to(state)
         steps = tuple(self._first_steps[each] for each in states[1:])
         if last:

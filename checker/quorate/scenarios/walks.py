@@ -6,31 +6,29 @@ from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from itertools import zip_longest
 from random import Random
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 from quorate.search.walks import Walks
 from quorate.support.budget import Budget
 
-_State = TypeVar("_State", bound=tuple[Any, ...])
-_Step = TypeVar("_Step")
-_Moves: TypeAlias = Callable[[_State, int], Sequence[tuple[_Step, _State]]]
-_Run: TypeAlias = tuple[tuple[_State, ...], tuple[_Step, ...]]
+type _Moves[State, Step] = Callable[[State, int], Sequence[tuple[Step, State]]]
+type _Run[State, Step] = tuple[tuple[State, ...], tuple[Step, ...]]
 Counting: TypeAlias = Callable[[int, int], None]
 
 _FRESH_SHARE = 0.25  # the share of runs that begin in an initial state
 
 
-def random_runs(
-    starts: Sequence[_State], actions: int, moves: _Moves[_State, _Step], walks: Walks, budget: Budget
-) -> Iterator[_Run[_State, _Step]]:
+def random_runs[State: tuple[Any, ...], Step](
+    starts: Sequence[State], actions: int, moves: _Moves[State, Step], walks: Walks, budget: Budget
+) -> Iterator[_Run[State, Step]]:
     """The states and steps of each run. `moves` gives the steps of an action, each with its next state. Raises Stopped.
 
     Each enabled action has the same chance, however many steps it has. A step that changes nothing counts too, because
     a program must also ignore what the spec ignores. Most runs first repeat the way to a rare change of a variable.
     """
-    chance, counts, ways = Random(walks.seed), Counter[Hashable](), dict[Hashable, _Run[_State, _Step]]()
+    chance, counts, ways = Random(walks.seed), Counter[Hashable](), dict[Hashable, _Run[State, Step]]()
     for _ in range(walks.number if starts else 0):
-        way: _Run[_State, _Step] = (chance.choice(starts),), ()
+        way: _Run[State, Step] = (chance.choice(starts),), ()
         if ways and chance.random() > _FRESH_SHARE:
             (rare,) = chance.choices([*ways], [counts[each] ** -2 for each in ways])
             counts[rare] += 1

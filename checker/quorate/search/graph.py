@@ -5,18 +5,18 @@ Unlike a search, it keeps every step, so it is only for small state spaces. It u
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Hashable
 
 from quorate.search.answer import DEADLOCK, ERROR, TooManyStates
 from quorate.search.progress import OnProgress, Progress
-from quorate.search.stepper import State, Stepper
+from quorate.search.stepper import Stepper
 from quorate.support.breadth_first import BreadthFirst
 from quorate.verdict import Edge, StateGraph
 
 _STATES_PER_REPORT = 64
 
 
-def build_state_graph(
+def build_state_graph[State: Hashable](
     stepper: Stepper[State],
     spec: str,
     instance: str,

@@ -6,15 +6,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Container, Hashable, Iterable, Iterator, Sequence
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from quorate.interpret.expansion import Expansion
 from quorate.verdict import ShownValue, Step, Variable
 
-State = TypeVar("State", bound=Hashable)
 
-
-class Stepper(Protocol[State]):
+class Stepper[State: Hashable](Protocol):
     """The states and steps of one instance, what they show, and their form in reports.
 
     A *finding* is an index into `goal_names`, `DEADLOCK`, or `ERROR` for an undefined operation. Once a finding has

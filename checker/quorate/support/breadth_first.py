@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator
-from typing import Generic, TypeVar
-
-Node = TypeVar("Node", bound=Hashable)
 
 
-class BreadthFirst(Generic[Node]):
+class BreadthFirst[Node: Hashable]:
     """The `nodes` found so far in their order, with their `numbers` and `depths`.
 
     A loop over it gets each node with its depth, level by level, and calls `add` for the successors that it wants. So

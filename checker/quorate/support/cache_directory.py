@@ -39,7 +39,7 @@ def directory(name: str = "") -> Path | None:
     """The user's cache directory, or its subdirectory `name`, or None if it cannot be used."""
     try:
         return require_trusted(name)
-    except (UntrustedCache, OSError, RuntimeError):
+    except UntrustedCache, OSError, RuntimeError:
         return None
 
 

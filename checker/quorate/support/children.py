@@ -15,7 +15,7 @@ import signal
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 from quorate.support import processes
 from quorate.support.frozen import frozen
@@ -25,8 +25,6 @@ if TYPE_CHECKING:
     from multiprocessing.connection import Connection
 
 Pipe: TypeAlias = "Connection"
-_Answer = TypeVar("_Answer")
-_Other = TypeVar("_Other")
 
 _EXIT_SECONDS = 15.0
 """The time that a process has to exit, once it is killed or has closed its pipe."""
@@ -139,7 +137,7 @@ def connect_to_parent() -> Pipe:
     return Connection(os.dup(1), readable=False)
 
 
-def run_task(task: Callable[[], _Answer], if_interrupted: _Other) -> _Answer | _Other | Crash:
+def run_task[Answer, Other](task: Callable[[], Answer], if_interrupted: Other) -> Answer | Other | Crash:
     """Run the task of this process. It can be interrupted, and all that follows cannot."""
     processes.collect_garbage_rarely()
     repeat_lost_interrupts()

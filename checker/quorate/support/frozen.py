@@ -7,24 +7,22 @@ method is compiled when it is first used.
 from __future__ import annotations
 
 from dataclasses import MISSING, Field, FrozenInstanceError, dataclass, field, fields
-from typing import Any, TypeVar, dataclass_transform
-
-T = TypeVar("T")
+from typing import Any, dataclass_transform
 
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
-def frozen(cls: type[T]) -> type[T]:
+def frozen[T](cls: type[T]) -> type[T]:
     """Make a data class whose instances never change, and are compared and hashed by their fields."""
     return _with_methods(cls, *_SOURCES)
 
 
 @dataclass_transform(frozen_default=True, eq_default=False, field_specifiers=(field,))
-def frozen_by_identity(cls: type[T]) -> type[T]:
+def frozen_by_identity[T](cls: type[T]) -> type[T]:
     """Like `frozen`, but an instance is equal only to itself."""
     return _with_methods(cls, "__init__", "__repr__")
 
 
-def _with_methods(cls: type[T], *names: str) -> type[T]:
+def _with_methods[T](cls: type[T], *names: str) -> type[T]:
     cls.__doc__ = cls.__doc__ or cls.__name__  # or `dataclass` computes a signature
     dataclass(init=False, repr=False, eq=False)(cls)
     for name in ("__setattr__", "__delattr__"):

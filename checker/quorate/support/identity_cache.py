@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeVar
 
 _MAX_ENTRIES = 1 << 16
 
-_A = TypeVar("_A")
-_R = TypeVar("_R")
 
-
-def cache_by_identity(convert: Callable[[_A, Callable[[_A], _R]], _R]) -> Callable[[_A], _R]:
+def cache_by_identity[A, R](convert: Callable[[A, Callable[[A], R]], R]) -> Callable[[A], R]:
     """Return a function that converts each recent object only once. `convert` also gets that function, for the parts.
 
     `functools.lru_cache` would hash all parts of a value at each call, and would confuse `(1,)` with `(True,)`.
     """
-    entries: dict[int, tuple[_A, _R]] = {}  # an entry keeps its object alive, so that no other one gets its identity
+    entries: dict[int, tuple[A, R]] = {}  # an entry keeps its object alive, so that no other one gets its identity
 
-    def convert_once(value: _A) -> _R:
+    def convert_once(value: A) -> R:
         if (entry := entries.get(id(value))) is None:
             if len(entries) >= _MAX_ENTRIES:
                 entries.clear()

@@ -57,7 +57,7 @@ def resident_memory(process: int | Literal["self"]) -> int:
     try:
         with open(f"/proc/{process}/statm", "rb") as file:  # a signal handler calls this, so it must not import a codec
             return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
-    except (OSError, ValueError, IndexError):
+    except OSError, ValueError, IndexError:
         return 0
 
 

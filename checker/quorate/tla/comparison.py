@@ -8,7 +8,6 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 from itertools import islice
-from typing import TypeVar
 
 from quorate.bounds import Limit
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -27,8 +26,6 @@ from quorate.tla.lassos import Lasso
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import WrittenSpec
-
-_T = TypeVar("_T")
 
 _STEPS_PER_STATE, _INITIAL_SAMPLE_SIZE = 3, 200
 _MAX_POSITIONS = 80
@@ -161,9 +158,9 @@ class Comparison:
             return self._interpreter.holds(spec.initially, (*values,)) and self._decode_state((*values,)) == row
         return False
 
-    def _require_agreement(
-        self, what: str, row: Row, in_spec: Callable[[], _T], in_module: Callable[[], object]
-    ) -> _T | None:
+    def _require_agreement[T](
+        self, what: str, row: Row, in_spec: Callable[[], T], in_module: Callable[[], object]
+    ) -> T | None:
         """Return the value on which the spec and the module agree, or None if both are undefined.
 
         Raises Difference if they disagree, and TranslationMismatch if only the spec is undefined.

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
-from typing import TypeVar
 
 from tree_sitter import Node
 
 from quorate.tla.lexical import STRING
-
-_Part = TypeVar("_Part")
 
 ASSOCIATIVE = frozenset({"\\compose", "\\cup", "\\circ"})
 """The built-in operators whose grouping changes neither a result nor an error. A sum could overflow."""
@@ -35,16 +32,16 @@ def links_of_long_chain(node: Node) -> list[Node]:
     return links[::-1] if len(links) > _MAX_SHORT else []
 
 
-def join_in_halves(
-    links: Sequence[Node], read: Callable[[Node], _Part], join: Callable[[Node, list[_Part]], _Part]
-) -> _Part:
+def join_in_halves[Part](
+    links: Sequence[Node], read: Callable[[Node], Part], join: Callable[[Node, list[Part]], Part]
+) -> Part:
     """Return a balanced tree for a chain, whose value takes `n log n` steps and not `n * n`.
 
     `join` gets two parts, and the link that ends with the second.
     """
     operands = [links[0].named_children[0], *(link.named_children[-1] for link in links)]
 
-    def join_range(first: int, last: int) -> _Part:
+    def join_range(first: int, last: int) -> Part:
         if first == last:
             return read(operands[first])
         middle = (first + last) // 2

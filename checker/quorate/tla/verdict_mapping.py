@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import fields, is_dataclass, replace
 from functools import cached_property
 from itertools import pairwise
-from typing import Any, TypeVar
+from typing import Any
 
 from quorate.interpret.spans import span_place
 from quorate.source import Source, Span
@@ -26,7 +26,6 @@ from quorate.verdict.check import ERROR_NAMES
 from quorate.verdict.notes import NoteKind, note_text, notes_in
 from quorate.verdict.trace import ReadPart, Watched
 
-_Named = TypeVar("_Named", PropertyResult, Item)
 _RESERVED_NAMES = frozenset({NO_DEADLOCK.name, *ERROR_NAMES.values()})
 _WORK_FOR_STEP = 100_000
 
@@ -158,7 +157,7 @@ class VerdictMapper:
                 return any(row in after for row in self._samples.successors(before))
         except Undefined:
             return not (is_start or after)
-        except (Refusal, RecursionError):
+        except Refusal, RecursionError:
             return False
 
     def _confirm_error(self, result: PropertyResult, run: Sequence[Row]) -> PropertyResult:
@@ -253,7 +252,7 @@ class VerdictMapper:
         actions = self.written.actions
         return re.sub(r"\w+", lambda word: actions[word[0]].word if word[0] in actions else word[0], text)
 
-    def with_module_name(self, named: _Named) -> _Named:
+    def with_module_name[Named: (PropertyResult, Item)](self, named: Named) -> Named:
         return replace(named, name=self.property_names.get(named.name, named.name))
 
     def rename_part(self, part: Any) -> Any:

@@ -99,7 +99,7 @@ def _shortest(spec: ir.Spec, decl: ir.InstanceDecl) -> dict[str, int] | None:
     try:
         for name, steps in _violations(model, decl):
             found[name] = min(steps, found.get(name, steps))
-    except (EvaluationError, _Undecided):
+    except EvaluationError, _Undecided:
         return None
     return found
 

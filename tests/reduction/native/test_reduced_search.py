@@ -181,7 +181,7 @@ def shows(question: Problem, subject: int, before, after) -> bool:
         return False
     try:
         return question.interpreter.holds(goal.clauses, after, before) is not goal.is_violation
-    except (CutOff, EvaluationError):
+    except CutOff, EvaluationError:
         return False
 
 

@@ -89,7 +89,7 @@ def test_a_sample_with_draws_has_the_states_and_fair_runs_of_the_reference(timin
         try:
             check = DirectCheck(Request(path, seed=seed))
             verdict, reference = check.check(_ALL), check.module.reference
-        except (TooLarge, Unsupported):  # also if the property has an action with a draw
+        except TooLarge, Unsupported:  # also if the property has an action with a draw
             continue
         assurances.add(verdict.assurance)
         with check.module.host.repeating_draws(reference.variables):

@@ -117,7 +117,7 @@ def _has_other_content(path: Path, text: str) -> bool:
 def _has_content(path: Path, text: str) -> bool:
     try:
         return path.is_file() and path.read_text(encoding="utf-8") == text
-    except (OSError, UnicodeDecodeError):
+    except OSError, UnicodeDecodeError:
         return False
 
 

@@ -123,7 +123,7 @@ def _is_terminal(stream: TextIO) -> bool:
 def _is_unicode(stream: TextIO) -> bool:
     try:
         "→…".encode(stream.encoding or "ascii")
-    except (UnicodeEncodeError, LookupError):
+    except UnicodeEncodeError, LookupError:
         return False
     return True
 

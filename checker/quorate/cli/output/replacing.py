@@ -128,7 +128,7 @@ def is_same_file(first: str, second: str) -> bool:
     """Whether two names lead to one file that exists."""
     try:
         return os.path.samefile(first, second)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 
 STDOUT = "-"
 
-_F = TypeVar("_F", bound=Callable[..., Any])
 
 _TEXT_FORMATS = {
     "junit": "quorate.report.formats.junit",
@@ -142,10 +141,10 @@ def utc_timestamp() -> str:
 # --- options ----------------------------------------------------------------------------------------
 
 
-def combine_options(*options: Callable[[Any], Any]) -> Callable[[_F], _F]:
+def combine_options[F: Callable[..., Any]](*options: Callable[[Any], Any]) -> Callable[[F], F]:
     """One decorator for several options. The help lists them in this order."""
 
-    def decorate(body: _F) -> _F:
+    def decorate(body: F) -> F:
         for option in reversed(options):
             body = option(body)
         return body

@@ -74,7 +74,7 @@ def _read_jar(jar: Path) -> tuple[set[str], str]:
         return set(), ""
     try:
         archive = ZipFile(jar)
-    except (OSError, BadZipFile):
+    except OSError, BadZipFile:
         return set(), ""
     with archive:
         manifests = [member for member in archive.infolist() if member.filename.upper() == _MANIFEST]
@@ -82,7 +82,7 @@ def _read_jar(jar: Path) -> tuple[set[str], str]:
             raise _manifest_error(jar)
         try:
             return {*archive.namelist()}, b"\n".join(map(archive.read, manifests)).decode("utf-8", "surrogateescape")
-        except (OSError, EOFError, BadZipFile, RuntimeError, zlib.error):
+        except OSError, EOFError, BadZipFile, RuntimeError, zlib.error:
             raise _manifest_error(jar) from None
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from itertools import islice
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from quorate.conform.match.differences import describe_message
 from quorate.conform.match.event_matching import EventMatcher, SentMessages
@@ -36,8 +36,6 @@ MAX_ASSIGNMENTS = 256
 """The maximal number of assignments of an event's messages to those of a step."""
 
 UNKNOWN_IDS = CheckNotDone("the origin of received ids that no event sends")
-
-T = TypeVar("T")
 
 
 UNKNOWN_CONTENT: Final[tuple[Copy, ...]] = (("", (), GONE),)
@@ -396,7 +394,7 @@ class MessageMatcher:
         }
 
 
-def distinct(items: Iterable[T]) -> list[T]:
+def distinct[T](items: Iterable[T]) -> list[T]:
     """The items without repetitions. A single item is not hashed, because states are large."""
     found = list(items)
     return found if len(found) < 2 else list(dict.fromkeys(found))

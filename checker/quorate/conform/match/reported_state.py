@@ -49,7 +49,7 @@ class ReportedStates:
         for change in (*start.set, *start.present):
             try:
                 work[change.variable] = replace_at(work[change.variable], change.path, change.value)
-            except (LookupError, UndecidedStep):
+            except LookupError, UndecidedStep:
                 message = f"the first state does not have the place `{change.text}`"
                 raise start.event.where.error("Q1003", message, "give the whole value that contains it") from None
         for i, variable in enumerate(self.spec.variables):

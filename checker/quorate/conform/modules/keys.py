@@ -18,7 +18,7 @@ def key_as_json(text: str) -> Json:
     tokens = [">>", *_TOKEN.findall(text)[::-1]]
     try:
         items = _parse_items(tokens, "<<")
-    except (IndexError, ValueError, RecursionError):
+    except IndexError, ValueError, RecursionError:
         return text
     return text if tokens or not items or text != text.strip() else items if len(items) > 1 else items[0]
 

@@ -499,7 +499,7 @@ class _PieceSearch:
             return (
                 all(surely_equal(run, other) for other in others) and not self.steps.undecided and not self.messages.cut
             )
-        except (SearchAbandoned, UndecidedStep):
+        except SearchAbandoned, UndecidedStep:
             return False
 
     # --- rejected events ------------------------------------------------------------------------------

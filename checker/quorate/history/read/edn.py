@@ -224,7 +224,7 @@ def _parse_atom(token: str) -> Any:
         if token[-1] == "M":
             return EdnValue(EdnType.DECIMAL, Decimal(token[:-1]))
         return EdnValue(EdnType.FLOAT, float(token)) if re.search("[.eE]", token) else int(token.rstrip("N"))
-    except (ValueError, ArithmeticError):
+    except ValueError, ArithmeticError:
         limits = f"{sys.get_int_max_str_digits():,} digits, and an exponent of {MAX_EMAX:,}"
         raise ValueError(f"a number is too large: the limits are {limits}") from None
 

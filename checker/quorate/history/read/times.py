@@ -26,6 +26,6 @@ def parse_instant(text: str) -> Instant | None:
     try:
         second = datetime.fromisoformat(_FRACTION.sub("", text))
         second = second.astimezone(UTC) if second.tzinfo else second.replace(tzinfo=UTC)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
     return Instant(second, Decimal(f"0.{fraction[1]}" if fraction else 0))

@@ -56,7 +56,7 @@ def _is_allowed(instance: Instance, families: _Families) -> bool:
     state = (*(None for _ in spec.variables), 0)
     try:
         return all(evaluator.compile(c)(state, {}) for p in spec.properties if p.kind == "assume" for c in p.clauses)
-    except (EvaluationError, CutOff, IndexError):  # a constant may be a quorum that has merged with another
+    except EvaluationError, CutOff, IndexError:  # a constant may be a quorum that has merged with another
         return False
 
 

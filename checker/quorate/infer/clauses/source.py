@@ -224,7 +224,7 @@ class ClauseSource:
         if conjecture not in observed.truths:
             try:
                 truth = observed.evaluator.compile(conjecture.formula)(observed.state, {})
-            except (EvaluationError, CutOff):
+            except EvaluationError, CutOff:
                 truth = False
             observed.truths[conjecture] = truth
         return observed.truths[conjecture]

@@ -6,7 +6,6 @@ The states are sampled ones with random changes. A wrong guess only drops a cand
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import TypeVar
 
 MIN_VIOLATIONS = 6
 """The search draws no conclusion about a clause that fewer states violate."""
@@ -14,10 +13,8 @@ MIN_VIOLATIONS = 6
 STRONGER_COST = 6
 """A clause replaces a weaker one if it costs at most this much more."""
 
-T = TypeVar("T")
 
-
-def strongest_clauses(
+def strongest_clauses[T](
     costs: Mapping[T, int], violations: Callable[[T], int], length: Callable[[T], int]
 ) -> dict[T, int]:
     """The clauses that no other one of about their cost implies, the cheapest first, each with its cost.

@@ -182,7 +182,7 @@ class ProofProposer:
     def _check_text(self, candidate: Candidate) -> bool:
         try:
             self._read(self._writer.closed_text(candidate), ty.Bool())
-        except (TypeError, SpecError):
+        except TypeError, SpecError:
             return False
         return True
 

@@ -90,7 +90,7 @@ class ScopeSolver:
         try:
             instance = decoder.decode_instance()
             state = decoder.decode_state(instance, {name: values(name) for name in plan.state})
-        except (SpecError, NotInLogic, EvaluationError, LookupError, ValueError):
+        except SpecError, NotInLogic, EvaluationError, LookupError, ValueError:
             return None
         tests = (instance.valuations[0].domains.range_checker(v.type) for v in plan.spec.variables)
         return (

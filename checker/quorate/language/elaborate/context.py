@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
 from itertools import chain
-from typing import Literal, NoReturn, TypeVar
+from typing import Literal, NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -46,8 +46,6 @@ class NeedsType(Exception):
         self.text, self.span, self.instead = text, span, instead
 
 
-A = TypeVar("A")
-B = TypeVar("B")
 Note = tuple[str, Span]
 
 
@@ -77,7 +75,7 @@ class Diagnostics:
         except ElaborationFailed:
             self.abandoned = True
 
-    def run_both(self, first: Callable[[], A], second: Callable[[], B]) -> tuple[A, B]:
+    def run_both[A, B](self, first: Callable[[], A], second: Callable[[], B]) -> tuple[A, B]:
         """The results of both functions. The second runs even if the first fails, so that both report their errors."""
         try:
             left = first()
@@ -87,7 +85,7 @@ class Diagnostics:
             raise
         return left, second()
 
-    def run_for_each(self, function: Callable[[A], B], parts: Sequence[A]) -> tuple[B, ...]:
+    def run_for_each[A, B](self, function: Callable[[A], B], parts: Sequence[A]) -> tuple[B, ...]:
         """The result for each part. All parts report their errors before ElaborationFailed is raised."""
         found: list[B] = []
         for part in parts:

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 from dataclasses import dataclass, field, replace
 from itertools import chain
-from typing import TypeVar
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -29,8 +28,6 @@ from quorate.language.elaborate.type_trees import (
 from quorate.language.elaborate.type_unions import enter_union
 from quorate.language.syntax import tree as s
 from quorate.source import Risky, Span
-
-_I = TypeVar("_I")
 
 
 @dataclass
@@ -62,7 +59,7 @@ class Declarations:
         self._enter_messages()
         self._enter_network()
 
-    def _items_of_kind(self, kind: type[_I]) -> Iterator[_I]:
+    def _items_of_kind[I](self, kind: type[I]) -> Iterator[I]:
         return (item for item in self.items if isinstance(item, kind))
 
     # --- types --------------------------------------------------------------------------------------

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count
-from typing import Literal, TypeVar
+from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -23,8 +23,6 @@ from quorate.language.syntax import tree as s
 from quorate.language.syntax.qualified_names import is_private_name
 from quorate.language.traverse import with_fresh_uids
 from quorate.source import Risky, Span
-
-_Line = TypeVar("_Line", ir.LeadsTo, ir.Recurrence)
 
 _FORMS: dict[str, Literal["eventually always", "always"]] = {
     "eventually always": "eventually always",
@@ -352,7 +350,7 @@ class LivenessProperties:
                 self.declared[i] = replace(property_, clauses=clauses, excluded=excluded, recurring=recurring)
         return tuple(found.values())
 
-    def _with_taken_steps(self, clause: _Line, patterns: StepPatterns) -> _Line:
+    def _with_taken_steps[Line: (ir.LeadsTo, ir.Recurrence)](self, clause: Line, patterns: StepPatterns) -> Line:
         return (
             replace(clause, taken=patterns.elaborate_taken(*self._taken[clause.span]))
             if clause.span in self._taken

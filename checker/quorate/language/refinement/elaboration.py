@@ -23,7 +23,6 @@ from quorate.language.passes.history import HistoryErrors, without_assertions, w
 from quorate.language.refinement.mapping import RefinementMapping, target_name
 from quorate.language.refinement.names import initial_property_name, name_in_refinement
 from quorate.language.refinement.steps import abstract_steps, primed_name, step_formula
-from quorate.language.refinement.translation import Part
 from quorate.language.syntax import tree as s
 from quorate.language.traverse import walk_parts, with_fresh_uids
 from quorate.source import Span
@@ -164,7 +163,7 @@ class _Refinement:
                 note = ("the file is refined here", self.item.abstract.span)
                 self.symbols.report.error("Q0202", message, p.span, f"rename the property `{p.name}`", note)
 
-    def _copy(self, part: Part) -> Part:
+    def _copy[Part](self, part: Part) -> Part:
         return self.translation.copy(part, self.now)
 
     def _image_definition(self, variable: ir.VariableDecl) -> ir.DefinitionDecl:

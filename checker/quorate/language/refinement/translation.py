@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, is_dataclass, replace
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -12,8 +12,6 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.refinement.names import name_in_refinement
 from quorate.source import Source, Span
-
-Part = TypeVar("Part")
 
 
 @dataclass
@@ -35,7 +33,7 @@ class AbstractSpecTranslator:
         """The name of the copy of a declaration."""
         return name_in_refinement(self.name, name)
 
-    def copy(self, part: Part, state: Mapping[str, ir.Expr] | None = None) -> Part:
+    def copy[Part](self, part: Part, state: Mapping[str, ir.Expr] | None = None) -> Part:
         """A part of the abstract spec, with new uids, and with these expressions for its variables."""
         return cast(Part, self._copy(part, state or {}, {}))
 

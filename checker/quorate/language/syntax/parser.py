@@ -78,7 +78,7 @@ def _unreadable_file_error(code: str, message: str, hint: str) -> SpecError:
 def _nearby_files_hint(name: str) -> str:
     try:
         specs = sorted(path.name for path in Path(name).parent.iterdir() if has_spec_suffix(path))[:8]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         specs = []
     return f"the directory contains {', '.join(f'`{spec}`' for spec in specs)}" if specs else "check the path"
 

@@ -10,13 +10,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import lru_cache
-from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar, cast
+from typing import Any, Literal, NamedTuple, TypeAlias, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.visible_names import ACTION_ANY, declared_names, single_role_marker
 from quorate.source import Source, Span
 
-_T = TypeVar("_T")
 _Names: TypeAlias = dict[str, str]
 
 Meaning: TypeAlias = Literal[
@@ -133,9 +132,9 @@ class Renaming:
         for name in dict(declared_names(file.items)).keys() - {ACTION_ANY}:
             self._old_names[self._rename_declared(name)].append(name)
 
-    def apply(self, tree: _T) -> _T:
+    def apply[T](self, tree: T) -> T:
         """A declaration of the file, or a part of one outside of roles, with its new names and source."""
-        return cast(_T, self._rename(tree, _Role("", {}, {})))
+        return cast(T, self._rename(tree, _Role("", {}, {})))
 
     def sees(self, place: Span, name: str) -> bool:
         """Like `VisibleNames.sees`, for a place in the result of `apply` and a new name."""

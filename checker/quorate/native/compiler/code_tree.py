@@ -11,7 +11,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import field, fields
 from functools import cache, reduce
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 from quorate import bounds
 from quorate.support.frozen import frozen, frozen_by_identity
@@ -404,8 +404,6 @@ def is_short(term: Term) -> bool:
 
 # --- traversal --------------------------------------------------------------------------------------
 
-N = TypeVar("N", bound=Any)
-
 
 @cache
 def _child_fields(kind: Any) -> tuple[tuple[str, bool], ...]:
@@ -443,7 +441,7 @@ def all_nodes(node: Any) -> list[Any]:
     return found
 
 
-def map_children(node: N, change: Callable[[Any], Any]) -> N:
+def map_children[N: Any](node: N, change: Callable[[Any], Any]) -> N:
     """The node after applying `change` to each of its `children`, or the same object if nothing changes.
 
     To replace a statement by any number of statements, `change` returns a tuple.

@@ -201,7 +201,7 @@ def decode(content: bytes) -> Manifest | None:
         if data.get("format", 1) != FORMAT:
             raise OtherFormat(data["identity"]["version"])
         manifest: Manifest = _from_json(Manifest, data)
-    except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
+    except ValueError, TypeError, KeyError, AttributeError, RecursionError:
         return None
     return manifest
 

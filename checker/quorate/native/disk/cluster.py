@@ -164,7 +164,7 @@ def _require_listener(address: str) -> None:
     host, _, port = address.rpartition(":")
     try:
         socket.create_connection((host.strip("[]"), int(port)), timeout=20).close()
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise cluster_error(f"`{address}` is not an address", "use `auto`, `local` or HOST:PORT") from None
     except OSError:
         raise cluster_error(f"there is no cluster at `{address}`", _START) from None

@@ -7,7 +7,6 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
-from typing import TypeVar
 
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
@@ -40,8 +39,6 @@ MAX_LOSSES = 5
 """How often a search continues after the loss of a shard, without getting any further."""
 
 _LOCK_WAIT_SECONDS = 60.0  # seconds until the process of a lost shard must have ended
-
-_T = TypeVar("_T")
 
 
 def explore(
@@ -86,9 +83,9 @@ def disk_errors() -> Iterator[None]:
     raise SpecError([Diagnostic(code, message, hint=hint)])
 
 
-def run_on_shards(
-    storage: Storage, options: Options, attempt: Callable[[Shards, Manifest | None], _T]
-) -> tuple[_T, Sequence[str]]:
+def run_on_shards[T](
+    storage: Storage, options: Options, attempt: Callable[[Shards, Manifest | None], T]
+) -> tuple[T, Sequence[str]]:
     """The result of a search from a checkpoint or from the beginning, and notes.
 
     Raises DiskError and SearchSuspended.
@@ -106,7 +103,7 @@ class _Attempts:
     own: Manifest | None = None
     losses: Counter[int] = field(default_factory=Counter)
 
-    def run_with_retries(self, attempt: Callable[[Shards, Manifest | None], _T]) -> tuple[_T, Sequence[str]]:
+    def run_with_retries[T](self, attempt: Callable[[Shards, Manifest | None], T]) -> tuple[T, Sequence[str]]:
         while True:
             try:
                 with ExitStack() as stack:
@@ -128,7 +125,7 @@ class _Attempts:
             shards = cluster.start_shards(settings, storage.shards, options.threads, stack)
         return Shards([stack.enter_context(closing(OpenShard(*each))) for each in shards])
 
-    def _attempt(self, shards: Shards, attempt: Callable[[Shards, Manifest | None], _T]) -> tuple[_T, Sequence[str]]:
+    def _attempt[T](self, shards: Shards, attempt: Callable[[Shards, Manifest | None], T]) -> tuple[T, Sequence[str]]:
         before, resumed, notes = shards.stored, self._checkpoint_to_resume(shards.stored), list[str]()
         try:
             result = attempt(shards, resumed)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TypeVar
 
 from quorate.native.disk.errors import ShardLost
 from quorate.native.disk.levels import LevelSearch
@@ -18,8 +17,6 @@ from quorate.support.budget import Budget, Stopwatch
 
 POLL_SECONDS = 0.25  # seconds between two reports of progress
 
-_T = TypeVar("_T")
-
 
 class DiskMonitor:
     """Follows a search from its present state on. `clock` runs since the engine started."""
@@ -31,7 +28,7 @@ class DiskMonitor:
         self._shards: Shards = search.shards
         self._estimator = Estimator(search.shards, search.state, clock.seconds, is_resumed)
 
-    def run_monitored(self, work: Callable[[], _T]) -> _T:
+    def run_monitored[T](self, work: Callable[[], T]) -> T:
         """The result of work on the search, which stops at the time limit or at Ctrl-C."""
         return run_in_thread(work, self._poll, POLL_SECONDS, lambda why: self._shards.stop(End(why)))
 

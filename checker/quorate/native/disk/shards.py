@@ -11,7 +11,6 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from quorate.native.build import use_large_stacks
 from quorate.native.disk.checkpoint import NOT_BEGUN, Manifest, OpenLevel, StateFile, total_rows
@@ -23,8 +22,6 @@ from quorate.search.answer import End
 
 CHUNK = 4 << 20
 """The bytes of a file that are sent at once."""
-
-_T = TypeVar("_T")
 
 
 class OpenShard:
@@ -58,7 +55,7 @@ class Shards:
         self.stopped: End | None = None
         self._protected: set[int] = set()  # the files that the checkpoint of some shard may need
 
-    def run(self, tasks: Iterable[tuple[OpenShard, Callable[[OpenShard], _T]]]) -> list[_T]:
+    def run[T](self, tasks: Iterable[tuple[OpenShard, Callable[[OpenShard], T]]]) -> list[T]:
         """The results of tasks. If one fails, the others are stopped, and its exception is raised after their end."""
         futures = [member.pool.submit(self._run_or_stop_all, member, task) for member, task in tasks]
         wait(futures)
@@ -67,7 +64,7 @@ class Shards:
                 raise error
         return [future.result() for future in futures]
 
-    def run_on_all(self, task: Callable[[OpenShard], _T]) -> list[_T]:
+    def run_on_all[T](self, task: Callable[[OpenShard], T]) -> list[T]:
         return self.run((member, task) for member in self.members)
 
     def stop(self, end: End) -> None:
@@ -167,7 +164,7 @@ class Shards:
             raise errors[0]
         return max(filter(None, found), key=lambda manifest: manifest.sequence, default=None)
 
-    def _run_or_stop_all(self, member: OpenShard, task: Callable[[OpenShard], _T]) -> _T:
+    def _run_or_stop_all[T](self, member: OpenShard, task: Callable[[OpenShard], T]) -> T:
         try:
             return task(member)
         except Exception as error:

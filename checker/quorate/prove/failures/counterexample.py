@@ -382,7 +382,7 @@ def _search_larger_instances(
             search_end = _search_instance(plan, o, Interpreter(instance), seconds, _MAX_STATES)
         except TooCostly:
             break
-        except (SpecError, EvaluationError):
+        except SpecError, EvaluationError:
             continue  # majorities may not satisfy the assumptions at this size, for example
         if search_end is _NoRun.UNKNOWN:
             break

@@ -38,7 +38,7 @@ def explore(problem: Problem, options: Options, progress: Callable[[Progress], N
             for valuation in range(len(problem.interpreter.instance.valuations)):
                 search.search_valuation(valuation)
         reached = End.FOUND if search.has_stopping_finding else End.DEPTH
-    except (TimeoutError, TooCostly):
+    except TimeoutError, TooCostly:
         reached = End.TIME
     except STOPS as stop:
         reached = End.from_exception(stop)

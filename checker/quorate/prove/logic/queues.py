@@ -3,6 +3,8 @@
 A bag is a relation, and a number of copies for each message in it. A queue has a *lane* for each kind of messages, in
 which they are numbered from 1. The order between lanes is given by the *age* of each message: the number of those
 behind it. A step leaves the numbers and ages of stored messages as they are, so that a solver can match them.
+
+The type parameter `M` is the symbolic value of a message.
 """
 
 from __future__ import annotations
@@ -11,16 +13,13 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache, partial, reduce
 from itertools import combinations, product, zip_longest
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import FieldName, Sort, Uninterpreted
 from quorate.prove.logic.terms import Term
 from quorate.support.frozen import frozen_by_identity
-
-T = TypeVar("T")
-M = TypeVar("M")  # the symbolic value of a message
 
 ZERO, ONE = t.integer(0), t.integer(1)
 
@@ -30,7 +29,7 @@ def number_if(condition: Term, number: Term = ONE) -> Term:
 
 
 @frozen_by_identity
-class BagV(Generic[M]):
+class BagV[M]:
     """A bag. `times` multiplies a number by the copies of a message. `added`: the sets that a step may have sent."""
 
     contains: Callable[[M], Term]
@@ -52,7 +51,7 @@ class BagV(Generic[M]):
         )
 
 
-def stored_bag(contains: Callable[[M], Term], copies: Callable[[M], Term]) -> BagV[M]:
+def stored_bag[M](contains: Callable[[M], Term], copies: Callable[[M], Term]) -> BagV[M]:
     """The bag with these symbols. Less than one copy of a member counts as one, so that no axiom is needed."""
 
     def times(message: M, n: Term) -> Term:
@@ -65,7 +64,7 @@ def stored_bag(contains: Callable[[M], Term], copies: Callable[[M], Term]) -> Ba
 
 
 @frozen_by_identity
-class AddedMessage(Generic[M]):
+class AddedMessage[M]:
     """A message that a step has appended if `present` is true. Ages order these among themselves, too."""
 
     present: Term
@@ -74,7 +73,7 @@ class AddedMessage(Generic[M]):
 
 
 @frozen_by_identity
-class Lane(Generic[M]):
+class Lane[M]:
     """The messages of one kind: so many `stored` ones, and then the `added` ones.
 
     `taken` has the conditions that the first stored message is gone, that the second is gone too, and so on.
@@ -128,7 +127,7 @@ class _ConditionalStore:
 
 
 @frozen_by_identity
-class QueueV(Generic[M]):
+class QueueV[M]:
     """A queue. The symbols for its stored messages are parts of `store`, and begin with the arguments `link`."""
 
     lanes: Mapping[str, Lane[M]]
@@ -141,7 +140,7 @@ class QueueV(Generic[M]):
             lambda store: t.app(store.extend_path(FieldName(kind), "age"), (*self.link, number), t.INT), t.ite
         )
 
-    def read_store(self, value: Callable[[Uninterpreted], T], choose: Callable[[Term, T, T], T]) -> T:
+    def read_store[T](self, value: Callable[[Uninterpreted], T], choose: Callable[[Term, T, T], T]) -> T:
         """A value that is made of the symbols of the store."""
         assert self.store is not None
         if isinstance(self.store, Uninterpreted):
@@ -157,7 +156,7 @@ class QueueV(Generic[M]):
 
 
 @frozen_by_identity
-class QueuedCopy(Generic[M]):
+class QueuedCopy[M]:
     """One added message of a lane, or each stored one: then its number is a variable.
 
     `some`: it is `present` for some number. Its `position` counts the messages of its lane, from 1.
@@ -183,7 +182,7 @@ class QueuedCopy(Generic[M]):
         return t.lt(*self.variables, *other.variables) if self.variables else t.lt(other.age, self.age)
 
 
-class QueueSignature(Protocol[M]):
+class QueueSignature[M](Protocol):
     """The part of a signature that queues need."""
 
     def fresh_variable(self, sort: Sort) -> Term: ...
@@ -191,7 +190,7 @@ class QueueSignature(Protocol[M]):
     def equal(self, type_: ty.Type, a: M, b: M, /) -> Term: ...
 
 
-def copies_in_lane(signature: QueueSignature[M], queue: QueueV[M], kind: str) -> Iterator[QueuedCopy[M]]:
+def copies_in_lane[M](signature: QueueSignature[M], queue: QueueV[M], kind: str) -> Iterator[QueuedCopy[M]]:
     """The messages of a lane, with a new variable."""
     lane = queue.lanes[kind]
     if queue.store is not None:
@@ -204,7 +203,7 @@ def copies_in_lane(signature: QueueSignature[M], queue: QueueV[M], kind: str) ->
         yield QueuedCopy(kind, (), each.present, each.present, each.message, position, each.age)
 
 
-def queue_equality_formulas(signature: QueueSignature[M], a: QueueV[M], b: QueueV[M]) -> Iterator[Term]:
+def queue_equality_formulas[M](signature: QueueSignature[M], a: QueueV[M], b: QueueV[M]) -> Iterator[Term]:
     """Formulas stating that two queues have equal lanes, and the same order between them."""
 
     def twins(kind: str) -> Iterator[tuple[QueuedCopy[M], QueuedCopy[M], Term]]:
@@ -227,13 +226,13 @@ def is_older(kind: str, age: Term, other_kind: str, other_age: Term) -> Term:
     return t.le(other_age, age) if kind < other_kind else t.lt(other_age, age)
 
 
-def stored_queue(kinds: tuple[str, ...], store: Uninterpreted, link: tuple[Term, ...]) -> QueueV[M]:
+def stored_queue[M](kinds: tuple[str, ...], store: Uninterpreted, link: tuple[Term, ...]) -> QueueV[M]:
     return QueueV(
         {kind: Lane(t.app(store.extend_path(FieldName(kind), "queued"), link, t.INT)) for kind in kinds}, store, link
     )
 
 
-def ite_queue(condition: Term, a: QueueV[M], b: QueueV[M], choose: Callable[[Term, M, M], M]) -> QueueV[M]:
+def ite_queue[M](condition: Term, a: QueueV[M], b: QueueV[M], choose: Callable[[Term, M, M], M]) -> QueueV[M]:
     """`a` if the condition holds, else `b`."""
 
     def added(x: AddedMessage[M] | None, y: AddedMessage[M] | None) -> AddedMessage[M]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import TypeAlias, TypeVar, assert_never
+from typing import TypeAlias, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -18,9 +18,6 @@ from quorate.support.frozen import frozen
 
 SpecPart: TypeAlias = ir.Property | ir.Liveness | Path | ir.VariableDecl | ir.Expr
 """A part that a proof can leave out: a property, a path, an initial value, or a formula of `initially`."""
-
-P = TypeVar("P")
-T = TypeVar("T")
 
 
 @frozen
@@ -44,7 +41,7 @@ class UntranslatablePart(Untranslatable):
         self.refusals = refusals
 
 
-def translate_all(parts: Iterable[P], translate: Callable[[P], T]) -> list[T]:
+def translate_all[P, T](parts: Iterable[P], translate: Callable[[P], T]) -> list[T]:
     """Return the translation of each part.
 
     Raises UntranslatablePart with the refusals of all parts, so that one more plan is enough.

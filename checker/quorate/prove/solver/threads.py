@@ -8,11 +8,8 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from itertools import pairwise
 from queue import Empty, SimpleQueue
 from threading import Event, Lock, Thread
-from typing import Generic, TypeVar
 
 from quorate.support import host
-
-R = TypeVar("R")
 
 
 def ordered_turns(count: int) -> list[AbstractContextManager[None]]:
@@ -43,7 +40,7 @@ def call_once(function: Callable[[], None]) -> Callable[[], None]:
     return call
 
 
-class DaemonThreadPool(Generic[R]):
+class DaemonThreadPool[R]:
     """A pool of `count` threads.
 
     In a browser there are none, and `wait_for_finished` does the work, one item at a time.

@@ -108,7 +108,7 @@ def _decode_seed(plan: ProofPlan, sampler: Sampler, decoder: Decoder, situation:
         choices: Choices = ()
         if step is not None:
             choices = tuple((b, decoder.decode(domains, b.type, step.inside.locals[b.uid])) for b in situation.binders)
-    except (SpecError, NotInLogic, IndexError, KeyError, ValueError):
+    except SpecError, NotInLogic, IndexError, KeyError, ValueError:
         return None
     values = [(v.type, value) for v, value in zip(plan.spec.variables, state, strict=False)]
     values += [(c.type, constants[c.name]) for c in plan.spec.constants]

@@ -127,7 +127,7 @@ class RankingRules(ValidationRules):
                 p.is_true(formula, self.state)
             for each in ranking.sets if p.needs_progress(self.state) else ():
                 p.set_elements(each, self.state)
-        except (EvaluationError, CutOff):
+        except EvaluationError, CutOff:
             self._require_failing_check(obligations, f"a formula of `{p.claim.liveness.name}` is undefined")
 
     def _compare_set_bounds(self, p: RankingValues, obligations: Sequence[Obligation]) -> None:

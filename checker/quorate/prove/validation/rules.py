@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -39,7 +39,6 @@ from quorate.verdict import show
 Truth: TypeAlias = Callable[[ClauseKey], bool | None]
 """The interpreter's value of each clause in some state; None if it is undefined."""
 
-T = TypeVar("T")
 
 _POST_STATE_MOMENT = 1  # the moment of the symbols that have the state after a step
 _AXIOMS_PER_TEST, _PREMISES_PER_TEST, _GOALS_PER_TEST, _FRAMES_PER_TEST = (
@@ -256,7 +255,7 @@ class ValidationRules:
         self.meter.record_spent(_LAW_COST * sum(map(len, laws)))
         return laws
 
-    def _pick_least_tested(self, items: Iterable[T], count: int) -> list[T]:
+    def _pick_least_tested[T](self, items: Iterable[T], count: int) -> list[T]:
         """Some of the items. One that was tested waits longer than one whose clause had the wrong value for a test."""
         listed, luck = [*items], self.chance.random
         self.meter.spend(2 + len(listed) // 2)

@@ -96,7 +96,7 @@ class Sampler:
             valuation = Valuation({c.name: constant(c.name) for c in spec.constants}, domains)
             for range_ in self._ranges:
                 bounds(range_)
-        except (SpecError, NoValue, EvaluationError, CutOff):
+        except SpecError, NoValue, EvaluationError, CutOff:
             return None
         decl = replace(default_instance(spec), name="random", sizes=tuple(sizes.items()))
         return Instance(spec, decl, (valuation,), frozenset(valuation.constants)) if self.is_small(domains) else None

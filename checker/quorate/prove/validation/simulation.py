@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import cycle, islice
 from random import Random
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -26,7 +26,6 @@ from quorate.prove.validation.rules import mismatch_error
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import Meter, TooCostly
 
-T = TypeVar("T")
 _Pair: TypeAlias = tuple[State, State]  # a declared state and an image of it
 _Clause: TypeAlias = tuple[ir.Property, ir.Expr, ir.Expr]  # as it is declared, and in the proof
 
@@ -55,7 +54,7 @@ def validate_network(declared: ir.Spec, proof: ir.Spec, seed: int = 0, work: int
     return steps
 
 
-def _cycle_in_batches(parts: Sequence[T], chance: Random) -> Iterator[list[T]]:
+def _cycle_in_batches[T](parts: Sequence[T], chance: Random) -> Iterator[list[T]]:
     """A few parts for each instance, because each has to be compiled for it."""
     cycling = cycle(chance.sample(parts, len(parts)))
     while True:

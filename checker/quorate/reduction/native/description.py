@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from ctypes import Array, Structure, c_uint64
 from functools import cached_property
-from typing import TypeVar
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -21,8 +20,6 @@ from quorate.reduction.native.program import CompiledSummary, ReducedProgram, no
 from quorate.reduction.native.task import Split
 from quorate.search.problem import Problem
 from quorate.support.frozen import frozen
-
-_S = TypeVar("_S", bound=Structure)
 
 SMALL_PRODUCT = 32
 """So many elements are evaluated in less time than their summaries would take."""
@@ -167,5 +164,5 @@ def _words(numbers: Iterable[int], each: int) -> Array[c_uint64]:
     return (c_uint64 * (len(packed) // 8)).from_buffer_copy(packed)
 
 
-def _array(type_: type[_S], items: Sequence[_S]) -> Array[_S]:
+def _array[S: Structure](type_: type[S], items: Sequence[S]) -> Array[S]:
     return (type_ * len(items))(*items)

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -27,7 +27,6 @@ from quorate.source import Span
 from quorate.support.frozen import frozen
 
 _Aggregate: TypeAlias = ir.Quantified | ir.SetOf | ir.Fold
-_A = TypeVar("_A", bound=_Aggregate)
 
 _AGGREGATES = (
     constructs_of(ir.Quantified, kind="forall exists") | constructs_of(ir.SetOf) | constructs_of(ir.Fold, kind="sum")
@@ -253,7 +252,7 @@ def _operands(loop: ir.Expr) -> tuple[ir.Expr, ...]:
     return (*children(loop)[:-1], children(loop.body)[-1]) if isinstance(loop, ir.Fold) else children(loop)
 
 
-def _add_where(loop: _A, condition: ir.Expr) -> _A:
+def _add_where[A: _Aggregate](loop: A, condition: ir.Expr) -> A:
     return replace(loop, where=condition if loop.where is None else build.all_of([condition, loop.where]))
 
 

@@ -39,7 +39,7 @@ def untrusted_cache_warnings() -> tuple[Diagnostic, ...]:
     except UntrustedCache as error:
         hint = "set `QUORATE_CACHE` to a directory of your own outside of the repository"
         return (Diagnostic("Q0735", str(error), hint=hint, severity=Severity.WARNING),)
-    except (OSError, RuntimeError):  # an unwritable cache is ignored
+    except OSError, RuntimeError:  # an unwritable cache is ignored
         return ()
     return ()
 

@@ -30,7 +30,7 @@ def read_itf(data: Any) -> Trace:
         raise
     except KeyError as error:
         raise NotAVerdict(f"it is not ITF as `--itf` writes it: {error} is missing") from None
-    except (LookupError, TypeError, ValueError, AttributeError):
+    except LookupError, TypeError, ValueError, AttributeError:
         raise NotAVerdict("it is not ITF as `--itf` writes it, with a description of each step") from None
     return trace
 

@@ -14,7 +14,7 @@ import types
 import typing
 from collections.abc import Mapping
 from enum import Enum
-from typing import Any, TypeVar
+from typing import Any
 
 from quorate.report.formats.ordered_nodes import MEMBER, number_text, with_named_nodes, with_node_places
 from quorate.report.formats.tla_notation import field_types, model_values, quote_ambiguous_strings, restore_notation
@@ -41,7 +41,6 @@ VERSION = 1
 BRIEF_FORMAT = "quorate.brief"
 
 JsonObject = dict[str, Any]
-_T = TypeVar("_T")
 
 
 class NotAVerdict(ValueError):
@@ -233,7 +232,7 @@ def verdict_from_json(data: Any) -> Verdict:
         raise NotAVerdict(f"not a string of TLA+: {error.doc!r}") from None
 
 
-def decode(kind: type[_T], data: Any) -> _T:
+def decode[T](kind: type[T], data: Any) -> T:
     """The inverse of `encode` for a class of `verdict`; raises NotAVerdict on anything else."""
     found = _decode(kind, _restore_nodes(data), kind.__name__.lower())
     assert isinstance(found, kind)

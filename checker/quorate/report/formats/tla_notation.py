@@ -10,12 +10,11 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import is_dataclass
 from functools import cache
 from itertools import repeat
-from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
+from typing import Any, cast, get_args, get_origin, get_type_hints
 
 from quorate.verdict import MapValue, SeqValue, SetValue, ShownValue
 from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
 
-_T = TypeVar("_T")
 field_types: Callable[[type], dict[str, Any]] = cache(get_type_hints)
 
 
@@ -27,13 +26,13 @@ def model_values(data: object) -> list[str] | None:
     return sorted({each for each in _walk_values(data) if isinstance(each, str)})
 
 
-def quote_ambiguous_strings(data: _T, names: Collection[str]) -> _T:
+def quote_ambiguous_strings[T](data: T, names: Collection[str]) -> T:
     """The data in which a string has quotes if it is also among the `names` of the model values."""
     quoted: dict[ShownValue, ShownValue] = {TlaLiteral(name): json.dumps(name) for name in names}
     return map_values(data, lambda part: quoted.get(part, part))
 
 
-def restore_notation(data: _T, names: Collection[str]) -> _T:
+def restore_notation[T](data: T, names: Collection[str]) -> T:
     """The data that JSON has stored, with values of TLA+. Raises ValueError if a string has unbalanced quotes."""
 
     def restore(part: ShownValue) -> ShownValue:
@@ -68,9 +67,9 @@ def _walk_values(data: Any, hint: Any = None) -> Iterator[ShownValue]:
         yield from _walk_values(member, own)
 
 
-def map_values(data: _T, convert: Callable[[ShownValue], ShownValue], hint: Any = None) -> _T:
+def map_values[T](data: T, convert: Callable[[ShownValue], ShownValue], hint: Any = None) -> T:
     """Convert each value in the data, after its parts."""
     found: Any = data
     if members := tuple(map_values(member, convert, own) for member, own in _typed_members(data, hint)):
         found = members if isinstance(data, tuple) else type(data)(*members)
-    return cast("_T", convert(found) if hint == ShownValue else found)
+    return cast("T", convert(found) if hint == ShownValue else found)

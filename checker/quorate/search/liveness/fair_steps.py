@@ -110,7 +110,7 @@ class FairSteps:
             try:
                 if not self.interpreter.evaluate(action.fairness.where, state, chosen):
                     return None
-            except (EvaluationError, KeyError):
+            except EvaluationError, KeyError:
                 if isinstance(step, EnabledStep):
                     raise
         chosen_parameters = takewhile(lambda binder: binder.uid in chosen, action.fair_parameters)

@@ -92,7 +92,7 @@ def parse_binary(content: bytes) -> Value:
             return value
     except RecursionError:
         raise ValueError("is nested too deeply") from None
-    except (struct.error, zlib.error, LookupError, OSError, EOFError):
+    except struct.error, zlib.error, LookupError, OSError, EOFError:
         pass
     raise ValueError(f"is not a whole file of `IOSerialize` with at most {MAX_BYTES:,} bytes")
 

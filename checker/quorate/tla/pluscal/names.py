@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import replace
 from enum import IntEnum
-from typing import TypeVar
 
 from quorate.source import Span, did_you_mean
 from quorate.support.frozen import frozen
@@ -14,8 +13,6 @@ from quorate.tla.pluscal import syntax as s
 from quorate.tla.pluscal.expressions import Expression
 from quorate.tla.pluscal.reading import Renaming
 from quorate.tla.pluscal.tokens import Token
-
-_AnyRoutine = TypeVar("_AnyRoutine", bound=s.Routine)
 
 
 class _Kind(IntEnum):
@@ -59,7 +56,7 @@ def make_names_unique(algorithm: s.Algorithm) -> tuple[s.Algorithm, list[Renamin
 
     foreign_uses = dict[str, Span]()
 
-    def rename_routine(routine: _AnyRoutine) -> _AnyRoutine:
+    def rename_routine[AnyRoutine: s.Routine](routine: AnyRoutine) -> AnyRoutine:
         return _Renamer(algorithm, routine, new_names, foreign_uses).rename_routine(routine)
 
     renamed = replace(
@@ -126,7 +123,7 @@ class _Renamer:
         self._labels = {s.DONE: s.DONE, s.ERROR: s.ERROR}
         self._labels.update((symbol.name.text, name) for symbol, name in new_names.items() if symbol.name in labels)
 
-    def rename_routine(self, routine: _AnyRoutine) -> _AnyRoutine:
+    def rename_routine[AnyRoutine: s.Routine](self, routine: AnyRoutine) -> AnyRoutine:
         name = Token(self._declared.get(routine.name, routine.name.text), routine.name.span)
         routine = replace(
             routine, name=name, variables=self._rename_bindings(routine.variables), body=self._rename_body(routine.body)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from itertools import islice
-from typing import TypeVar
 
 from quorate.tla.errors import BadAlgorithm, TooLarge
 from quorate.tla.pluscal import syntax as s
@@ -15,7 +14,6 @@ from quorate.tla.pluscal.tokens import Token
 
 MAX_DEPTH = 100
 
-_Item = TypeVar("_Item")
 _MEMBER = ("\\in", "∈")
 _AFTER_NAME = ("{", ";", "variable", "variables", "define", "macro", "procedure", "fair", "process", "begin")
 _LABEL_FAIRNESS = {"+": s.Fairness.STRONG, "-": s.Fairness.NONE}
@@ -136,7 +134,7 @@ class _Parser(Cursor):
             head.name, self._read_variables(), self._read_closed_body("process"), head.value, head.is_choice, fairness
         )
 
-    def _read_list(self, read_item: Callable[[], _Item]) -> tuple[_Item, ...]:
+    def _read_list[Item](self, read_item: Callable[[], Item]) -> tuple[Item, ...]:
         self.expect("(")
         items = [] if self.is_at(")") else [read_item()]
         while self.expect(",", ")").text == ",":

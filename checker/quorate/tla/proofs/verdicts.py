@@ -239,7 +239,7 @@ class ModuleVerdicts:
             reason = "that depends on a quantifier over an infinite set, or on an assumption that cannot be evaluated"
         except Refusal as error:
             reason = _describe_exclusion(error)
-        except (Difference, TranslationMismatch):
+        except Difference, TranslationMismatch:
             steps = result.trace.steps if result.trace else ()
             actions = {"", *(self._runs.rename_actions(step.action) for step in steps)}
             if result.is_error:  # the undefined step is not in the run

@@ -148,7 +148,7 @@ class Evaluator:
             with self.work_limit(work), self._machine_in_state(conjunct, {}) as m:
                 if not m.compile_test(conjunct)(self._frame):
                     raise false_assumption_error(conjunct.span)
-        except (Unsupported, TooLarge):
+        except Unsupported, TooLarge:
             return False
         return True
 
@@ -201,7 +201,7 @@ class Evaluator:
         conjuncts = self._specification.init
         try:
             return bool(conjuncts) and all(self._holds(t, frame, [state], None) for t, frame in conjuncts)
-        except (Undefined, Unsupported):  # a test has no level, and `x = 1 \/ x = "a"` compares what TLC only assigns
+        except Undefined, Unsupported:  # a test has no level, and `x = 1 \/ x = "a"` compares what TLC only assigns
             return state in self.initial_states()
 
     def successors(self, state: State) -> Iterator[State]:

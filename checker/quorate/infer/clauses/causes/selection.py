@@ -36,7 +36,7 @@ class SelectedCase:
     def evaluate(self, term: Term) -> Any:
         try:
             return self._evaluator.compile(term.expr)(self._state, dict(self._values))
-        except (EvaluationError, CutOff):
+        except EvaluationError, CutOff:
             raise NoCase from None
 
     def is_true(self, formula: Term) -> bool:
@@ -82,7 +82,7 @@ class SelectedCase:
         instance = instantiate_first(self.terms, whole, x)
         try:
             choices = self._evaluator.choices(whole.binders[0])(self._state, dict(self._values))
-        except (EvaluationError, CutOff):
+        except EvaluationError, CutOff:
             return None
         for value in choices:
             self._values[x.uid] = value

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import fields, is_dataclass, replace
 from functools import partial, reduce
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -23,8 +23,6 @@ from quorate.language.passes.sparse_maps.operations import SparseMapOperations
 from quorate.language.traverse import children, free_uids, walk_parts, with_fresh_uids
 from quorate.source import Source, Span
 
-_T = TypeVar("_T")
-
 
 class SparseMapRewriter:
     """Replaces the maps whose erased types are in `stored`, which says for each whether it is `Entry.complete`."""
@@ -37,9 +35,9 @@ class SparseMapRewriter:
         self._spec = spec  # the ends of ranges in records can have lookups
         self._spec = replace(spec, records=self.rewrite(spec.records))
 
-    def rewrite(self, part: _T) -> _T:
+    def rewrite[T](self, part: T) -> T:
         """Any part of a spec, rewritten."""
-        return cast(_T, self._rewrite_part(part))
+        return cast(T, self._rewrite_part(part))
 
     def _rewrite_part(self, part: Any) -> object:
         if isinstance(part, tuple):

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from quorate.native.library import Library
-
-_T = TypeVar("_T")
 
 
 class OpenEvaluator(Protocol):
@@ -16,7 +14,7 @@ class OpenEvaluator(Protocol):
 
     library: Library
 
-    def run(self, task: Callable[[], _T]) -> _T:
+    def run[T](self, task: Callable[[], T]) -> T:
         """The result of a task that takes steps. If the evaluator's memory is full, a table ends as if it were full."""
 
     def remarks(self) -> tuple[int, ...]:

@@ -42,7 +42,7 @@ def refute_by_instantiation(request: Instantiate, context: z3.Context) -> Solver
     z3.set_param("model.compact", False)  # it takes longer than reading the model
     try:
         _InstanceSearch(request, ground, meter).run()
-    except (TooCostly, RecursionError):
+    except TooCostly, RecursionError:
         meter.record_spent(max(0, meter.left))
     finally:
         z3.set_param("model.compact", True)

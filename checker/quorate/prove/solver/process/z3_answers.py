@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TypeVar
 
 import z3  # type: ignore[import-untyped]
 
 from quorate.prove.solver.process.requests import SolverAnswer
-
-T = TypeVar("T")
 
 
 def check_assuming(solver: z3.Solver, assumptions: Sequence[z3.AstRef], steps: int) -> z3.CheckSatResult:
@@ -19,7 +16,7 @@ def check_assuming(solver: z3.Solver, assumptions: Sequence[z3.AstRef], steps: i
     return z3.CheckSatResult(z3.Z3_solver_check_assumptions(solver.ctx.ref(), solver.solver, len(array), array))
 
 
-def keys_in_core(solver: z3.Solver, assumptions: Mapping[T, z3.AstRef]) -> list[T]:
+def keys_in_core[T](solver: z3.Solver, assumptions: Mapping[T, z3.AstRef]) -> list[T]:
     """The keys of the assumptions that are in the unsat core."""
     context, core = solver.ctx.ref(), solver.unsat_core()
     found = {z3.Z3_ast_vector_get(context, core.vector, i).value for i in range(len(core))}

@@ -10,7 +10,6 @@ from array import array
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
-from typing import TypeVar
 
 from quorate.native.build import BREADTH_FIRST
 from quorate.native.disk.errors import SearchSuspended, cluster_error
@@ -24,8 +23,6 @@ from quorate.tla.direct.evaluator.acceleration import Accelerator
 
 ASYMMETRY_KEY = 0
 """The key of the remark that has the bits of `Asymmetry`."""
-
-_T = TypeVar("_T")
 
 
 def list_remarks(evaluator: Evaluator, node_keys: Sequence[int]) -> tuple[int, ...]:
@@ -82,7 +79,7 @@ class FlatEvaluator:
         self._reload()
         self.library = Library(evaluator.c, "sized_kernel")
 
-    def run(self, task: Callable[[], _T]) -> _T:
+    def run[T](self, task: Callable[[], T]) -> T:
         with self._use_heap(), ThreadPoolExecutor(1) as thread:  # a thread of Ray has a small stack
             return thread.submit(task).result()
 

@@ -11,7 +11,7 @@ from ctypes import c_uint64
 from enum import Enum, IntFlag
 from functools import cached_property, partial
 from itertools import chain, pairwise
-from typing import NamedTuple, TypeAlias, TypeVar
+from typing import NamedTuple, TypeAlias
 
 from quorate.native.build import BREADTH_FIRST, WALKER
 from quorate.native.kernels import compile_errors_as_unavailable, include_line, private_library
@@ -45,7 +45,6 @@ Words: TypeAlias = "tuple[int, ...]"
 """The words of some values in the heap. Equal values have the same word."""
 WordStep: TypeAlias = "tuple[int, int, Words]"
 """The number of a step's label, the word for the tuple of its arguments, and the state after it."""
-_T = TypeVar("_T")
 
 
 class Kernel(Enum):
@@ -461,7 +460,7 @@ class Runtime:
             raise stop_for(self._stops[0])
         return self._require_word(word)
 
-    def run_queries(self, work: Callable[[], _T], report: Callable[[], None] | None = None) -> _T:
+    def run_queries[T](self, work: Callable[[], T], report: Callable[[], None] | None = None) -> T:
         """Return the result of some work, whose queries share one thread. Only a query can stop it.
 
         The calling thread regularly calls `report`, or else reports that it waits. Only a long query ends at the time

@@ -159,7 +159,7 @@ class EffectLowering:
         self.inputs.append(use)
         try:
             return g.node(Code.DATA, detail=Data(read()))
-        except (Undefined, Forbidden):
+        except Undefined, Forbidden:
             return g.node(Code.UNDEFINED)
 
     def find_forbidden(self, call: Expr) -> Forbidden | None:

@@ -89,7 +89,7 @@ class UnfinishedTests:
                 runs = FairRunSearch(liveness.system, runtime, claims, None, lambda: last, is_test=True)
                 runs.search(options, progress)
                 results = liveness.confirm_violations(runtime, runs)
-        except (UndefinedInGraph, NoValue, Unavailable, Refusal):  # only the whole check reports these
+        except UndefinedInGraph, NoValue, Unavailable, Refusal:  # only the whole check reports these
             self._claims = []
         else:
             self._violations += (each for each in results.values() if not each.is_error)

@@ -203,7 +203,7 @@ class Orbits:
                 self._work_per_state = max(done, _MIN_WORK_PER_STATE)
                 self._group = [tuple(each[number] for number in moved) for each in group]
                 self._merge()
-        except (NoValue, Stopped):
+        except NoValue, Stopped:
             self._group = []
         except BaseException as failure:
             self._failures.append(failure)

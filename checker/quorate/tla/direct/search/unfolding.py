@@ -26,7 +26,6 @@ from array import array
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
-from typing import TypeVar
 
 from quorate.native.library import NativeFairGraph
 from quorate.tla.direct.evaluator.interface import Runtime
@@ -42,8 +41,6 @@ _CONNECTIVES = frozenset({Code.NOT, Code.AND, Code.OR, Code.CASE, Code.PLUS, Cod
 _FINDINGS, _ACTION_BITS = 64, 12  # as in unfolding.h
 
 SMALL_TABLE, _ENTRIES_PER_STATE = 1 << 22, 8  # an entry has four bytes
-
-_T = TypeVar("_T")
 
 
 def require_small_table(stored: int, permutations: int, states: int) -> None:
@@ -114,7 +111,7 @@ class Unfolding:
         return rename
 
 
-def _numbers_of(images: Sequence[_T], tests: Sequence[_T], first: int) -> list[int]:
+def _numbers_of[T](images: Sequence[T], tests: Sequence[T], first: int) -> list[int]:
     """Return the number of each image among some tests. Raises SymmetryBroken if one is missing."""
     numbers = {each: number for number, each in enumerate(tests, first)}
     if not numbers.keys() >= {*images}:

@@ -44,7 +44,7 @@ def with_tested_view(
     try:
         further = search(replace(options, depth=depth, states=states, threads=1, symmetry=False, coverage=False))
         differing = None if system.effects.volatile else _find_differing_action(system, reference, depth)
-    except (Refusal, NoValue):  # the hidden states exceed a limit of the evaluator
+    except Refusal, NoValue:  # the hidden states exceed a limit of the evaluator
         return verdict
     except STOPS as stop:
         further, differing = replace(verdict, cut=cause_of(stop)), None

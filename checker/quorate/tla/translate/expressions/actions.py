@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
@@ -19,7 +19,6 @@ from quorate.tla.translate.typed.substitution import Substitution
 from quorate.tla.translate.typed.terms import FALSE, TRUE, UNDEFINED, Form, Term
 from quorate.tla.translate.typed.types import RecursiveRecord
 
-_T = TypeVar("_T")
 _MAX_INITIAL_DEPTH = 40
 
 
@@ -160,7 +159,7 @@ class ActionTranslator:
         """Whether a guard must run like an action. TLC follows each of its branches, and meets the assertions there."""
         return not (self._is_initial or self._is_in_enabled) and guard.asserts and guard.branches
 
-    def _apply_rule(self, rule: Callable[[Closure, _Block], _T], closure: Closure, block: _Block) -> _T:
+    def _apply_rule[T](self, rule: Callable[[Closure, _Block], T], closure: Closure, block: _Block) -> T:
         """Apply a rule to a formula. If a type would be recursive, it is applied again with `narrowing`."""
         count = len(block.statements)
         assigned = block.assigned

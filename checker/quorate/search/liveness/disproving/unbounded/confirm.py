@@ -72,7 +72,7 @@ def classify_loop(
             classification = trial.classify()
             if not (exact and adapts and isinstance(classification, RefutedRun)):  # adapting it can add faults
                 return classification
-        except (CannotFollow, NotARun):
+        except CannotFollow, NotARun:
             if adapts != exact and trial.latest is not None and (end := trial.latest.break_off_point()):
                 attempt.break_off_points.append(end)
         except EndsWith as order:

@@ -5,12 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable
 from itertools import count
 from math import inf
-from typing import Any, NamedTuple, NoReturn, TypeVar
+from typing import Any, NamedTuple, NoReturn
 
 from quorate.source import Span
 from quorate.support.work import Meter
-
-_T = TypeVar("_T")
 
 
 class Unsupported(Exception):
@@ -96,7 +94,7 @@ class Cases:
         self._answers: list[bool] = []
         self.guesses: dict[Hashable, Any] = {}  # what the current case has chosen for other unknown values
 
-    def run_all_cases(self, zone: Zone, function: Callable[[], _T]) -> list[tuple[Zone, _T]]:
+    def run_all_cases[T](self, zone: Zone, function: Callable[[], T]) -> list[tuple[Zone, T]]:
         """Run a function in each case, and return each result with its part of the zone.
 
         The function must not call this method.
