@@ -171,3 +171,9 @@ def test_a_file_that_is_not_a_trace_is_left_unchanged(path: Path) -> None:
     with pytest.raises(FileExistsError):
         Recorder(path, "n", dict)
     assert path.read_text() == "notes"
+
+
+def test_the_annotations_of_a_recorded_method_are_not_evaluated():
+    program = "class Node:\n    @recorded()\n    def greet(self, other: Node) -> Unknown: ...\n"
+    exec(compile(program, "program.py", "exec", dont_inherit=True), names := {"recorded": recorded})
+    assert names["Node"].greet.__name__ == "greet"

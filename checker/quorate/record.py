@@ -5,6 +5,7 @@ This module uses only the standard library, so a program can import it cheaply, 
 
 from __future__ import annotations
 
+import annotationlib
 import atexit
 import dataclasses
 import enum
@@ -184,7 +185,7 @@ def _signature(method: Callable[..., object], parameters: Iterable[str]) -> insp
     """The signature of a method. Raises TypeError unless it has these parameters and runs when it is called."""
     if inspect.iscoroutinefunction(method) or inspect.isgeneratorfunction(method) or inspect.isasyncgenfunction(method):
         raise TypeError(f"`{method.__name__}` can be suspended; use `with recorder.step(...)` for each atomic part")
-    signature = inspect.signature(method)
+    signature = inspect.signature(method, annotation_format=annotationlib.Format.STRING)  # they can be undefined
     for name in parameters:
         if name not in signature.parameters:
             raise TypeError(f"`{method.__name__}` has no parameter `{name}`")
