@@ -42,12 +42,12 @@ def _enlarge_stack(restore: ExitStack) -> None:
 
     soft, hard = resource.getrlimit(resource.RLIMIT_STACK)
     size = _LARGE_STACK_BYTES if hard == resource.RLIM_INFINITY else min(hard, _LARGE_STACK_BYTES)
-    if soft == resource.RLIM_INFINITY or soft >= size:
+    if soft == resource.RLIM_INFINITY or size < 2 * soft:
         return
     with suppress(OSError, ValueError):
         resource.setrlimit(resource.RLIMIT_STACK, (size, hard))
         restore.callback(resource.setrlimit, resource.RLIMIT_STACK, (soft, hard))
-        _let_python_use(size - soft // 4, restore)  # the arguments and the environment take at most that quarter
+        _let_python_use(size - max(soft // 4, 256 << 10), restore)  # without the arguments and the environment
 
 
 def _let_python_use(size: int, restore: ExitStack) -> None:
