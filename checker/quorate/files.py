@@ -11,10 +11,12 @@ drops text after a bzip2 or xz stream.
 from __future__ import annotations
 
 import codecs
+import errno
 import io
 import os
 import re
 import shlex
+import stat
 from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing, suppress
 from typing import Any, Final
@@ -111,6 +113,23 @@ def open_stored(name: str) -> io.BufferedReader:
         return open(0, "rb", closefd=False) if name == STANDARD_INPUT else open(name, "rb")
     except (OSError, ValueError) as error:
         raise unreadable_error(name, error) from None
+
+
+def may_be_file(path: str | os.PathLike[str]) -> bool:
+    """Like `os.path.isfile`, but true if the system does not tell, as without a permission.
+
+    Use it where a missing file would be skipped or replaced by another. Reading the file then reports the reason.
+    """
+    try:
+        return stat.S_ISREG(os.stat(path).st_mode)
+    except (OSError, ValueError) as error:
+        return not means_absent(error)
+
+
+def means_absent(error: OSError | ValueError) -> bool:
+    """Whether an error shows that there is nothing to read at a path."""
+    absent = errno.ENOENT, errno.ENOTDIR, errno.ELOOP, errno.ENAMETOOLONG
+    return isinstance(error, ValueError) or error.errno in absent
 
 
 def unreadable_error(name: str, error: OSError | ValueError) -> SpecError:

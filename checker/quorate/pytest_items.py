@@ -23,6 +23,7 @@ from quorate.ci.projects import Project, Projects, is_within
 from quorate.ci.run_job import job_agenda, open_checker, perform_job
 from quorate.ci.settings import ProjectSettings, has_settings
 from quorate.ci.spec_files import is_tla_file, shown_path
+from quorate.files import may_be_file
 from quorate.language import ir
 from quorate.language.load import load
 from quorate.pytest_paths import argument_paths, spec_paths, whole_paths
@@ -163,7 +164,7 @@ class ProjectTests(_Collector):
 
     def _collect(self, session: SharedResults) -> Iterator[pytest.Collector]:
         given = whole_paths(self.session)
-        paths = [x for x in given if x.is_dir() or (x.is_file() and (is_tla_file(x) or has_spec_suffix(x)))]
+        paths = [x for x in given if x.is_dir() or (may_be_file(x) and (is_tla_file(x) or has_spec_suffix(x)))]
         if not (paths or session.spec_paths):
             return
         root, projects, places = self.config.rootpath, session.projects_at(*paths), spec_paths(self.config)

@@ -12,6 +12,7 @@ from typing import Any
 
 from quorate.ci.settings import ModuleTable, ProjectSettings, find_settings
 from quorate.ci.spec_files import shown_path
+from quorate.files import may_be_file
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
 from quorate.tla.proofs.saved import extended_modules, is_proof_of, is_saved_proof, with_saved_options
@@ -62,13 +63,13 @@ def _module_config_pairs(settings: ProjectSettings, table: ModuleTable) -> list[
             for config in _matching_files(settings, pattern)
         ]
     pairs = [(module, str(Request(module).config_path)) for module in modules]
-    if not (pairs := [pair for pair in pairs if os.path.isfile(pair[1])]):
+    if not (pairs := [pair for pair in pairs if may_be_file(pair[1])]):
         raise _settings_error(settings, f"`{table.path}` has no configuration of its name", "list some under `configs`")
     return pairs
 
 
 def _matching_files(settings: ProjectSettings, pattern: str) -> list[str]:
-    is_literal = os.path.isfile(settings.root / pattern)
+    is_literal = may_be_file(settings.root / pattern)
     names = [pattern] if is_literal else sorted(glob.glob(pattern, root_dir=settings.root, recursive=True))
     if not names:
         raise _settings_error(

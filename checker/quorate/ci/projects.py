@@ -24,6 +24,7 @@ from quorate.ci.spec_files import (
     shown_path,
     specs_at,
 )
+from quorate.files import may_be_file
 from quorate.report.results import Result, invalid_result
 from quorate.source import Diagnostic, is_module
 from quorate.support.frozen import frozen_by_identity
@@ -174,7 +175,7 @@ class Projects:
         used = _UsedConfigurations([model for model, _ in models])
         for config, project in self._configurations:
             request = Request(_module_of(config))
-            is_default = request.config_path == Path(config) and os.path.isfile(request.path)
+            is_default = request.config_path == Path(config) and may_be_file(request.path)
             if project.settings.file is None and is_default and config not in used:
                 models.append((ProjectModel(request), project))
         return models
@@ -248,7 +249,7 @@ def _configurations_at(place: Path) -> list[str]:
     """Return the configurations in a directory, or the one that has the name of a module."""
     if is_tla_file(place):
         default = Request(str(place)).config_path if is_module(place) else place
-        return [shown_path(default)] if default.is_file() else []
+        return [shown_path(default)] if may_be_file(default) else []
     within_modules = (file for file in modules_with_configuration([place]) if not is_recorded_run(Path(file)))
     return [*configurations_in([place]), *within_modules]
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, Literal, get_args
 
 from quorate.ci.digests import read_text_prefix
-from quorate.files import read_toml
+from quorate.files import may_be_file, read_toml
 from quorate.source import Diagnostic, SpecError, is_configuration, is_module, most_similar
 from quorate.support.frozen import frozen
 from quorate.support.units import bytes_of, seconds_of
@@ -144,7 +144,7 @@ def find_settings(start: Path, named: Path | None = None) -> ProjectSettings:
     for directory in (start, *start.parents):
         for name in FILES:
             path = directory / name
-            if path.is_file() and (table := _load_table(path)) is not None:
+            if may_be_file(path) and (table := _load_table(path)) is not None:
                 return read_settings(path, table)
         if (directory / ".git").exists():
             break

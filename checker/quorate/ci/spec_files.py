@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.ci.digests import read_text_prefix
-from quorate.files import NotUtf8
+from quorate.files import NotUtf8, may_be_file, means_absent, read_error
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
 
@@ -34,7 +34,7 @@ def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
     for path in paths:
         if path.is_dir():
             specs |= dict.fromkeys(map(shown_path, filter(looks_like_spec, filter(has_spec_suffix, files_in(path)))))
-        elif path.exists():
+        elif path.exists() or may_be_file(path):
             specs[shown_path(path)] = None
         else:
             raise SpecError([Diagnostic("Q0701", f"there is no file `{shown_path(path)}`", hint="check the path")])
@@ -49,7 +49,7 @@ def configurations_in(directories: Iterable[Path]) -> list[str]:
 def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
     """Return the modules whose file also has a configuration, which TLC reads with `-config M.tla`."""
     files = {shown_path(file) for directory in directories for file in files_in(directory) if is_module(file)}
-    return [file for file in sorted(files) if os.path.isfile(file) and _may_have_configuration(file)]
+    return [file for file in sorted(files) if may_be_file(file) and _may_have_configuration(file)]
 
 
 def _may_have_configuration(module: str) -> bool:
@@ -66,9 +66,9 @@ def looks_like_configuration(path: Path) -> bool:
 
     An unreadable one counts, so that it is reported.
     """
-    if not os.path.isfile(path):
+    if not may_be_file(path):
         return False
-    if path.with_suffix(".tla").exists():
+    if may_be_file(path.with_suffix(".tla")):
         return True
     from quorate.tla.configuration import is_meant_for_tlc
 
@@ -79,12 +79,19 @@ def looks_like_configuration(path: Path) -> bool:
 
 
 def files_in(directory: Path) -> Iterator[Path]:
-    for here, directories, files in os.walk(directory):
+    """Raises SpecError (Q0705) for a directory that cannot be listed, because it can hide a spec."""
+    for here, directories, files in os.walk(directory, onerror=_refuse_unreadable):
         place = Path(here)
         directories[:] = sorted(
             d for d in directories if not d.startswith(".") and d not in _SKIPPED and not _is_virtualenv(place / d)
         )
         yield from (place / name for name in sorted(files))
+
+
+def _refuse_unreadable(error: OSError) -> None:
+    if not means_absent(error):
+        hint = "check its permissions, or search only other directories, as with `paths` in the settings"
+        raise read_error("Q0705", shown_path(Path(error.filename)), str(error.strerror), hint)
 
 
 def _is_virtualenv(directory: Path) -> bool:
@@ -101,7 +108,7 @@ def looks_like_spec(path: Path) -> bool:
     A spec with a wrong first line, a file that cannot be read and a broken link count too, so that their errors are
     reported. No other tool uses the suffix `.quorate`.
     """
-    if not os.path.isfile(path):
+    if not may_be_file(path):
         return os.path.islink(path) and not os.path.exists(path) and not path.name.startswith(".#")  # a lock of Emacs
     if path.suffix.lower() == ".quorate":
         return True

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from quorate.cli.errors import usage_error
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine, SearchProgress
+from quorate.files import may_be_file
 from quorate.report.results import Result, invalid_result
 from quorate.report.text.style import format_seconds
 from quorate.source import Diagnostic, SpecError, is_module
@@ -116,7 +117,7 @@ def read_with_modules(
                 proofs += _load_proofs(requests, watches, ProgressLine(console, path))
                 continue
             with SearchProgress(console, path):
-                if needs_config or requests[0].config or requests[0].config_path.exists():
+                if needs_config or requests[0].config or may_be_file(requests[0].config_path):
                     modules += [ModuleInstance(each, watches) for each in requests]
                 else:
                     warnings += check_syntax(requests[0])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from quorate.files import NotUtf8
+from quorate.files import NotUtf8, may_be_file
 from quorate.source import Source, Span, SpecError
 from quorate.tla.errors import BadConfiguration
 from quorate.tla.lexical import Places, Text, read_source, separate_comments
@@ -23,7 +23,7 @@ def has_configuration(source: Source) -> bool:
 
 def is_own_configuration(module: Path) -> bool:
     """Whether the file of a module is its default configuration: it has one, and there is no `.cfg` of its name."""
-    if module.with_suffix(".cfg").exists() or not module.is_file() or is_recorded_run(module):
+    if may_be_file(module.with_suffix(".cfg")) or not module.is_file() or is_recorded_run(module):
         return False
     try:
         return any(map(_is_plain, _HEADER.finditer(read_source(str(module)).text)))

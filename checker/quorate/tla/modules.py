@@ -13,6 +13,7 @@ from pathlib import Path
 
 from tree_sitter import Node
 
+from quorate.files import may_be_file
 from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
@@ -163,21 +164,21 @@ class Modules:
         ]
 
     def has_users_file(self, name: str) -> bool:
-        return any((directory / f"{name}.tla").is_file() for directory in self._directories)
+        return any(may_be_file(directory / f"{name}.tla") for directory in self._directories)
 
     def find_users_module(self, name: str) -> Module | None:
         """Return the user's module that SANY reads, even if the library replaces it. None if missing or invalid."""
         if name in self.by_name and not self.by_name[name].in_library:
             return self.by_name[name]
         for path in (directory / f"{name}.tla" for directory in self._directories):
-            if path.is_file():
+            if may_be_file(path):
                 with suppress(SpecError):
                     return parse_file(read_source(str(path)), name, in_library=False)[0]
                 break
         return None
 
     def _may_have_java_code(self, name: str) -> bool:
-        has_class = any((each / f"{name}.class").is_file() for each in self._directories)
+        has_class = any(may_be_file(each / f"{name}.class") for each in self._directories)
         return has_class or name in _ONLY_IN_JAVA or _is_in_library_of_tlc(name)
 
     def bases(self, module: Module) -> frozenset[Module]:
@@ -256,7 +257,7 @@ class Modules:
     def _find_source(self, name: str, span: Span) -> tuple[Source, bool]:
         """Return the source of a module, and whether it is in the library. Raises a Refusal."""
         for directory in () if name in _STANDARD_MODULES else self._directories:
-            if (directory / f"{name}.tla").is_file():
+            if may_be_file(directory / f"{name}.tla"):
                 if name in _PARTLY_BUILT_IN:
                     message = f"TLC uses only some definitions of `{directory / name}.tla`"
                     raise Unsupported(message, span, "rename your module, or remove it to get the standard one")

@@ -9,6 +9,7 @@ from pathlib import Path
 from quorate.check.modules import ModuleInstance
 from quorate.cli.tlc.arguments import TlcArguments, module_path, with_suffix
 from quorate.cli.tlc.class_path import refuse_unread_files
+from quorate.files import may_be_file
 from quorate.source import is_module
 from quorate.tla.embedded import is_own_configuration
 from quorate.tla.errors import BadConfiguration, BadModule
@@ -54,7 +55,7 @@ def _find_configuration(name: str, directories: list[str]) -> str:
         hint = f"write `-config {Path(name).name}` and `---- CONFIG {Path(name).stem} ----`, without the directory"
         raise BadConfiguration(message, None, hint)
     for path in (os.path.join(directory, name) for directory in directories):
-        if os.path.exists(path):
+        if os.path.exists(path) or may_be_file(path):
             return path
     hint = (
         "write its absolute path, as the module has one" if os.path.exists(name) else "check the path after `-config`"

@@ -15,7 +15,7 @@ from dataclasses import replace
 from itertools import count
 from pathlib import Path
 
-from quorate.files import NotUtf8
+from quorate.files import NotUtf8, may_be_file
 from quorate.source import Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule
@@ -59,7 +59,7 @@ def extended_modules(proof: str) -> list[str]:
     """Return the files beside a saved proof that it extends."""
     clause = _EXTENDS.search(_code_only(read_source(proof)))
     paths = (Path(proof).with_name(f"{name}.tla") for name in re.findall(r"\w+", clause[1] if clause else ""))
-    return [str(path) for path in paths if path.is_file()]
+    return [str(path) for path in paths if may_be_file(path)]
 
 
 def proved_module(saved: Request) -> str | None:
