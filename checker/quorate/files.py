@@ -57,8 +57,8 @@ _CONTROL = re.compile(r"[\0-\x08\x0e-\x1f]")
 _ESCAPE = re.compile(r"\x1b(?:\[[0-?]{0,40}[@-~]|[()][0-~])")
 
 
-class NotUtf8(SpecError):
-    """The error Q0703, for a file that has another encoding or is not text."""
+class Unreadable(SpecError):
+    """The error for a file whose text is unknown, as in another encoding or without a permission."""
 
 
 def read_bytes(name: str, most: int | None = None) -> bytes:
@@ -139,7 +139,7 @@ def unreadable_error(name: str, error: OSError | ValueError) -> SpecError:
     if isinstance(error, IsADirectoryError):
         return SpecError([Diagnostic("Q0702", f"`{name}` is a directory", hint="name one of its files")])
     reason = error.strerror if isinstance(error, OSError) and error.strerror else str(error)
-    return read_error("Q0705", name, reason, "check its name and its permissions")
+    return Unreadable(read_error("Q0705", name, reason, "check its name and its permissions").diagnostics)
 
 
 def read_error(code: str, name: str, reason: str, hint: str) -> SpecError:
@@ -211,7 +211,7 @@ def _decompressor(method: str) -> tuple[Any, type[Exception]]:
 
 
 def decode_text(name: str, content: bytes) -> str:
-    """The text of a file with this content, as `text_of` gives it. Raises NotUtf8."""
+    """The text of a file with this content, as `text_of` gives it. Raises Unreadable."""
     try:
         text = text_of(content, "strict")
     except UnicodeDecodeError:
@@ -233,14 +233,14 @@ def line_end_of(content: bytes) -> str:
     return found[0].decode() if found else "\n"
 
 
-def encoding_error(name: str, reason: str, likely: str, span: Span | None = None) -> NotUtf8:
+def encoding_error(name: str, reason: str, likely: str, span: Span | None = None) -> Unreadable:
     """The error for a file that is not UTF-8, with a command that converts it from the `likely` encoding."""
     command = shlex.join(["iconv", "-f", likely, "-t", "UTF-8", name])
     hint = f"save it as UTF-8; if it is {likely}, `{command}` prints the converted text"
-    return NotUtf8([Diagnostic("Q0703", f"`{name}` cannot be read: {reason}", span, hint)])
+    return Unreadable([Diagnostic("Q0703", f"`{name}` cannot be read: {reason}", span, hint)])
 
 
-def stray_byte_error(source: Source, first_line: int = 1) -> NotUtf8:
+def stray_byte_error(source: Source, first_line: int = 1) -> Unreadable:
     """The error for the first byte from this line on that is not UTF-8. `surrogateescape` must have kept it."""
     lines = enumerate(source.lines[first_line - 1 :], first_line)
     line, found = next((number, found) for number, text in lines if (found := STRAY_BYTE.search(text)))
@@ -280,7 +280,7 @@ def _without_mark[Pause: (bytes, None)](name: str, parts: Iterable[bytes | Pause
     yield from rest
 
 
-def _wide_text_error(name: str, line: int) -> NotUtf8:
+def _wide_text_error(name: str, line: int) -> Unreadable:
     return encoding_error(name, f"line {line} is not UTF-8, but UTF-16, UTF-32 or binary data", "UTF-16")
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -25,21 +26,21 @@ def limit(most):
 def refusal(tmp_path):
     """Writes files and links beside a module that holds, and runs a command while `closed` has a mode."""
 
-    def run(arguments, files, links=(), mode=0):
+    def run(arguments, files, links=(), mode=0, closed="closed", code=2):
         for name, text in ({"A.tla": module("A"), "A.cfg": CONFIG} | files).items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(text)
         for name in links:
             (tmp_path / name).unlink(missing_ok=True)
-            (tmp_path / name).symlink_to(f"closed/{name}")
-        (tmp_path / "closed").chmod(mode)
+            (tmp_path / name).symlink_to(tmp_path / closed / Path(name).name)
+        (tmp_path / closed).chmod(mode)
         try:
             command = [*WITHOUT_PRIVILEGES, sys.executable, "-m", *arguments.split()]
             done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
         finally:
-            (tmp_path / "closed").chmod(0o700)
+            (tmp_path / closed).chmod(0o700)
         output = " ".join((done.stdout + done.stderr).split())
-        assert done.returncode == 2 and "Permission denied" in output and "Traceback" not in output, output
+        assert done.returncode == code and "Permission denied" in output and "Traceback" not in output, output
         return output
 
     return run
@@ -68,3 +69,27 @@ def test_the_configuration_in_a_module_does_not_replace_a_closed_one(refusal, co
 
 def test_the_defaults_do_not_replace_closed_settings(refusal):
     assert "quorate.toml`" in refusal("quorate ci A.tla", {"closed/quorate.toml": ""}, links=["quorate.toml"])
+
+
+def test_outer_settings_do_not_replace_closed_ones(refusal):
+    files, links = {"inner/closed/quorate.toml": ""}, ["inner/quorate.toml"]
+    assert "inner/quorate.toml`" in refusal("quorate ci inner", files, links, closed="inner/closed")
+
+
+@pytest.mark.parametrize("name", ["AProved.tla", "WithConfiguration.tla"])
+def test_ci_does_not_pass_over_a_closed_module(refusal, name):
+    assert f"`{name}`" in refusal("quorate ci", {name: ""}, closed=name)
+
+
+@pytest.mark.parametrize("pattern", ["*/*.tla", "**/?.tla", "*/B.tla"])
+@pytest.mark.parametrize("mode", [0, 0o100, 0o400])
+def test_a_pattern_does_not_pass_over_a_closed_directory(refusal, pattern, mode):
+    files = {f"{place}/B.tla": module("B") for place in ("open", "closed")}
+    files |= {f"{place}/B.cfg": CONFIG for place in ("open", "closed")}
+    files["quorate.toml"] = f'paths = ["open"]\n[[module]]\npath = "{pattern}"\n'
+    assert "`closed`" in refusal("quorate ci", files, mode=mode)
+
+
+def test_tlc_does_not_pass_over_a_library_in_a_closed_directory(refusal):
+    files = {"A.tla": module("A", "x < Most", "Limit"), "closed/lib/Limit.tla": limit(1), "open/Limit.tla": limit(2)}
+    assert "closed/lib/Limit.tla`" in refusal("quorate tlc -DTLA-Library=closed/lib:open A", files, code=255)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import glob
 import os
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -11,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.ci.settings import ModuleTable, ProjectSettings, find_settings
-from quorate.ci.spec_files import shown_path
+from quorate.ci.spec_files import matching_paths, shown_path
 from quorate.files import may_be_file
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
@@ -70,7 +69,7 @@ def _module_config_pairs(settings: ProjectSettings, table: ModuleTable) -> list[
 
 def _matching_files(settings: ProjectSettings, pattern: str) -> list[str]:
     is_literal = may_be_file(settings.root / pattern)
-    names = [pattern] if is_literal else sorted(glob.glob(pattern, root_dir=settings.root, recursive=True))
+    names = [pattern] if is_literal else matching_paths(pattern, settings.root)
     if not names:
         raise _settings_error(
             settings, f"there is no file `{pattern}`", "write its path from the directory of the settings"

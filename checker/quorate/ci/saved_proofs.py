@@ -18,7 +18,7 @@ def refuse_stray_proofs(settings: ProjectSettings, models: Sequence[ProjectModel
     modules = {Path(model.request.path).resolve() for model in models}
     requests = [model.request for model in (*models, *listed_models(settings))]
     for directory in sorted({Path(model.request.path).parent for model in models}):
-        for proof in saved_proofs_in(directory, if_not_utf8=True):  # such a file is reported, and not left out
+        for proof in saved_proofs_in(directory, if_unreadable=True):  # such a file is reported, and not left out
             if settings.skips(proof):
                 continue
             try:

@@ -157,7 +157,7 @@ def inner_settings(directory: Path, outer: ProjectSettings) -> ProjectSettings |
     A `pyproject.toml` that does not mention Quorate need not be valid, as in a template.
     """
     for path in (directory / name for name in FILES):
-        if not os.path.isfile(path) or outer.skips(path):
+        if not (os.path.lexists(path) and may_be_file(path)) or outer.skips(path):
             continue
         is_foreign = path.name == "pyproject.toml" and "quorate" not in read_text_prefix(path)
         if not is_foreign and (table := _load_table(path)) is not None:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import glob
 import os
 import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.ci.digests import read_text_prefix
-from quorate.files import NotUtf8, may_be_file, means_absent, read_error
+from quorate.files import Unreadable, may_be_file, means_absent, read_error
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
 
@@ -58,7 +59,7 @@ def _may_have_configuration(module: str) -> bool:
     try:
         return has_configuration(Source(module, read_text_prefix(module)))
     except SpecError as error:
-        return isinstance(error, NotUtf8) and not Path(module).with_suffix(".cfg").exists()  # so that it is reported
+        return isinstance(error, Unreadable) and not Path(module).with_suffix(".cfg").exists()  # so that it is reported
 
 
 def looks_like_configuration(path: Path) -> bool:
@@ -90,8 +91,20 @@ def files_in(directory: Path) -> Iterator[Path]:
 
 def _refuse_unreadable(error: OSError) -> None:
     if not means_absent(error):
-        hint = "check its permissions, or search only other directories, as with `paths` in the settings"
+        hint = "it can hide a spec, so make it readable, or move it out of the searched directories"
         raise read_error("Q0705", shown_path(Path(error.filename)), str(error.strerror), hint)
+
+
+def matching_paths(pattern: str, root: Path) -> list[str]:
+    """Like `glob`, but raises SpecError (Q0705) for a directory on the way that cannot be listed."""
+    parts = Path(pattern).parts
+    for depth in range(1, len(parts)):
+        for directory in glob.glob(os.path.join(*parts[:depth], ""), root_dir=root, recursive=True):
+            try:
+                os.scandir(os.path.join(root, directory, os.curdir)).close()
+            except OSError as error:
+                _refuse_unreadable(error)
+    return sorted(glob.glob(pattern, root_dir=root, recursive=True))
 
 
 def _is_virtualenv(directory: Path) -> bool:

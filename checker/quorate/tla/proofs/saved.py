@@ -15,7 +15,7 @@ from dataclasses import replace
 from itertools import count
 from pathlib import Path
 
-from quorate.files import NotUtf8, may_be_file
+from quorate.files import Unreadable, may_be_file
 from quorate.source import Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule
@@ -43,16 +43,16 @@ class Additions:
 # --- reading ----------------------------------------------------------------------------------------
 
 
-def is_saved_proof(path: str | Path, if_not_utf8: bool = False) -> bool:
-    """Whether a file is a saved proof. `if_not_utf8` is the answer for a file in another encoding."""
+def is_saved_proof(path: str | Path, if_unreadable: bool = False) -> bool:
+    """Whether a file is a saved proof. `if_unreadable` is the answer for a file whose text is unknown."""
     try:
-        return os.path.isfile(path) and _OPTIONS_LINE.search(read_source(str(path)).text) is not None
+        return may_be_file(path) and _OPTIONS_LINE.search(read_source(str(path)).text) is not None
     except SpecError as error:
-        return if_not_utf8 and isinstance(error, NotUtf8)
+        return if_unreadable and isinstance(error, Unreadable)
 
 
-def saved_proofs_in(directory: Path, if_not_utf8: bool = False) -> list[str]:
-    return [str(path) for path in sorted(directory.glob("*.tla")) if is_saved_proof(path, if_not_utf8)]
+def saved_proofs_in(directory: Path, if_unreadable: bool = False) -> list[str]:
+    return [str(path) for path in sorted(directory.glob("*.tla")) if is_saved_proof(path, if_unreadable)]
 
 
 def extended_modules(proof: str) -> list[str]:
