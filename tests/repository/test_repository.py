@@ -95,7 +95,7 @@ def test_the_mutant_in_the_contributing_guide_exists() -> None:
 TOP_LEVEL = {
     *(".ci", ".git_archival.txt", ".gitattributes", ".github", ".gitignore", ".nav.yml", ".pre-commit-hooks.yaml"),
     *("CHANGELOG.md", "CITATION.cff", "CONTRIBUTING.md", "LICENSE", "README.md", "SECURITY.md"),
-    *(".clang-format", "MANIFEST.in", "action.yml", "pyproject.toml", "setup.py", "zensical.toml"),
+    *(".clang-format", ".python-version", "MANIFEST.in", "action.yml", "pyproject.toml", "setup.py", "zensical.toml"),
     *("bench", "case_studies", "checker", "docs", "editors", "models", "playground", "specs", "tests"),
 }
 
