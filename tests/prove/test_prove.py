@@ -388,6 +388,16 @@ def test_solver_process_that_owes_an_answer_is_not_reused(monkeypatch: pytest.Mo
     assert process is not None and process.poll() is not None
 
 
+def test_a_request_to_a_killed_solver_is_not_sent_again_at_exit() -> None:
+    child = SolverProcess()
+    child.ask({"op": "clauses", "clauses": [[1]]}, 600)
+    process = child.process
+    process.kill()
+    process.wait()
+    assert child.ask({"op": "clauses", "clauses": [[1]]}, 600)["answer"] == "unknown"
+    process.stdin.close()  # as its finalizer does, which would print an error
+
+
 def test_closed_solver_is_not_restarted() -> None:
     """Regression: an interrupted proof continued until new solver processes had answered."""
     child = SolverProcess()

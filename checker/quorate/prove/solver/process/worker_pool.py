@@ -148,6 +148,8 @@ class SolverProcess:
             process.stdin.flush()
             return process.stdout.readline()
         except OSError:
+            with suppress(OSError):
+                process.stdin.close()  # or Python tries to send the request again later, and prints that error
             return ""
 
     def close(self) -> None:
