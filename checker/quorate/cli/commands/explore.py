@@ -112,7 +112,7 @@ def _prompt_lines(commands: Commands) -> Iterator[str]:
     else:
         readline.set_completer(lambda text, i: next(islice(commands.completions(text), i, None), None))
         readline.set_completer_delims(" ()[]{}<>=!,:.+-*|")
-        readline.parse_and_bind("tab: complete")
+        readline.parse_and_bind("bind ^I rl_complete" if readline.backend == "editline" else "tab: complete")
     while True:
         try:
             yield input(f"[{commands.session.position}] ")
