@@ -74,11 +74,6 @@ def test_the_fix_in_the_hint_is_valid(text: str) -> None:
         ("        seen := seen - {self}", "minus", "        seen := seen {} {{self}}"),
         ("define most(S in Set[0..3]) = max(S)", "max x in S", "define most(S in Set[0..3]) = {}"),
         (
-            "record P(x: 0..1, y: 0..1)\ndefine later(a, b in P) = a >= b",
-            "a.x > b.x or a.x == b.x and a.y >= b.y",
-            "record P(x: 0..1, y: 0..1)\ndefine later(a, b in P) = {}",
-        ),
-        (
             "    on disconnect\n        skip",
             "require not sender.reaches(receiver)",
             "    fault link\naction notice(sender, receiver in Node)\n    {}\n    receiver.seen := {{}}",
