@@ -265,6 +265,14 @@ def test_a_component_must_be_valid_alone(inner: str, code: str, file: str, text:
     assert "top.spec" in {span.source.name for span in (error.span, *(span for _, span in error.notes))}
 
 
+def test_a_role_of_a_component_needs_its_sort() -> None:
+    inner = (
+        "spec Inner\nsort Node\nrole Nod\n    durable on_: Bool = false\ninvariant Off\n    forall n in Node: n.on_\n"
+    )
+    error = error_of("spec Outer\ncomponent part of inner\n", inner=inner)
+    assert error.code == "Q0211" and "`Nod`" in error.message
+
+
 def test_components_that_double_at_each_level_are_refused_early() -> None:
     texts = {f"f{i}": f"spec F\ncomponent a of f{i + 1}\ncomponent b of f{i + 1}\n" for i in range(40)}
     assert "at most 100 components" in error_of("spec Top\ncomponent c of f0\n", **texts, f40="spec F\n").message

@@ -263,7 +263,7 @@ class Renaming:
     def _rename_after_dot(self, word: s.Word) -> s.Word:
         """A member of a role, a field, a case of an enum, or a type in a union. Only the elaborator knows which."""
         members = {
-            self._values[role]: names[old]
+            self._values.get(role, role): names[old]
             for role, names in self._members.items()
             if (old := word.in_role(role).text) in names and not (role in self._orders and old in ("next", "prev"))
         }
