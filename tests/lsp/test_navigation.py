@@ -25,6 +25,7 @@ from tests.edits import replaced
 ALL = [
     pytest.param(path, id=path.stem, marks=() if path.stem == "paxos_liveness" else pytest.mark.slow) for path in SPECS
 ]
+WITHOUT_COMPONENTS = [each for each in ALL if "\ncomponent " not in each.values[0].read_text(encoding="utf-8")]
 PREDEFINED = {*TYPES, *VALUES - {"self"}, *BUILTIN_FUNCTIONS, *OVERRIDABLE_FUNCTIONS} | word_set(
     """next prev moved reaches majority Deadlock on lose heal crashes timeouts partitions messages lossy duplicating
     reordering fifo breaking synchronous crash stop byzantine partition link fair restart synced queued any copies
@@ -36,7 +37,7 @@ GENERATED = word_set("self from to stopped crash stop")
 def identifiers(index: Index) -> list[Span]:
     """The identifiers of a file, from its syntax tree and so independently of the elaborator."""
     trees = (tree for tree in s.walk(index.files[0].items) if isinstance(tree, s.Word | s.Name | s.NamedType))
-    return [tree.span.of_word(word) for tree in trees for word in re.findall(r"[A-Za-z_]\w*", tree.span.text)]
+    return [tree.span.of_word(word) for tree in trees for word in re.findall(r"[A-Za-z_]\w*(?:::\w+)*", tree.span.text)]
 
 
 def typed_form(index: Index) -> list[str]:
@@ -68,15 +69,18 @@ def test_each_identifier_has_a_declaration(index: Index) -> None:
         found = index.name_at(span.line, span.column)
         declaration = index.definition(found[1]) if found is not None else None
         if found is None or declaration is None:
-            assert span.text in PREDEFINED, span.place
+            assert span.text in PREDEFINED or span in (each.item.name.span for each in index.components), span.place
         elif span.text not in GENERATED and found[1].namespace not in ("spec", "element"):
-            assert declaration.text == span.text or (span.text == "m" and found[1].binder), span.place
+            is_same = declaration.text in (span.text, span.text.rpartition("::")[2])
+            assert is_same or (span.text == "m" and found[1].binder), span.place
 
 
+@pytest.mark.parametrize("index", WITHOUT_COMPONENTS, indirect=True)
 def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index) -> None:
     """All names change at once. A use that is missed, or assigned to another declaration, changes the result.
 
-    Names that an abstract spec also has stay, because a refinement maps equal names to each other.
+    Names that an abstract spec also has stay, because a refinement maps equal names to each other. Two components
+    can have equal names too, so the next test has them.
     """
     bases = [Workspace().index(source.name) for source in index.sources[1:]]  # for the parts that are replaced
     names = {start_of(span): (span, e) for one in (*bases, index) for span, e in one.occurrences.items()}
@@ -89,8 +93,9 @@ def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index
 
 
 @pytest.mark.slow
-def test_renaming_each_name_in_turn_keeps_the_typed_form_of_all_extensions() -> None:
-    workspace, name = Workspace(), str(ROOT / "specs" / "ticket_lock.spec")
+@pytest.mark.parametrize("file", ["ticket_lock", "components/lease_service", "components/fenced_store"])
+def test_renaming_each_name_in_turn_keeps_the_typed_form_of_all_extensions(file: str) -> None:
+    workspace, name = Workspace(), str(ROOT / "specs" / f"{file}.spec")
     before = {file: typed_form(workspace.index(file)) for file in workspace.with_extensions([name])}
     assert len(before) > 1
     for span in declared(workspace.index(name)):

@@ -83,6 +83,16 @@ def _about(results: Iterable[ObligationResult], status: Status) -> Counter[str]:
 
 
 def _contradicts(found: Verdict, whole: Verdict) -> str:
-    pairs = zip(found.obligations, whole.obligations, strict=True)
-    opposite = any({a.status, b.status} == {Status.HOLDS, Status.VIOLATED} for a, b in pairs)
+    """The obligations are paired by name, because a ranking is tried again without the fair steps that do not help."""
+    ours, theirs = _statuses(found), _statuses(whole)
+    opposite = any({status, theirs.get(key)} == {Status.HOLDS, Status.VIOLATED} for key, status in ours.items())
     return "an obligation has the opposite result of the whole proof" if opposite else ""
+
+
+def _statuses(verdict: Verdict) -> dict[tuple[str, int], Status]:
+    """By the name of an obligation, and its place among those of that name."""
+    seen, statuses = Counter[str](), {}
+    for obligation in verdict.obligations:
+        statuses[obligation.name, seen[obligation.name]] = obligation.status
+        seen[obligation.name] += 1
+    return statuses
