@@ -57,8 +57,8 @@ _CONTROL = re.compile(r"[\0-\x08\x0e-\x1f]")
 _ESCAPE = re.compile(r"\x1b(?:\[[0-?]{0,40}[@-~]|[()][0-~])")
 
 
-class Unreadable(SpecError):
-    """The error for a file whose text is unknown, as in another encoding or without a permission."""
+class UnreadableFile(SpecError):
+    """The error for a file in another encoding (Q0703), or one that the system refuses to read (Q0705)."""
 
 
 def read_bytes(name: str, most: int | None = None) -> bytes:
@@ -116,12 +116,20 @@ def open_stored(name: str) -> io.BufferedReader:
 
 
 def may_be_file(path: str | os.PathLike[str]) -> bool:
-    """Like `os.path.isfile`, but true if the system does not tell, as without a permission.
+    """Like `os.path.isfile`, but also true if a missing permission or another error hides the answer.
 
     Use it where a missing file would be skipped or replaced by another. Reading the file then reports the reason.
     """
+    return _may_be(stat.S_ISREG, path)
+
+
+def may_be_directory(path: str | os.PathLike[str]) -> bool:
+    return _may_be(stat.S_ISDIR, path)
+
+
+def _may_be(is_kind: Callable[[int], bool], path: str | os.PathLike[str]) -> bool:
     try:
-        return stat.S_ISREG(os.stat(path).st_mode)
+        return is_kind(os.stat(path).st_mode)
     except (OSError, ValueError) as error:
         return not means_absent(error)
 
@@ -139,7 +147,7 @@ def unreadable_error(name: str, error: OSError | ValueError) -> SpecError:
     if isinstance(error, IsADirectoryError):
         return SpecError([Diagnostic("Q0702", f"`{name}` is a directory", hint="name one of its files")])
     reason = error.strerror if isinstance(error, OSError) and error.strerror else str(error)
-    return Unreadable(read_error("Q0705", name, reason, "check its name and its permissions").diagnostics)
+    return UnreadableFile(read_error("Q0705", name, reason, "check its name and its permissions").diagnostics)
 
 
 def read_error(code: str, name: str, reason: str, hint: str) -> SpecError:
@@ -211,7 +219,7 @@ def _decompressor(method: str) -> tuple[Any, type[Exception]]:
 
 
 def decode_text(name: str, content: bytes) -> str:
-    """The text of a file with this content, as `text_of` gives it. Raises Unreadable."""
+    """The text of a file with this content, as `text_of` gives it. Raises UnreadableFile."""
     try:
         text = text_of(content, "strict")
     except UnicodeDecodeError:
@@ -233,14 +241,14 @@ def line_end_of(content: bytes) -> str:
     return found[0].decode() if found else "\n"
 
 
-def encoding_error(name: str, reason: str, likely: str, span: Span | None = None) -> Unreadable:
+def encoding_error(name: str, reason: str, likely: str, span: Span | None = None) -> UnreadableFile:
     """The error for a file that is not UTF-8, with a command that converts it from the `likely` encoding."""
     command = shlex.join(["iconv", "-f", likely, "-t", "UTF-8", name])
     hint = f"save it as UTF-8; if it is {likely}, `{command}` prints the converted text"
-    return Unreadable([Diagnostic("Q0703", f"`{name}` cannot be read: {reason}", span, hint)])
+    return UnreadableFile([Diagnostic("Q0703", f"`{name}` cannot be read: {reason}", span, hint)])
 
 
-def stray_byte_error(source: Source, first_line: int = 1) -> Unreadable:
+def stray_byte_error(source: Source, first_line: int = 1) -> UnreadableFile:
     """The error for the first byte from this line on that is not UTF-8. `surrogateescape` must have kept it."""
     lines = enumerate(source.lines[first_line - 1 :], first_line)
     line, found = next((number, found) for number, text in lines if (found := STRAY_BYTE.search(text)))
@@ -280,7 +288,7 @@ def _without_mark[Pause: (bytes, None)](name: str, parts: Iterable[bytes | Pause
     yield from rest
 
 
-def _wide_text_error(name: str, line: int) -> Unreadable:
+def _wide_text_error(name: str, line: int) -> UnreadableFile:
     return encoding_error(name, f"line {line} is not UTF-8, but UTF-16, UTF-32 or binary data", "UTF-16")
 
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.ci.digests import read_text_prefix
-from quorate.files import Unreadable, may_be_file, means_absent, read_error
+from quorate.files import UnreadableFile, may_be_file, means_absent, read_error
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
 
@@ -59,7 +59,9 @@ def _may_have_configuration(module: str) -> bool:
     try:
         return has_configuration(Source(module, read_text_prefix(module)))
     except SpecError as error:
-        return isinstance(error, Unreadable) and not Path(module).with_suffix(".cfg").exists()  # so that it is reported
+        return (
+            isinstance(error, UnreadableFile) and not Path(module).with_suffix(".cfg").exists()
+        )  # so that it is reported
 
 
 def looks_like_configuration(path: Path) -> bool:

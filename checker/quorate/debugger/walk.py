@@ -1,4 +1,4 @@
-"""What the sessions for specs and for modules share: a run that a person extends, and a position in it."""
+"""A run that a person extends, and a position in it. The sessions for specs and for modules share it."""
 
 from __future__ import annotations
 

@@ -30,7 +30,7 @@ _Decide = Callable[[Consistency, Budget], Consistency]
 
 @frozen
 class Workload:
-    """What a history is about. `initial` is the start value of its objects, as text."""
+    """The subject of a history. `initial` is the start value of its objects, as text."""
 
     model: str
     initial: str | None = None

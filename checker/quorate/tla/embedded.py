@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from quorate.files import Unreadable, may_be_file
+from quorate.files import UnreadableFile, may_be_file
 from quorate.source import Source, Span, SpecError
 from quorate.tla.errors import BadConfiguration
 from quorate.tla.lexical import Places, Text, read_source, separate_comments
@@ -28,7 +28,7 @@ def is_own_configuration(module: Path) -> bool:
     try:
         return any(map(_is_plain, _HEADER.finditer(read_source(str(module)).text)))
     except SpecError as error:  # loading the module reports it
-        return isinstance(error, Unreadable)
+        return isinstance(error, UnreadableFile)
 
 
 def _is_plain(header: re.Match[str]) -> bool:

@@ -9,7 +9,7 @@ from pathlib import Path
 from quorate.check.modules import ModuleInstance
 from quorate.cli.tlc.arguments import TlcArguments, module_path, with_suffix
 from quorate.cli.tlc.class_path import refuse_unread_files
-from quorate.files import may_be_file
+from quorate.files import may_be_directory, may_be_file
 from quorate.source import is_module
 from quorate.tla.embedded import is_own_configuration
 from quorate.tla.errors import BadConfiguration, BadModule
@@ -26,8 +26,8 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
     first = home if os.path.isabs(path) else ""
     # After a relative path with a directory, it uses that directory in place of `-DTLA-Library`.
     given = [os.curdir] if home and not first else arguments.libraries
-    before_class_path = [home, *filter(_may_be_directory, given)]
-    libraries = [*filter(_may_be_directory, [*given, *arguments.class_path])]
+    before_class_path = [home, *filter(may_be_directory, given)]
+    libraries = [*filter(may_be_directory, [*given, *arguments.class_path])]
     config = _find_configuration(arguments.config, [first, home, *libraries]) if arguments.config else None
     if config is None and is_own_configuration(Path(path)):
         message = f"there is no configuration `{Path(path).with_suffix('.cfg')}`"
@@ -42,10 +42,6 @@ def load_model(arguments: TlcArguments) -> ModuleInstance:
     if home and not first:
         _refuse_hidden_modules(model)
     return model
-
-
-def _may_be_directory(path: str) -> bool:
-    return os.path.isdir(path) or (may_be_file(path) and not os.path.exists(path))
 
 
 def _find_configuration(name: str, directories: list[str]) -> str:

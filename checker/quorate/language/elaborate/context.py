@@ -245,7 +245,7 @@ class EnumValue:
 
 @frozen
 class TypeName:
-    """The name of a type. That of a `single` role is also its node. An `alias` is declared with `type`."""
+    """The name of a type. For a `single` role, it also names the node. An `alias` is declared with `type`."""
 
     type: t.Type
     span: Span

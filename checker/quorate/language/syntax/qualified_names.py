@@ -1,7 +1,7 @@
 """The declarations of a component under their names in the spec that uses it, such as `leases::Grant`.
 
 Bound names and the fields of records and messages stay as they are. So do the members of a role that the component
-keeps for itself, because the name of the role already tells them apart.
+keeps for itself, because the name of the role already distinguishes them.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _Names: TypeAlias = dict[str, str]
 Meaning: TypeAlias = Literal[
     "value", "call", "handled", "member", "property", "definition", "step", "exception", "after dot"
 ]
-"""What a word names. A `value` is declared at top level or in the role around it, and can also be a type or message."""
+"""The kind of a name. A `value` is declared at top level or in the role around it, and can be a type or message."""
 
 MEANINGS: dict[type[s.Tree], dict[str, Meaning]] = {
     s.NamedType: {"name": "value"},

@@ -15,7 +15,7 @@ from dataclasses import replace
 from itertools import count
 from pathlib import Path
 
-from quorate.files import Unreadable, may_be_file
+from quorate.files import UnreadableFile, may_be_file
 from quorate.source import Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule
@@ -48,7 +48,7 @@ def is_saved_proof(path: str | Path, if_unreadable: bool = False) -> bool:
     try:
         return may_be_file(path) and _OPTIONS_LINE.search(read_source(str(path)).text) is not None
     except SpecError as error:
-        return if_unreadable and isinstance(error, Unreadable)
+        return if_unreadable and isinstance(error, UnreadableFile)
 
 
 def saved_proofs_in(directory: Path, if_unreadable: bool = False) -> list[str]:
