@@ -140,14 +140,16 @@ def means_absent(error: OSError | ValueError) -> bool:
     return isinstance(error, ValueError) or error.errno in absent
 
 
-def unreadable_error(name: str, error: OSError | ValueError) -> SpecError:
+def unreadable_error(
+    name: str, error: OSError | ValueError, hint: str = "check its name and its permissions"
+) -> SpecError:
     """The error for a file that cannot be opened or read."""
     if isinstance(error, FileNotFoundError):
         return SpecError([Diagnostic("Q0701", f"there is no file `{name}`", hint="check the path")])
     if isinstance(error, IsADirectoryError):
         return SpecError([Diagnostic("Q0702", f"`{name}` is a directory", hint="name one of its files")])
     reason = error.strerror if isinstance(error, OSError) and error.strerror else str(error)
-    return UnreadableFile(read_error("Q0705", name, reason, "check its name and its permissions").diagnostics)
+    return UnreadableFile(read_error("Q0705", name, reason, hint).diagnostics)
 
 
 def read_error(code: str, name: str, reason: str, hint: str) -> SpecError:

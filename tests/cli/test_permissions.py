@@ -93,3 +93,10 @@ def test_a_pattern_does_not_pass_over_a_closed_directory(refusal, pattern, mode)
 def test_tlc_does_not_pass_over_a_library_in_a_closed_directory(refusal):
     files = {"A.tla": module("A", "x < Most", "Limit"), "closed/lib/Limit.tla": limit(1), "open/Limit.tla": limit(2)}
     assert "closed/lib/Limit.tla`" in refusal("quorate tlc -DTLA-Library=closed/lib:open A", files, code=255)
+
+
+@pytest.mark.parametrize("closed", ["quorate.toml", "closed"])
+def test_check_does_not_leave_out_the_listed_configurations(refusal, closed):
+    settings = '[[module]]\npath = "A.tla"\nconfigs = ["A.cfg", "*/*.cfg"]\n'
+    files = {"quorate.toml": settings, "closed/Other.cfg": CONFIG}
+    assert f"{closed}`" in refusal("quorate check A.tla", files, closed=closed)

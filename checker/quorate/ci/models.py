@@ -11,7 +11,7 @@ from typing import Any
 
 from quorate.ci.settings import ModuleTable, ProjectSettings, find_settings
 from quorate.ci.spec_files import matching_paths, shown_path
-from quorate.files import may_be_file
+from quorate.files import UnreadableFile, may_be_file
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
 from quorate.tla.proofs.saved import extended_modules, is_proof_of, is_saved_proof, with_saved_options
@@ -124,11 +124,13 @@ def _is_same_file(first: str | Path, second: str | Path) -> bool:
 def chosen_requests(path: str, choice: ModuleOptions) -> tuple[list[Request], list[Diagnostic]]:
     """Return the requests for the chosen instances of a module, and warnings about its settings.
 
-    Raises SpecError (Q0501).
+    Raises SpecError (Q0501), and UnreadableFile if the listed instances are unknown for that reason.
     """
     listed, warnings = list[ProjectModel](), list[Diagnostic]()
     try:
         listed = listed_models(find_settings(Path(os.path.abspath(path)).parent))
+    except UnreadableFile:
+        raise
     except SpecError as error:
         for diagnostic in error.diagnostics:
             warnings.append(

@@ -178,7 +178,7 @@ def _load_table(path: Path) -> dict[str, Any] | None:
     try:
         content = read_toml(os.path.abspath(path))
     except SpecError as error:
-        raise SpecError(replace(diagnostic, code="Q0731") for diagnostic in error.diagnostics) from None
+        raise type(error)(replace(diagnostic, code="Q0731") for diagnostic in error.diagnostics) from None
     except ValueError as error:
         raise _settings_error(path, f"is not valid TOML: {error}") from None
     tools = content.get("tool")

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from quorate.ci.digests import read_text_prefix
-from quorate.files import UnreadableFile, may_be_file, means_absent, read_error
+from quorate.files import UnreadableFile, may_be_file, means_absent, unreadable_error
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
 
@@ -94,7 +94,7 @@ def files_in(directory: Path) -> Iterator[Path]:
 def _refuse_unreadable(error: OSError) -> None:
     if not means_absent(error):
         hint = "it can hide a spec, so make it readable, or move it out of the searched directories"
-        raise read_error("Q0705", shown_path(Path(error.filename)), str(error.strerror), hint)
+        raise unreadable_error(shown_path(Path(error.filename)), error, hint)
 
 
 def matching_paths(pattern: str, root: Path) -> list[str]:
