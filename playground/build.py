@@ -45,7 +45,7 @@ def _run(work: Path, *command: str | Path) -> bytes:
 
 
 def _collect_checker(target: Path) -> None:
-    ignored = shutil.ignore_patterns("__pycache__", "*.so", "*.c", "*.md", "bundle", "cli", "native")
+    ignored = shutil.ignore_patterns("__pycache__", "*.so", "*.c", "*.md", "bundle", "cli")
     shutil.copytree(ROOT / "checker" / "quorate", target / "quorate", ignore=ignored)
     for name in _LIBRARIES:
         shutil.copytree(str(distribution(name).locate_file(name)), target / name, ignore=ignored)

@@ -12,7 +12,14 @@ from pathlib import Path
 from zipfile import ZipFile, ZipInfo
 
 BUILD = Path("/build")
-USED = ("quorate.playground.answers", "quorate.prove.prove", "quorate.prove.solver.process.worker", "jinja2")
+USED = (
+    "quorate.playground.answers",
+    "quorate.check.instance",
+    "quorate.check.beyond.search",
+    "quorate.prove.prove",
+    "quorate.prove.solver.process.worker",
+    "jinja2",
+)
 
 
 def files(directory: Path) -> dict[str, bytes]:

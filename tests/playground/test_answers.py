@@ -27,6 +27,21 @@ instance first
 instance second
     allow deadlock
 """
+CHARGE = """spec Charge
+single role Shop
+    fault crash
+    durable charges: 0..3 = 0
+    volatile has_charged: Bool = false
+    action charge
+        require not has_charged and charges < 3
+        has_charged := true
+        charges := charges + 1
+invariant AtMostTwoCharges
+    Shop.charges <= 2
+instance small
+    crashes <= 1
+    allow deadlock
+"""
 
 
 def ask(task: str, text: str, **fields: object) -> dict[str, Any]:
@@ -47,6 +62,13 @@ def test_the_answer_names_the_instance_that_was_checked(asked: str, checked: str
 def test_an_expected_violation_has_the_colour_of_its_trace() -> None:
     answer = ask("check", replaced(COUNTER, ("expect states 10", "allow deadlock\n    expect violated Small")))
     assert answer["line"].startswith("violated as expected") and answer["tone"] == "bad"
+
+
+@pytest.mark.every_commit
+def test_a_bug_just_beyond_the_instance_is_a_violation() -> None:
+    answer = ask("check", CHARGE)
+    assert answer["line"].startswith("violated: AtMostTwoCharges after 5 steps (beyond this instance, with crashes=2)")
+    assert answer["tone"] == "bad" and answer["counterexample"]
 
 
 def test_too_many_states_are_inconclusive(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -21,6 +21,7 @@ from selenium.webdriver.common.keys import Keys
 from playground.build import ROOT, build
 from tests.chromium import DESK, PHONE, Window, needs_chromium, start
 from tests.edits import replaced
+from tests.playground.test_answers import CHARGE
 
 pytestmark = [pytest.mark.slow, needs_chromium, pytest.mark.skipif(not shutil.which("npm"), reason="no npm")]
 
@@ -147,6 +148,11 @@ def test_paxos_without_a_guard_and_lemmas_violates_agreement(page: Visitor) -> N
     assert page.result("#check") == "violated: Agreement after 12 steps"
     with page.in_trace():
         assert page.text("#count") == "12 / 12"
+
+
+def test_the_look_finds_a_bug_just_beyond_the_instance(page: Visitor) -> None:
+    page.open(CHARGE)
+    assert page.result("#check").startswith("violated: AtMostTwoCharges after 5 steps (beyond this instance")
 
 
 def test_the_page_opens_with_the_lock_and_a_laptop_shows_its_whole_run(page: Visitor) -> None:

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from typing import Any, Literal
 
-from quorate.check.portfolio.follow_up import follow_up
-from quorate.check.scenarios.verdicts import check_with_scenarios
+from quorate.check.checker import Method
+from quorate.check.specs import SpecChecker
 from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source
@@ -17,12 +17,9 @@ from quorate.language.syntax.parser import source_of
 from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
 from quorate.report.text.style import Style, sanitize
-from quorate.search.check import check
-from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.search.options import Options
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Severity, Source, SpecError
-from quorate.support.budget import UNLIMITED
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import Verdict
@@ -122,11 +119,9 @@ def _check_instance(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
     def progress(now: Progress) -> None:
         notify({"line": f"{count(now.states, 'state')}, depth {now.depth}"})
 
-    def search() -> Verdict:
-        verdict = check(spec, decl, progress=progress, engine=interpreter_up_to(MAX_STATES))
-        return follow_up(spec, decl, Options(), progress, verdict, "interpreter")
-
-    return check_with_scenarios(spec, decl, UNLIMITED, search)
+    checker = SpecChecker(spec, decl, request.name)
+    verdict = checker.check(Options(states=MAX_STATES), progress, Method("interpreter", looks=True))
+    return checker.look_beyond(verdict, progress)
 
 
 def _prove(spec: ir.Spec, notify: Notify) -> Verdict:
