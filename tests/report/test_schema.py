@@ -44,7 +44,7 @@ def described(hint, schema, above=()):
     elif dataclasses.is_dataclass(hint):
         names, hints = [field.name for field in dataclasses.fields(hint)], typing.get_type_hints(hint)
         names = [name for name in names if (hint, name) not in ((Trace, "origin"), (Step, "body"), (Step, "reads"))]
-        names += ["model_values"] * (hint is Verdict)  # it follows from the values
+        names += ["model_values", "not_covered"] * (hint is Verdict)  # they follow from the other members
         names += ["ordered_nodes"] * (hint in (Verdict, Trace))
         yield path, names, schema["properties"]
         for name in (name for name in names if name in schema["properties"] and name in hints and name != "states"):

@@ -26,8 +26,9 @@ def advice_to_skip(open_: Collection[PropertyResult]) -> str:
 def note_skipped_liveness(verdict: Verdict, skipped: Sequence[str]) -> Verdict:
     """Return a verdict with a note on the properties that are skipped, if there are any."""
     from quorate.verdict import Outcome
+    from quorate.verdict.notes import gap_note
 
     if skipped and verdict.outcome is Outcome.NOTHING:
         raise usage_error("Q0713", f"`--no-liveness` skips all properties of `{verdict.instance}`", "remove the option")
-    note = f"not checked, because of `--no-liveness`: {', '.join(skipped)}"
+    note = gap_note(f"not checked, because of `--no-liveness`: {', '.join(skipped)}")
     return replace(verdict, notes=(*verdict.notes, note)) if skipped else verdict

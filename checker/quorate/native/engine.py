@@ -36,6 +36,7 @@ from quorate.search.problem import Problem
 from quorate.search.progress import Progress
 from quorate.search.visited import VisitedStates
 from quorate.support.budget import STOPS, UNLIMITED, Budget, Stopwatch
+from quorate.verdict.notes import gap_note
 
 ALLOWED = Allowlist(
     "compiled code",
@@ -166,7 +167,7 @@ def build_answer(problem: Problem, model: NativeModel, library: Library, search:
 def _hash_compaction_note(states: int) -> str:
     """The note about hash compaction."""
     loss = states * (states - 1) / 2 / 2**64
-    return f"states were compared by 64-bit hashes; the expected number of missed states is {loss:.1g}"
+    return gap_note(f"states were compared by 64-bit hashes; the expected number of missed states is {loss:.1g}")
 
 
 def _collect_findings(

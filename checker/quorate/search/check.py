@@ -56,7 +56,7 @@ from quorate.support.budget import STOPS, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import ActionCount, Assurance, Census, Clause, PropertyResult, Status, Verdict, cut_text
 from quorate.verdict.agenda import Item
-from quorate.verdict.notes import Note, NoteKind, note_text, notes_in, prefix_fact
+from quorate.verdict.notes import Note, NoteKind, gap_note, note_text, notes_in, prefix_fact
 
 
 def check(
@@ -159,10 +159,10 @@ def _with_notes(task: _InstanceCheck, answer: Answer, verdict: Verdict, liveness
         *delivery_notes(spec),
         *answer.notes,
         *bound_notes(spec, decl, verdict),
-        *_omission_notes(task, answer),
+        *map(gap_note, _omission_notes(task, answer)),
         *_symmetry_notes(spec, problem),
         *terminal_advice(problem.interpreter, answer, verdict),
-        *(clock_notes(spec) if answer.end is End.COMPLETE else ()),
+        *map(gap_note, clock_notes(spec) if answer.end is End.COMPLETE else ()),
         *liveness.notes,
     )
     coverage = None if problem.marked is None else coverage_of(spec, problem.marked, answer)
@@ -185,7 +185,7 @@ def bound_notes(spec: ir.Spec, decl: ir.InstanceDecl, verdict: Verdict) -> Itera
         if not dict(verdict.census.bounds).get(str(limit)) and (
             not is_counted or limit.name in observed_bounds(spec, decl)
         ):
-            yield f"only within the limit {limit}; runs with more are not covered"
+            yield gap_note(f"only within the limit {limit}; runs with more are not covered")
 
 
 def _symmetry_notes(spec: ir.Spec, problem: Problem) -> Iterator[str]:

@@ -12,13 +12,14 @@ from quorate.support.frozen import frozen
 
 
 class NoteKind(Enum):
-    """The subject of a note's advice."""
+    """The subject of a note."""
 
     OTHER = auto()
     ASSUMPTION = auto()
     BOUNDS = auto()
     DEADLOCK = auto()
     FAIRNESS = auto()
+    GAP = auto()  # the fact is something that the verdict does not cover
     SYMMETRY = auto()
     VIEW = auto()
 
@@ -46,6 +47,15 @@ def note_text(*parts: Note | str) -> str:
     text = _NoteText("; ".join(clause for note in notes for clause in (note.fact, note.advice) if clause))
     text.notes = notes
     return text
+
+
+def gap_note(fact: str) -> str:
+    """The note about something that a verdict does not cover, which `gaps.list_gaps` then has."""
+    return note_text(Note(NoteKind.GAP, fact))
+
+
+def is_gap_note(text: str) -> bool:
+    return any(note.kind is NoteKind.GAP for note in notes_in(text))
 
 
 def notes_in(text: str) -> tuple[Note, ...]:

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from typing import Literal
 
+from quorate.source import is_option
 from quorate.support.frozen import frozen
 from quorate.verdict.values import (
     RecordValue,
@@ -26,6 +27,11 @@ class Place:
     line: int
     column: int
     text: str = ""
+
+    @property
+    def location(self) -> str:
+        """The file and the line, or the option whose value has this place."""
+        return self.file if is_option(self.file) else f"{self.file}:{self.line}"
 
 
 @frozen

@@ -15,7 +15,7 @@ from quorate.prove.reporting.proof_graph import proof_graph
 from quorate.prove.reporting.proof_warnings import ProofWarnings
 from quorate.prove.solver.results import DischargeResult, to_obligation_result
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, NoteKind, gap_note, note_text
 
 _NO_START = (
     "no initial state was found that satisfies the assumptions, so a proof may be vacuous; "
@@ -99,7 +99,7 @@ def _add_constraint_caveat(plan: ProofPlan, row: PropertyResult) -> PropertyResu
 
 def _constraint_notes(plan: ProofPlan, results: Sequence[DischargeResult]) -> Iterable[str]:
     if names := " and ".join(f"`{name}`" for name in sorted(plan.constraints.constants)):
-        yield (
+        yield gap_note(
             f"the proof assumes the constraint before each step, for every value of {names}. "
             "This covers runs of any length, but values stay in their ranges only within the constraint"
         )
@@ -146,7 +146,7 @@ def _warning_notes(plan: ProofPlan, warnings: ProofWarnings) -> Iterable[str]:
         advice = "the spec has no `reachable`, so the proof would also accept a protocol that does nothing"
         yield note_text(Note(NoteKind.OTHER, "", advice))
     if any(p.kind == "terminal" for p in plan.spec.properties):
-        yield "a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance"
+        yield gap_note("a proof does not cover deadlocks or `terminal`: `quorate check` does, for an instance")
     for name in warnings.never_enabled:
         yield f"{name} is not enabled in any state that satisfies the properties"
     if warnings.is_partial:

@@ -12,7 +12,7 @@ from quorate.report.findings import Finding, collect_findings
 from quorate.report.formats.mermaid import MAX_STEPS, sequence_diagram
 from quorate.report.results import Report, Result
 from quorate.report.text.style import printable
-from quorate.report.text.summary import duration_text, result_answer
+from quorate.report.text.summary import duration_text, result_answer, result_gaps
 from quorate.verdict import Outcome
 
 MAX_SHOWN = 10
@@ -107,11 +107,10 @@ def _summary_headline(report: Report) -> str:
 def _table(results: Iterable[Result]) -> str:
     rows = ["| | spec | what | answer | time |", "|---|---|---|---|---|"]
     for r in results:
-        said, _ = result_answer(r)
+        said = "<br>".join(map(_escape_markdown, (result_answer(r)[0], *result_gaps(r))))
         mark = _MARKS.get(r.outcome, ":x:")
         rows.append(
-            f"| {mark} | {_escape_markdown(r.file)} | {_escape_markdown(r.name)} | "
-            f"{_escape_markdown(said)} | {duration_text(r)} |"
+            f"| {mark} | {_escape_markdown(r.file)} | {_escape_markdown(r.name)} | {said} | {duration_text(r)} |"
         )
     return "\n".join(rows)
 

@@ -34,6 +34,8 @@ from quorate.verdict import (
     value_from_json,
     value_to_json,
 )
+from quorate.verdict.gaps import list_gaps
+from quorate.verdict.notes import gap_note
 from quorate.verdict.values import NodeName, TlaLiteral
 
 FORMAT = "quorate.verdicts"
@@ -98,6 +100,8 @@ def verdict_to_json(verdict: Verdict) -> JsonObject:
     names = model_values(verdict)
     members = encode(quote_ambiguous_strings(verdict, names) if names else verdict)
     members = {name: value for name, value in members.items() if value or name not in (*optional, *later, *of_modules)}
+    if gaps := list_gaps(verdict):
+        members["not_covered"] = list(gaps)
     return with_node_places(members) if names is None else members | {"model_values": names}
 
 
@@ -223,6 +227,8 @@ def read_document(data: object) -> tuple[Verdict, ...] | Trace:
 def verdict_from_json(data: Any) -> Verdict:
     """The inverse of `verdict_to_json`; raises NotAVerdict on anything else."""
     verdict = decode(Verdict, data)
+    gaps = _decode(tuple[str, ...], data.get("not_covered", []), "not_covered")
+    verdict = dataclasses.replace(verdict, notes=tuple(gap_note(x) if x in gaps else x for x in verdict.notes))
     if "model_values" not in data:
         return verdict
     names = _decode(tuple[str, ...], data["model_values"], "model_values")

@@ -1,6 +1,6 @@
 """Verdicts and traces as one self-contained HTML page: a diagram, the steps as text, and all states.
 
-The texts come from `exploration`, `proof` and `trace_text`; templates lay them out. The template engine escapes
+The texts come from `exploration`, `proof` and `trace`; templates lay them out. The template engine escapes
 everything that comes from a spec. The page's security policy allows only its own script and no access to the network.
 """
 
@@ -62,6 +62,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import COMPLETE
+from quorate.verdict.gaps import list_gaps
 from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import sizes_text
@@ -92,12 +93,14 @@ class StepRow:
 
 @frozen
 class Summary:
-    """A summary of one verdict: its subject, its sentence, and the status of each property."""
+    """A summary of one verdict: its subject, its sentence, the status of each property, its gaps and other notes."""
 
     about: str
     line: str
     tone: str
     properties: tuple[tuple[str, str, str, str], ...]
+    gaps: tuple[str, ...]
+    notes: tuple[str, ...]
     details: str = ""
 
 
@@ -380,9 +383,11 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), shade))
     if result.log is not None:
         details = conform.report(replace(result.log, trace=None), PLAIN)
-    else:
-        details = proof_scope_table(verdict, PLAIN) or "\n\n".join(coverage_blocks(verdict, PLAIN, full=True))
-    return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), details)
+        return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), (), (), details)
+    details = proof_scope_table(verdict, PLAIN) or "\n\n".join(coverage_blocks(verdict, PLAIN, full=True))
+    gaps = tuple(map(printable, list_gaps(verdict)))
+    notes = tuple(map(printable, (*exploration.idle_action_notes(verdict), *exploration.remarks(verdict))))
+    return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), gaps, notes, details)
 
 
 def _tone(verdict: Verdict, result: Result) -> str:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from quorate.bounds import Bound, Constraint, Limit, parse_bound
 from quorate.report.explanation import key_steps
 from quorate.report.shared_runs import SharedRun, shared_runs
 from quorate.report.text.coverage import coverage_blocks
@@ -28,7 +27,6 @@ from quorate.report.text.style import (
 from quorate.report.text.trace import DEFAULT_VIEW, View, continuation_text, render_trace, state_lines
 from quorate.report.text.translations import name_stale_translations
 from quorate.report.text.unchecked import entry_names, unchecked_warning
-from quorate.source import is_option
 from quorate.support.plurals import count
 from quorate.verdict import (
     Assurance,
@@ -44,6 +42,8 @@ from quorate.verdict import (
 )
 from quorate.verdict.agenda import NO_DEADLOCK
 from quorate.verdict.check import FAILED_ASSERTION, checklist, unchecked
+from quorate.verdict.gaps import list_gaps, open_run_gap, property_gaps
+from quorate.verdict.notes import is_gap_note
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import readable_sizes
 from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_property, word_of_verdict
@@ -114,8 +114,8 @@ def _answer(verdict: Verdict) -> Cell:
         is_first = word is Word.HOLDS and verdict.assurance is Assurance.EXHAUSTIVE
         rest = _view_assumption_text(verdict) + rest if is_first else rest + _view_assumption_text(verdict)
         tone = "bad" if tone == "bad" else "warn"
-    if verdict.open_runs:
-        rest += f"; warning: a run may violate {abbreviate_names([run.name for run in verdict.open_runs])}"
+    if gap := open_run_gap(verdict):
+        rest += printable(f"; warning: {gap}")
         tone = "bad" if tone == "bad" else "warn"
     if entries := unchecked(verdict):
         return f"{word}{rest}; not fully checked: {abbreviate_names(entry_names(entries))}", "warn"
@@ -254,10 +254,7 @@ def _exhaustive_scope_text(verdict: Verdict) -> str:
 
 def qualify_success(success: str, verdict: Verdict) -> Cell:
     """The line for a success, with undecided expectations, and liveness that is vacuous or only within the bounds."""
-    alike: dict[str, list[str]] = {}
-    for result in verdict.qualified:
-        alike.setdefault(result.message, []).append(result.name)
-    limits = "".join(f"; {', '.join(names)}: {message}" for message, names in alike.items())
+    limits = "".join(f"; {gap}" for gap in property_gaps(verdict))
     limits += "".join(f"; {_expectation_text(each)}" for each in verdict.expectations if each.met is None)
     return success + printable(limits), "warn" if limits else "good"
 
@@ -472,9 +469,7 @@ def labelled_lines(label: str, text: str, place: Place | None, style: Style) -> 
 
 def location(place: Place | None) -> str:
     """The file and line of a place, or an empty text."""
-    if place is None:
-        return ""
-    return place.file if is_option(place.file) else printable(f"{place.file}:{place.line}")
+    return "" if place is None else printable(place.location)
 
 
 def witness_lines(clause: Clause, style: Style, indent: int) -> Iterator[str]:
@@ -586,46 +581,44 @@ def _action_table(verdict: Verdict, style: Style) -> str:
 
 
 def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
-    """Notes that qualify the verdict: bounds that were reached, vacuous implications, and expectations."""
+    """The lines below the tables: what the verdict does not cover, expectations, and notes."""
     if _assertions_hold(verdict):
         yield from _wrap_note("the assertions were checked in each step", style, "plain")
-    stopped = verdict.assurance is Assurance.VIOLATED  # bounds do not invalidate a counterexample
-    for name, states in verdict.census.bounds:
-        if states and not stopped:
-            yield from _wrap_note(_reached_bound_text(parse_bound(name), states, verdict), style, "warn")
-    idle = [action.name for action in verdict.census.actions if not action.taken]
-    if idle and verdict.census.reduced and verdict.assurance is Assurance.EXHAUSTIVE:
-        yield from _wrap_note(f"never taken: {', '.join(idle)}", style, "warn")
-    for clause in verdict.census.vacuous:
-        at = f" ({location(clause.place)})" if clause.place else ""
-        yield from _wrap_note(f"vacuous: the left side of `{clause.text}` was never true{at}", style, "warn")
+    for gap in gaps_beside(answer(verdict)[0], verdict):
+        yield from _wrap_note(gap, style, "warn")
+    for note in idle_action_notes(verdict) if verdict.census.reduced else ():  # a plain search has a table of them
+        yield from _wrap_note(note, style, "warn")
     violated = {p.name for p in verdict.violations}
     for expectation in verdict.expectations:
         if expectation.met and expectation.about in violated:  # its headline says "as expected"
             continue
         tone: Tone = "plain" if expectation.met else "warn" if expectation.met is None else "bad"
         yield from _wrap_note(_expectation_text(expectation), style, tone)
-    if verdict.failures and all(p.kind == "lemma" for p in verdict.failures):
-        yield from (f"  {line}" for line in wrap_advice(_FALSE_LEMMA, style.width - 2))
-    for note in verdict.notes:
+    for note in remarks(verdict):
         yield from (f"  {line}" for line in wrap_advice(printable(note), style.width - 2))
     if entries := unchecked(verdict):
         yield from _wrap_note(f"warning: {unchecked_warning(entries, verdict)}", style, "warn")
 
 
+def gaps_beside(line: str, verdict: Verdict) -> list[str]:
+    """The gaps of a verdict that a report shows below its answer, because that `line` does not have them."""
+    return [gap for gap in map(printable, list_gaps(verdict)) if gap not in line]
+
+
+def idle_action_notes(verdict: Verdict) -> Iterator[str]:
+    idle = [action.name for action in verdict.census.actions if not action.taken]
+    if idle and verdict.assurance is Assurance.EXHAUSTIVE and not verdict.assumes_view:
+        yield f"never taken: {', '.join(idle)}"
+
+
+def remarks(verdict: Verdict) -> list[str]:
+    """The notes of a verdict that are not among its gaps, and the advice if a search finds only false lemmas."""
+    has_false_lemma = verdict.engine != "prover" and {p.kind for p in verdict.failures} == {"lemma"}
+    return [*[_FALSE_LEMMA] * has_false_lemma, *(note for note in verdict.notes if not is_gap_note(note))]
+
+
 def _wrap_note(text: str, style: Style, tone: Tone) -> list[str]:
     return style.indent_lines(printable(text), 2, tone)
-
-
-def _reached_bound_text(bound: Bound, states: int, verdict: Verdict) -> str:
-    where = "disabled steps" if verdict.census.reduced else f"disabled steps in {count(states, 'state')}"
-    if isinstance(bound, Constraint):
-        return f"the constraint `{bound.text}` {where}; runs that leave it are not covered"
-    if isinstance(bound, Limit):
-        return f"the limit {bound} {where}; runs with more are not covered"
-    size = dict(verdict.sizes).get(bound.order)
-    reach = f"; runs that need more than {size} are not covered" if size else ""
-    return f"the bound of {bound.order} {where}{reach}"
 
 
 def _expectation_text(expectation: Expectation) -> str:

@@ -12,9 +12,11 @@ from quorate.report.text.explanation import render_ending
 from quorate.report.text.exploration import (
     PART_OF_A_PROOF,
     PROOF_SCOPES,
+    gaps_beside,
     labelled_lines,
     location,
     qualify_success,
+    remarks,
     render_result,
 )
 from quorate.report.text.guarantees import guarantees_table, proof_scope_table
@@ -37,6 +39,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import FAILED_ASSERTION
+from quorate.verdict.gaps import proof_gaps
 from quorate.verdict.proof import SpuriousRun
 from quorate.verdict.values import sizes_text
 from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_property, word_of_verdict
@@ -110,15 +113,12 @@ def proved_cell(verdict: Verdict) -> Cell:
     """The word and the scope of a complete proof, such as `proved for every size`, and its tone."""
     scope = f", but {verdict.size_limit}" if verdict.size_limit else PROOF_SCOPES[Assurance.PROVED]
     text, tone = qualify_success(printable(Word.PROVED + scope), verdict)
-    if verdict.left_out:
-        text += printable(f"; not proved: {', '.join(item.name for item in verdict.left_out)}")
     return text + uncovered_phrase(verdict), "warn" if verdict.size_limit else tone
 
 
 def uncovered_phrase(verdict: Verdict) -> str:
-    """The end of a line about a proof, with what a check can still find wrong."""
-    uncovered = verdict.scope.uncovered if verdict.scope else ()
-    return printable(f"; not covered: {', '.join(uncovered)}") if uncovered else ""
+    """The end of a line about a proof, with the properties that it leaves out and what a check can still find wrong."""
+    return printable("".join(f"; {gap}" for gap in proof_gaps(verdict)))
 
 
 # --- obligations that fail or are undecided ---------------------------------------------------------
@@ -487,7 +487,7 @@ def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
     if verdict.graph is not None and (unused := verdict.graph.unused):
         text = f"this proof did not need the lemma{'s' * (len(unused) > 1)} {', '.join(unused)}"
         yield from style.indent_lines(printable(text), 2, "soft")
-    for note in (*verdict.notes, *_cached_failure_notes(verdict)):
+    for note in (*gaps_beside(answer(verdict)[0], verdict), *remarks(verdict), *_cached_failure_notes(verdict)):
         yield from style.indent_lines(printable(note), 2, "warn")
 
 

@@ -57,7 +57,7 @@ def _untried_liveness(result: Result) -> list[PropertyResult]:
 
 
 def results_table(report: Report, style: Style) -> str:
-    """A table with one line for each result."""
+    """A table with a row for each result, and a further row for each gap that its answer does not name."""
     rows: list[list[Cell]] = []
     for result in report.results:
         what, tone = result_answer(result)
@@ -69,6 +69,7 @@ def results_table(report: Report, style: Style) -> str:
                 (what, tone),
             ]
         )
+        rows += ([("", "plain")] * 3 + [(gap, "soft")] for gap in result_gaps(result))
     return table(rows, style, indent=0)
 
 
@@ -93,6 +94,11 @@ def result_answer(result: Result) -> Cell:
         if verdict is not None and verdict.failures:
             parts.append(answer(verdict)[0])
     return printable("; ".join(filter(None, parts))), _TONES.get(outcome, tone)
+
+
+def result_gaps(result: Result) -> list[str]:
+    """What the verdict of a result does not cover, apart from what `result_answer` says."""
+    return [] if result.verdict is None else exploration.gaps_beside(result_answer(result)[0], result.verdict)
 
 
 def duration_text(result: Result) -> str:
