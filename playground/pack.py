@@ -16,7 +16,7 @@ USED = (
     "quorate.playground.answers",
     "quorate.check.instance",
     "quorate.check.beyond.search",
-    "quorate.prove.prove",
+    "quorate.proving.specs",
     "quorate.prove.solver.process.worker",
     "jinja2",
 )

@@ -80,7 +80,7 @@ def fails_an_obligation(text, path=SPECS / "test.spec"):
             open_.append(progress.latest)
             raise KeyboardInterrupt
 
-    only_induction = Budget(shrink=0.0, explore=0.0, suggest=0.0)
+    only_induction = Budget(shrink=0.0, explore=0.0)
     options = ProofOptions(explore=0.0, cache=False, jobs=1, timeout=1.0, budget=only_induction)
     prove(spec(text, str(path)), options, stop_at_first)
     return bool(open_)

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 import z3
 from quorate.explain import page
-from quorate.infer.suggest import with_suggestion_time, with_suggestions
+from quorate.infer.suggest import with_suggestions
 from quorate.language.load import load
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.prove.prove import prove, spec_with_proof_network
@@ -284,7 +284,7 @@ def test_missing_reachable_is_noted() -> None:
 def test_suggested_lemma_is_true_and_completes_the_proof() -> None:
     text = (SPECS / "paxos.spec").read_text(encoding="utf-8")
     lost = "SilentPromiseMeansNoVote"
-    weaker, options = spec(without_lemma(text, lost)), with_suggestion_time(ProofOptions(cache=False))
+    weaker, options = spec(without_lemma(text, lost)), ProofOptions(cache=False)
     found = with_suggestions(weaker, prove(weaker, options), options)
     proposed = [s for o in found.obligations if o.failure is not None for s in o.failure.suggestions]
     assert proposed

@@ -66,7 +66,7 @@ MUTANTS = [
 @pytest.mark.slow
 @pytest.mark.parametrize(("case", "step", "edits"), MUTANTS)
 def test_a_mutant_has_a_counterexample_to_induction(case, step, edits):
-    nothing_else = Budget(shrink=0.0, explore=0.0, suggest=0.0)
+    nothing_else = Budget(shrink=0.0, explore=0.0)
     found = verdict(replaced(text_of(case), *edits).partition("instance small")[0], timeout=1.0, budget=nothing_else)
     assert found.assurance is not Assurance.PROVED
     assert any(o.failure and step in o.name for o in found.obligations), [(o.name, o.status) for o in found.obligations]

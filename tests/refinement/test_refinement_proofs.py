@@ -21,7 +21,7 @@ from tests.edits import replaced
 from tests.fuzz.solvers import solving_here, without_cross_check
 from tests.refinement.pairs import loaded
 
-OPTIONS = ProofOptions(timeout=1.0, explore=0.0, cache=False, jobs=1, budget=Budget(shrink=0.0, suggest=0.0))
+OPTIONS = ProofOptions(timeout=1.0, explore=0.0, cache=False, jobs=1, budget=Budget(shrink=0.0))
 
 MUTEX = """
     sort Node

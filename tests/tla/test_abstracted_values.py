@@ -6,12 +6,13 @@ from dataclasses import replace
 from itertools import islice
 
 import pytest
-from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.scopes import prove_with_algorithm
+from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla import samples
@@ -32,9 +33,7 @@ from tests.tla.random_proofs import random_module_to_abstract
 pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
 
 OPTIONS = ProofOptions(timeout=5.0, explore=0.0, cache=False, jobs=1)
-BRIEF = replace(
-    OPTIONS, hasty=True, portfolio=False, budget=replace(OPTIONS.budget, shrink=0.0, explore=0.0, suggest=0.0)
-)
+BRIEF = replace(OPTIONS, hasty=True, portfolio=False, budget=replace(OPTIONS.budget, shrink=0.0, explore=0.0))
 
 HEAD = r"""CONSTANT Node
 VARIABLES on, off, n
@@ -55,7 +54,7 @@ def module(step, claim=APART, start=START):
 
 def prove(directory, text, options=OPTIONS):
     with solving_here():
-        return ModuleProof(Request(written(directory, text))).prove(options)
+        return prove_with_algorithm(ModuleTranslation(Request(written(directory, text))), options)
 
 
 def counts_if(guard):
@@ -185,13 +184,13 @@ def test_only_a_proof_is_abstracted(tmp_path):
     path = written(tmp_path, module(MOVE))
     for request in (Request(path), Request(path, is_kept=True), Request(path, is_kept=True, unbounded=True)):
         assert "decreases" in Import(request).loaded.spec.source.text
-    assert "decreases" not in ModuleProof(Request(path)).spec.source.text
+    assert "decreases" not in ModuleTranslation(Request(path)).spec.source.text
 
 
 def test_the_exact_translation_is_compared(tmp_path, monkeypatch):
     monkeypatch.setattr(logic, "negation", lambda term: term)
     with pytest.raises(Difference):
-        ModuleProof(Request(written(tmp_path, module(counts_if("Fill(on) # {}")))))
+        ModuleTranslation(Request(written(tmp_path, module(counts_if("Fill(on) # {}")))))
 
 
 # --- reports ----------------------------------------------------------------------------------------
@@ -293,7 +292,7 @@ def unlisted(monkeypatch):
 
 @pytest.mark.usefixtures("unlisted")
 def test_a_proof_does_not_list_all_initial_states(tmp_path):
-    assert ModuleProof(Request(written(tmp_path, MANY))).is_compared
+    assert ModuleTranslation(Request(written(tmp_path, MANY))).is_compared
 
 
 @pytest.mark.usefixtures("unlisted")
@@ -306,7 +305,7 @@ def test_the_sample_has_initial_states_of_a_late_branch(tmp_path, monkeypatch):
     monkeypatch.setattr(translation, "translate_init", without_last_branch)
     text = replaced(MANY, (r"/\ (x = 0 \/ x = 1) ", ""), ("Init == ", r"Init == (x = 0 \/ x = 1) /\ "))
     with pytest.raises(SpecError, match="at most 20 initial states"):  # the samples differ, so it needs them all
-        ModuleProof(Request(written(tmp_path, text)))
+        ModuleTranslation(Request(written(tmp_path, text)))
 
 
 # --- random modules ---------------------------------------------------------------------------------
@@ -347,7 +346,7 @@ def test_the_abstraction_of_a_random_module_has_its_steps(first, tmp_path):
     counts = []
     for seed in range(first, first + 10):
         text = re.sub(r"(I\d) == .*", r"\1 == TRUE", random_module_to_abstract(seed))  # a claim can imply a range
-        proof = ModuleProof(Request(written(tmp_path, text)))
+        proof = ModuleTranslation(Request(written(tmp_path, text)))
         with solving_here():
             proof.drop_range_guesses(BRIEF)
         counts.append(count_kept_steps(proof) if proof.runs.translation.abstracted else 0)

@@ -5,11 +5,12 @@ from pathlib import Path
 
 import pytest
 import quorate as api
-from quorate.check import exhaustive_proofs
-from quorate.check.exhaustive_proofs import prove_by_search
-from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving import by_search
+from quorate.proving.by_search import prove_by_search
+from quorate.proving.scopes import prove_with_algorithm
+from quorate.proving.translation import ModuleTranslation
 from quorate.tla.proofs.assumptions import propose_conjuncts, propose_fixed_factors
 from quorate.tla.request import Request
 
@@ -41,7 +42,7 @@ Inv == level <= Top
 
 
 def searched(directory, text, **request):
-    return prove_by_search(ModuleProof(Request(written(directory, text), **request)), OPTIONS)
+    return prove_by_search(ModuleTranslation(Request(written(directory, text), **request)), OPTIONS)
 
 
 @pytest.mark.every_commit
@@ -77,7 +78,7 @@ def test_a_search_of_a_part_of_the_behaviours_is_not_a_proof(edits, tmp_path):
 
 @pytest.mark.every_commit
 def test_a_search_that_reaches_its_limit_is_not_a_proof(tmp_path, monkeypatch):
-    monkeypatch.setattr(exhaustive_proofs, "_MAX_STATES", 10)
+    monkeypatch.setattr(by_search, "_MAX_STATES", 10)
     assert searched(tmp_path, replaced(DIAL, ("(x * 3) % 26", "(x + 3) % 3000"))) is None
 
 
@@ -132,14 +133,14 @@ Inv == x > 0 /\ A < B /\ A = B /\ Above(B) /\ Part!Sane /\ LET d == B - A IN d >
 EXTENDS Naturals
 CONSTANT C
 Sane == C > 0"""
-    proof = ModuleProof(Request(written(tmp_path, text)))
+    proof = ModuleTranslation(Request(written(tmp_path, text)))
     assert [each.formula for each in propose_conjuncts(proof.runs, proof.module)] == ["A < B", "Above(B)"]
 
 
 @pytest.mark.every_commit
 def test_a_conjunct_with_an_infinite_set_is_not_assumed(tmp_path):
     text = replaced(TANK, ("level <= Top\n", "level <= Top /\\ Mark < Top /\\ \\A n \\in Nat : n # Top\n"))
-    proof = ModuleProof(Request(written(tmp_path, text)))
+    proof = ModuleTranslation(Request(written(tmp_path, text)))
     assert [each.formula for each in propose_conjuncts(proof.runs, proof.module)] == ["Mark < Top"]
 
 
@@ -175,7 +176,7 @@ def test_a_repair_must_prove_the_algorithm_and_its_stale_translation(copy, tmp_p
     ("step", "fixed"), [("level % Top", ["Top = 5"]), ("level * Other", ["Other = 3"]), ("2 * Top + (Mark % 2)", [])]
 )
 def test_only_numbers_of_nonlinear_terms_are_fixed(step, fixed, tmp_path):
-    proof = ModuleProof(Request(written(tmp_path, replaced(TANK, ("level + 1", step)))))
+    proof = ModuleTranslation(Request(written(tmp_path, replaced(TANK, ("level + 1", step)))))
     assert [each.formula for each in propose_fixed_factors(proof.runs)] == fixed
 
 
@@ -189,6 +190,8 @@ def test_only_numbers_of_nonlinear_terms_are_fixed(step, fixed, tmp_path):
 )
 def test_a_proof_for_fixed_constants_says_that_it_is_only_a_check(assumptions, section, is_one_instance, tmp_path):
     text = replaced(TANK, ("level + 1", "level + Other - Other + 1")) + section
-    verdict = ModuleProof(Request(written(tmp_path, text), assumptions=assumptions)).prove(OPTIONS)
+    verdict = prove_with_algorithm(
+        ModuleTranslation(Request(written(tmp_path, text), assumptions=assumptions)), OPTIONS
+    )
     assert verdict.outcome is api.Outcome.PASSED
     assert any("no more than a complete `quorate check`" in note for note in verdict.notes) == is_one_instance

@@ -1,8 +1,9 @@
 """A proof gets the lemma that a function keeps its domain, but only if no step can change that domain."""
 
 import pytest
-from quorate.check.module_proofs import ModuleProof
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.scopes import prove_with_algorithm
+from quorate.proving.translation import ModuleTranslation
 from quorate.tla.request import Request
 
 from tests.tla.importing import written
@@ -31,13 +32,13 @@ Inv == TRUE
     ],
 )
 def test_a_variable_gets_the_lemma_if_each_step_keeps_its_domain(new, is_kept, tmp_path):
-    spec = ModuleProof(Request(written(tmp_path, MODULE.replace("NEW", new)))).spec
+    spec = ModuleTranslation(Request(written(tmp_path, MODULE.replace("NEW", new)))).spec
     lemmas = {each.name for each in spec.properties if each.kind == "lemma"}
     assert lemmas - {"old_keeps_its_domain"} == ({"pc_keeps_its_domain"} if is_kept else set())
 
 
 def test_only_a_lemma_of_the_user_is_reported_as_unused(tmp_path):
     text = MODULE.replace("NEW", "[p \\in All |-> 2]").replace("Inv ==", "Spare == pc = pc\nInv ==")
-    proof = ModuleProof(Request(written(tmp_path, text), lemmas=["Spare"]))
+    proof = ModuleTranslation(Request(written(tmp_path, text), lemmas=["Spare"]))
     assert "pc_keeps_its_domain" in proof.spec.source.text
-    assert proof.prove(ProofOptions(jobs=1)).graph.unused == ("Spare",)
+    assert prove_with_algorithm(proof, ProofOptions(jobs=1)).graph.unused == ("Spare",)

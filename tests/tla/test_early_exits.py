@@ -4,9 +4,10 @@ import re
 
 import pytest
 from quorate.check.instance import check_instance
-from quorate.check.module_proofs import ModuleProof
 from quorate.language.load import reload
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.scopes import prove_with_algorithm
+from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.tla.importer import Import
 from quorate.tla.request import Request
@@ -69,8 +70,8 @@ Inv == Has(1)
     ],
 )
 def test_a_proof_needs_defined_items_even_if_the_base_decides(body, is_proved, tmp_path):
-    proof = ModuleProof(Request(written(tmp_path, SEARCH.replace("BODY", body))))
-    assert (proof.prove(ProofOptions(jobs=1, explore=0.0)).assurance is Assurance.PROVED) is is_proved
+    proof = ModuleTranslation(Request(written(tmp_path, SEARCH.replace("BODY", body))))
+    assert (prove_with_algorithm(proof, ProofOptions(jobs=1, explore=0.0)).assurance is Assurance.PROVED) is is_proved
 
 
 EMPTIED = r"""EXTENDS Integers, Sequences
@@ -99,5 +100,7 @@ Later == LAST = <<>> \/ s # <<>>
 )
 def test_a_proof_needs_an_operand_that_the_result_does_not_depend_on(body, claim, last, tmp_path):
     text = EMPTIED.replace("DEFINITION", body and f"RECURSIVE F(_)\nF(i) == {body}").replace("CLAIM", claim)
-    verdict = ModuleProof(Request(written(tmp_path, text.replace("LAST", last)))).prove(ProofOptions(jobs=1, explore=0))
+    verdict = prove_with_algorithm(
+        ModuleTranslation(Request(written(tmp_path, text.replace("LAST", last)))), ProofOptions(jobs=1, explore=0)
+    )
     assert (verdict.assurance is Assurance.PROVED) is (last != "<<>>")

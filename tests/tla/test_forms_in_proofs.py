@@ -1,7 +1,7 @@
 """The forms that the translation for a proof rewrites keep their meaning. Each import is compared with its module."""
 
 import pytest
-from quorate.check.module_proofs import ModuleProof
+from quorate.proving.translation import ModuleTranslation
 from quorate.source import SpecError
 from quorate.tla.request import Request
 
@@ -14,13 +14,15 @@ pytestmark = pytest.mark.every_commit
 
 
 def translated(directory, text):
-    return ModuleProof(Request(written(directory, text))).spec
+    return ModuleTranslation(Request(written(directory, text))).spec
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 1000 if THOROUGH else 50, 50))
 def test_a_random_recursion_has_the_value_that_the_module_gives_it(first, tmp_path):
-    proofs = [ModuleProof(Request(written(tmp_path, random_recursion(seed)))) for seed in range(first, first + 50)]
+    proofs = [
+        ModuleTranslation(Request(written(tmp_path, random_recursion(seed)))) for seed in range(first, first + 50)
+    ]
     assert 0 < sum(bool(proof.runs.translation.abstracted) for proof in proofs) < 40
 
 

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 import quorate as api
-from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.scopes import prove_with_algorithm
+from quorate.proving.translation import ModuleTranslation
 from quorate.report.text.proof import answer
 from quorate.search.options import Options
 from quorate.source import SpecError
@@ -34,7 +35,9 @@ def module(directory, text):
 def proof(directory, text):
     request = Request(module(directory, text), lemmas=tuple(re.findall(r"(?m)^\?\? (.*)", text)))
     with solving_here():
-        return ModuleProof(request).prove(ProofOptions(timeout=5.0, explore=0.0, cache=False, jobs=1))
+        return prove_with_algorithm(
+            ModuleTranslation(request), ProofOptions(timeout=5.0, explore=0.0, cache=False, jobs=1)
+        )
 
 
 @pytest.fixture

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 import quorate as api
-from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.scopes import prove_with_algorithm
+from quorate.proving.translation import ModuleTranslation
 from quorate.tla import importer
 from quorate.tla.comparison import Comparison
 from quorate.tla.errors import Difference, Refusal
@@ -292,18 +293,18 @@ def test_a_postponed_comparison_comes_before_any_proof_is_reported(tmp_path, mon
         raise Difference("planted")
 
     monkeypatch.setattr(importer, "_WORK_BEFORE_PROOF", 0)
-    proof = ModuleProof(Request(written(tmp_path, SEATS), assumptions=["Capacity >= 0"]))
+    proof = ModuleTranslation(Request(written(tmp_path, SEATS), assumptions=["Capacity >= 0"]))
     assert not proof.is_compared
     monkeypatch.setattr(Comparison, "run", differ)
     with pytest.raises(Difference, match="planted"):
-        proof.prove(ProofOptions(cache=False, jobs=1))
+        prove_with_algorithm(proof, ProofOptions(cache=False, jobs=1))
 
 
 def test_the_translation_refuses_before_it_samples(tmp_path, monkeypatch):
     monkeypatch.setattr(Samples, "explore", lambda *_: pytest.fail("it has sampled"))
     text = "VARIABLE x\nInit == x = {}\nNext == x' = {n \\in Nat : n > 3}\nInv == 0 \\notin x\n-- INVARIANT Inv"
     with pytest.raises(Refusal):
-        ModuleProof(Request(written(tmp_path, text)))
+        ModuleTranslation(Request(written(tmp_path, text)))
 
 
 STEPS = r"""CONSTANT N

@@ -15,12 +15,10 @@ from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.tla.request import ModuleOptions
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Verdict
-from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
     from quorate.check.checker import Checker
-    from quorate.check.module_proofs import ModuleProof
-    from quorate.prove.solver.discharge import ProofOptions
+    from quorate.proving.prover import Prover
 
 
 class Module(Spec):
@@ -72,29 +70,16 @@ class Module(Spec):
         added = (replace(each.request, lemmas=(*each.request.lemmas, *formulas)) for each in self._loaded)
         return Module([*map(ModuleInstance.load_variant, self._loaded, added)], self.warnings)
 
-    def _prove(self, options: ProofOptions, prover: Callable[[ir.Spec, ProofOptions], Verdict]) -> Verdict:
-        from quorate.check.exhaustive_proofs import prove_by_search
-
-        loaded = self._load_proof()
-        return prove_by_search(loaded, options) or loaded.prove_widest(
-            options, lambda proof, own: proof.run_prover(proof.prepare_spec(own), own, prover)
-        )
-
-    def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:
-        from quorate.check.module_repairs import repair_module
-
-        return repair_module(self._load_proof(), options, lambda spec, _: search(spec))
-
-    def _load_proof(self) -> ModuleProof:
-        from quorate.check.module_proofs import ModuleProof
+    def _open_prover(self) -> Prover:
+        from quorate.proving.modules import ModuleProver
 
         if len(self._loaded) > 1:
             message, hint = f"`{self.name}` has several configurations", "load it with one, as in `configs=[…]`"
             raise SpecError([Diagnostic("Q0501", message, hint=hint)])
-        proof = ModuleProof(self._loaded[0].request)
-        self._loaded[0].require_unchanged(proof.sources)
-        self._add_warnings(proof.warnings)
-        return proof
+        prover = ModuleProver(self._loaded[0].request)
+        self._loaded[0].require_unchanged(prover.sources)
+        self._add_warnings(prover.warnings)
+        return prover
 
     def watch(self, verdict: Verdict, *expressions: str) -> Verdict:
         if verdict.engine == "prover":

@@ -4,24 +4,24 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import field
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, TypeAlias
 
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.load import LoadedSpec, reload_with_invariants
+from quorate.proving.prover import NO_OBSERVER, Diagnosis, InferOptions, Observer, Prover
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
-from quorate.verdict import Outcome, Trace, Verdict
+from quorate.verdict import Trace, Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
     from quorate.check.checker import Checker
     from quorate.check.steering.route import Route
     from quorate.infer.results import RepairProgress
-    from quorate.prove.solver.discharge import ProofOptions
     from quorate.search.progress import Progress
 
 EngineName: TypeAlias = ir.EngineChoice
@@ -218,32 +218,18 @@ class Spec:
         the spec uses constructs that proofs do not support.
         """
         from quorate.check.engines import engine
-        from quorate.prove.missing_intersections import add_intersection_advice
-        from quorate.prove.prove import prove
         from quorate.prove.solver.discharge import ProofOptions
 
         patterns = (only,) if isinstance(only, str) else tuple(only)
         options = ProofOptions(
             timeout, total=Budget(total), seed=seed, jobs=jobs or cores(), only=patterns, engine=engine("auto")
         )
-        if suggest:
-            from quorate.infer.suggest import with_suggestion_time, with_suggestions
+        return self._open_prover().prove(options, Diagnosis(hunt, "all" if suggest else "none"))
 
-            options = with_suggestion_time(options)
+    def _open_prover(self) -> Prover:
+        from quorate.proving.specs import SpecProver
 
-        def prover(spec: ir.Spec, options: ProofOptions) -> Verdict:
-            verdict = prove(spec, options)
-            if hunt and not patterns and verdict.outcome is not Outcome.PASSED:
-                from quorate.failed_proofs.suspects import with_hunt
-
-                verdict = with_hunt(spec, verdict, options.total, options.jobs, engine=options.engine)
-            verdict = verdict if patterns else add_intersection_advice(spec, verdict)
-            return with_suggestions(spec, verdict, options) if suggest else verdict
-
-        return self._prove(options, prover)
-
-    def _prove(self, options: ProofOptions, prover: Callable[[ir.Spec, ProofOptions], Verdict]) -> Verdict:
-        return prover(self.typed, options)
+        return SpecProver(self.typed)
 
     def repair(
         self,
@@ -263,19 +249,12 @@ class Spec:
         was cut short, pass its `candidates`. `progress` can end the search by raising KeyboardInterrupt. `guesses`
         is a text with lemmas that may be false or useless. `hunt` and SpecError are as in `prove`.
         """
-        from quorate.infer.answers import find_lemmas
         from quorate.prove.solver.discharge import ProofOptions
 
-        options = ProofOptions(timeout, seed=seed, jobs=jobs or cores())
         known = (candidates,) if isinstance(candidates, str) else candidates
-        guessed = None if guesses is None else Source("guesses", guesses)
-        tell = progress or (lambda _: None)
-        return self._repair(
-            options, lambda spec: find_lemmas(spec, options, total, known, tell, hunt=hunt, guesses=guessed)
-        )
-
-    def _repair(self, options: ProofOptions, search: Callable[[ir.Spec], ProofRepair]) -> ProofRepair:
-        return search(self.typed)
+        search = InferOptions(total, known, hunt, None if guesses is None else Source("guesses", guesses))
+        observer = NO_OBSERVER if progress is None else _SearchObserver(progress)
+        return self._open_prover().infer(ProofOptions(timeout, seed=seed, jobs=jobs or cores()), search, observer)
 
     infer = repair
 
@@ -292,6 +271,14 @@ class Spec:
         else:
             decl = decls[0] if decls else default_instance(self.typed)
         return with_overrides(self.typed, decl, self._overrides(sizes))
+
+
+@dataclass
+class _SearchObserver(Observer):
+    callback: Callable[[RepairProgress], None]
+
+    def on_search(self, progress: RepairProgress) -> None:
+        self.callback(progress)
 
 
 def _build_route(

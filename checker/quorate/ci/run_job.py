@@ -14,15 +14,15 @@ from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Source, SpecError, digests
 from quorate.support.budget import Budget
 from quorate.support.machine import cores
-from quorate.tla.request import Request
 from quorate.verdict.agenda import Item
 from quorate.verdict.check import ERROR_NAMES
 
 if TYPE_CHECKING:
     from quorate.language.ir import Spec
+    from quorate.proving.prover import Prover
 
 MODULES = {
-    "proof": ("quorate.language.load", "quorate.prove.prove"),
+    "proof": ("quorate.language.load", "quorate.proving.specs"),
     "instance": ("quorate.language.load", "quorate.check.specs", "quorate.check.instance", "quorate.native.engine"),
     "model": ("quorate.check.modules",),
 }
@@ -37,7 +37,7 @@ def perform_job(job: Job, threads: int | None = None, progress: Callable[[Progre
     """
     if job.kind == "instance":
         return _check_instance(job, threads, progress)
-    return _prove_spec(job, threads) if job.request is None else _prove_model(job, job.request, threads)
+    return _prove(job, threads)
 
 
 def open_checker(job: Job) -> Checker:
@@ -53,6 +53,17 @@ def open_checker(job: Job) -> Checker:
 
     spec = _load_spec(job)
     return SpecChecker(spec, find_instance(spec, job.name), job.file)
+
+
+def _open_prover(job: Job) -> Prover:
+    """Load the proof of a job. The liveness of a module is left to its instance, unless the settings demand a proof."""
+    if job.request is not None:
+        from quorate.proving.modules import ModuleProver
+
+        return ModuleProver(job.request, has_liveness=job.limits.assurance == "proved")
+    from quorate.proving.specs import SpecProver
+
+    return SpecProver(_load_spec(job), job.file)
 
 
 def _load_spec(job: Job) -> Spec:
@@ -85,22 +96,15 @@ def _check_instance(job: Job, threads: int | None, progress: Callable[[Progress]
     return JobVerdict(replace(verdict, agenda=verdict.agenda or checker.agenda()), checker.warnings)
 
 
-def _prove_model(job: Job, request: Request, threads: int | None) -> JobVerdict:
-    """Prove the module of a job.
-
-    As for a spec, liveness is left to the instance, unless the settings demand a proof of each property.
-    """
-    from quorate.check.exhaustive_proofs import prove_by_search
-    from quorate.check.module_proofs import ModuleProof
+def _prove(job: Job, threads: int | None) -> JobVerdict:
+    """Prove the file of a job. Its instances are other jobs, so the proof neither searches them nor hunts."""
     from quorate.prove.solver.discharge import ProofOptions
 
-    proof = ModuleProof(request)
-    options = ProofOptions(explore=0.0, total=Budget(job.limits.timeout), jobs=threads or cores())
-    has_liveness = job.limits.assurance == "proved"
-    searched = prove_by_search(proof, options, has_liveness=has_liveness)
-    verdict = searched or proof.prove(options, has_liveness=has_liveness)
-    _require_unchanged(job, proof.sources)
-    return JobVerdict(verdict, proof.warnings)
+    prover = _open_prover(job)
+    budget = Budget(job.limits.timeout)
+    verdict = prover.prove(ProofOptions(explore=0.0, total=budget, jobs=threads or cores(), left_out=job.left_out))
+    _require_unchanged(job, prover.sources)
+    return JobVerdict(verdict, prover.warnings)
 
 
 def job_agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
@@ -113,17 +117,6 @@ def job_agenda(spec: Spec, job: Job) -> tuple[Item, ...]:
         return proof_agenda(spec.without_liveness_properties(job.left_out))
     decl = find_instance(spec, job.name)
     return *instance_agenda(spec, decl), *scenario_agenda(spec, decl)
-
-
-def _prove_spec(job: Job, threads: int | None) -> JobVerdict:
-    from quorate.prove.prove import prove
-    from quorate.prove.solver.discharge import ProofOptions
-
-    spec = _load_spec(job)
-    options = ProofOptions(
-        explore=0.0, total=Budget(job.limits.timeout), jobs=threads or cores(), left_out=job.left_out
-    )
-    return JobVerdict(replace(prove(spec, options), agenda=job_agenda(spec, job)))
 
 
 def _known_violations(properties: Iterable[str], job: Job) -> frozenset[str]:

@@ -17,10 +17,11 @@ from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
 
 if TYPE_CHECKING:
-    from quorate.check.module_proofs import ModuleProof
     from quorate.check.modules import ModuleInstance
     from quorate.interpret.watching import Watcher
     from quorate.language.load import LoadedSpec
+    from quorate.proving.modules import ModuleProver
+    from quorate.proving.prover import Prover
     from quorate.tla.request import ModuleOptions, Request
 
 
@@ -36,7 +37,7 @@ class LoadedSpecs:
     refused: tuple[tuple[str, tuple[Diagnostic, ...]], ...]
     modules: tuple[ModuleInstance, ...] = ()
     settings_warnings: tuple[Diagnostic, ...] = ()
-    proofs: tuple[ModuleProof, ...] = ()
+    proofs: tuple[ModuleProver, ...] = ()
 
     @property
     def errors(self) -> tuple[Diagnostic, ...]:
@@ -53,6 +54,13 @@ class LoadedSpecs:
         own = (*(each.warnings for each in self.modules), *(each.warnings for each in self.proofs))
         of_modules = {w.order: w for each in (self.settings_warnings, *own) for w in each}
         return *(w for _, loaded in self.loaded for w in loaded.warnings), *of_modules.values()
+
+    @property
+    def provers(self) -> tuple[Prover, ...]:
+        """A prover for each spec, and then for each module."""
+        from quorate.proving.specs import SpecProver
+
+        return *(SpecProver(loaded.spec, path) for path, loaded in self.loaded), *self.proofs
 
     def watchers(self, texts: Sequence[str]) -> dict[str, Watcher]:
         """The expressions of `--watch` for each file, or nothing if there are none. Raises SpecError."""
@@ -103,7 +111,7 @@ def read_with_modules(
     require_module(choice, paths)
     found = read_specs((each for each in distinct_paths(paths) if each not in of_modules), choice.invariants)
     modules: list[ModuleInstance] = []
-    proofs: list[ModuleProof] = []
+    proofs: list[ModuleProver] = []
     refused, warnings = [*found.refused], list[Diagnostic]()
     for path in of_modules:
         from quorate.check.modules import ModuleInstance
@@ -127,15 +135,15 @@ def read_with_modules(
     return LoadedSpecs(found.loaded, tuple(refused), tuple(modules), tuple(warnings), tuple(proofs))
 
 
-def _load_proofs(requests: Sequence[Request], watches: Sequence[str], line: ProgressLine) -> list[ModuleProof]:
-    from quorate.check.module_proofs import ModuleProof
+def _load_proofs(requests: Sequence[Request], watches: Sequence[str], line: ProgressLine) -> list[ModuleProver]:
+    from quorate.proving.modules import ModuleProver
 
     def tick() -> None:
         if line.is_due(elapsed := line.clock.seconds):
             line.show(f"translating the module, {format_seconds(elapsed)}", elapsed)
 
     with line.start_early(), ResourceGuard(tick=tick):
-        return [ModuleProof(each, watches) for each in requests]
+        return [ModuleProver(each, watches) for each in requests]
 
 
 def require_module(choice: ModuleOptions, paths: Iterable[str]) -> None:

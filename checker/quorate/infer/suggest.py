@@ -27,24 +27,16 @@ from quorate.support.budget import STOPS, cause_of
 from quorate.verdict import InductionFailure, ObligationResult, Verdict
 from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 
-_SECONDS = 10.0  # for one obligation, unless the budget has another limit
+_SECONDS = 10.0  # for one obligation
 _BRIEF_SECONDS = 8.0  # for the first suggestion, with its sample
 _Progress: TypeAlias = Callable[[ProofProgress], None]
 _LIMITS = AttemptLimits(effort=0, counterexamples=30, max_failures=0)
 
 
-def with_suggestion_time(options: ProofOptions) -> ProofOptions:
-    """The options with time for suggestions."""
-    return replace(options, budget=replace(options.budget, suggest=options.budget.suggest or _SECONDS))
-
-
 def with_suggestions(
     spec: ir.Spec, verdict: Verdict, options: ProofOptions, progress: _Progress = lambda _: None
 ) -> Verdict:
-    """The verdict of a proof, with lemmas for the counterexamples to induction that may be unreachable.
-
-    The options must come from `with_suggestion_time`.
-    """
+    """The verdict of a proof, with lemmas for the counterexamples to induction that may be unreachable."""
     return _add_suggestions(
         spec, verdict, {o.name for o in verdict.obligations if _may_need_lemma(o)}, options, progress
     )
@@ -64,7 +56,7 @@ def with_first_suggestion(spec: ir.Spec, verdict: Verdict, options: ProofOptions
 
     with suppress(_TooLong, SpecError):
         wanted = {o.name for o in broken[:1] if _may_need_lemma(o)}
-        return _add_suggestions(spec, verdict, wanted, with_suggestion_time(options), briefly)
+        return _add_suggestions(spec, verdict, wanted, options, briefly)
     return verdict
 
 
@@ -114,7 +106,7 @@ def _supporting_clauses(
     goals: Goals, o: Obligation, failure: InductionFailure, source: Callable[[], ClauseSource], options: ProofOptions
 ) -> list[Conjecture]:
     """Clauses from which the obligation follows in the first small scope in which it needs any."""
-    turn = options.total.sub_budget(options.budget.suggest)
+    turn = options.total.sub_budget(_SECONDS)
 
     def working(goal: InductionGoal) -> None:
         if goal.origin is not o or turn.is_late:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import field
-from typing import Any, Literal
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Literal
 
 from quorate.check.checker import Method
 from quorate.check.specs import SpecChecker
@@ -14,6 +14,7 @@ from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import source_of
+from quorate.proving.prover import Observer
 from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
 from quorate.report.text.style import Style, sanitize
@@ -23,6 +24,9 @@ from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import Verdict
+
+if TYPE_CHECKING:
+    from quorate.prove.prove import ProofProgress
 
 MAX_STATES = 200_000
 """The interpreter can need minutes for so many states in a browser."""
@@ -124,14 +128,20 @@ def _check_instance(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
     return checker.look_beyond(verdict, progress)
 
 
+@dataclass
+class _ProofObserver(Observer):
+    notify: Notify
+
+    def on_obligation(self, progress: ProofProgress) -> None:
+        self.notify({"line": f"{progress.decided:,} of {count(progress.obligations, 'obligation')}"})
+
+
 def _prove(spec: ir.Spec, notify: Notify) -> Verdict:
-    from quorate.prove.prove import ProofProgress, prove
+    """Prove a spec. No hunt follows a failure, because that needs a C compiler."""
     from quorate.prove.solver.discharge import ProofOptions
+    from quorate.proving.specs import SpecProver
 
-    def progress(now: ProofProgress) -> None:
-        notify({"line": f"{now.decided:,} of {count(now.obligations, 'obligation')}"})
-
-    return prove(spec, ProofOptions(explore=_EXPLORE, jobs=1), progress)
+    return SpecProver(spec).prove(ProofOptions(explore=_EXPLORE, jobs=1), observer=_ProofObserver(notify))
 
 
 def _result_fields(verdict: Verdict, warnings: Iterable[Diagnostic], width: int) -> dict[str, Any]:

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 from quorate import files
-from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
+from quorate.proving.translation import ModuleTranslation
 from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
@@ -380,7 +380,7 @@ def test_proofs_and_searches_on_disk_refuse_inputs(value):
     with pytest.raises(Unsupported, match="not supported with `--disk`"):
         DirectCheck(request).check(Options(), storage=Storage(Path("states")))
     with pytest.raises(Unsupported, match="is not supported"):
-        ModuleProof(request)
+        ModuleTranslation(request)
 
 
 @pytest.mark.every_commit

@@ -1,24 +1,28 @@
-"""The progress of a search for lemmas, and the answers that it has before its end."""
+"""The observer of `quorate infer`: the progress of a search for lemmas, and its answers before its end."""
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import FIRST_PLAIN_SECONDS, ProgressLine
 from quorate.cli.proof_limits import ProofLimits
+from quorate.proving.prover import Observer, Stage
 from quorate.report.stored_names import strip_branch
 from quorate.report.text.repair import first_counterexample, inductive_lemma_lines, proved_property_lines
 from quorate.report.text.style import format_seconds
-from quorate.support.budget import Budget, Stopwatch
+from quorate.support.budget import UNLIMITED, Budget, Stopwatch
 from quorate.support.plurals import count
+from quorate.support.resource_limits import ResourceGuard
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
     from quorate.infer.results import RepairProgress
 
-STAGES = {
+_STAGES = {
     "guessing": "testing the guesses",
     "ranking": "searching for a ranking",
     "checking": "checking the proof as it is",
@@ -30,24 +34,60 @@ STAGES = {
 }
 
 
-class LemmaSearchProgress(ProgressLine):
-    """The progress callback of a search for lemmas."""
+class SearchObserver(Observer):
+    """Shows the progress of the search for the lemmas of the spec `name`, and ends it at the user's limits.
 
-    def __init__(self, console: Console, label: str, memory: int | None) -> None:
-        super().__init__(console, label)
-        self.text, self.limits = "starting", ProofLimits(Budget(memory=memory))
+    `seconds` limits each stage around the search itself. `save_candidates` keeps what `--resume` needs.
+    """
 
-    def __call__(self, now: RepairProgress) -> None:
-        self.limits.check()
-        counts = [count(now.counterexamples, "counterexample"), count(now.lemmas, "candidate")]
-        self.text = ", ".join([STAGES[now.stage], *(counts if now.counterexamples else [])])
-        self.text += f", to prove {strip_branch(now.subject)}" if now.subject else ""
+    def __init__(
+        self,
+        console: Console,
+        name: str,
+        seconds: float,
+        memory: int | None,
+        save_candidates: Callable[[Sequence[str]], None],
+    ) -> None:
+        self._line = ProgressLine(console, name)
+        self._seconds = seconds
+        self._memory = memory
+        self._save_candidates = save_candidates
+        self._limits = ProofLimits(UNLIMITED)
+        self._text = ""
+        self._early_answers = EarlyAnswers()
 
-    def refresh(self) -> None:
-        self.limits.tick()
-        elapsed = self.clock.seconds
-        if self.is_due(elapsed):
-            self.show(f"{format_seconds(elapsed)}, {self.text}", elapsed)
+    @contextmanager
+    def stage(self, name: Stage, budget: Budget) -> Iterator[None]:
+        if name not in _STAGES:  # a part of a proof, within one of these stages
+            yield
+            return
+        is_search = name == "searching"
+        self._line = ProgressLine(self._line.console, self._line.label)
+        self._limits = ProofLimits(Budget(memory=self._memory))
+        self._text = "starting" if is_search else _STAGES[name]
+        guard = ResourceGuard(budget.seconds_left if is_search else self._seconds, tick=self._on_timer)
+        with self._line if is_search else self._line.start_early(), guard:
+            yield
+
+    def tick(self) -> None:
+        self._limits.check()
+
+    def on_search(self, progress: RepairProgress) -> None:
+        self.tick()
+        counts = [count(progress.counterexamples, "counterexample"), count(progress.lemmas, "candidate")]
+        self._text = ", ".join([_STAGES[progress.stage], *(counts if progress.counterexamples else [])])
+        self._text += f", to prove {strip_branch(progress.subject)}" if progress.subject else ""
+
+    def on_checkpoint(self, so_far: ProofRepair) -> None:
+        self._early_answers.print_news(so_far, self._line)
+
+    def on_candidates(self, formulas: Sequence[str]) -> None:
+        self._save_candidates(formulas)
+
+    def _on_timer(self) -> None:
+        self._limits.tick()
+        if self._line.is_due(elapsed := self._line.clock.seconds):
+            self._line.show(f"{format_seconds(elapsed)}, {self._text}", elapsed)
 
 
 class EarlyAnswers:

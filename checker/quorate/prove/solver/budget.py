@@ -15,11 +15,10 @@ _MAX_STEPS = 4_000_000_000  # what fits into the solver's counter
 
 @frozen
 class Budget:
-    """Seconds of work for shrinking one counterexample, exploring its instance, and suggesting lemmas."""
+    """Seconds of work for shrinking one counterexample, and for exploring its instance."""
 
     shrink: float = 2.0
     explore: float = 3.0
-    suggest: float = 0.0
 
 
 def seconds_to_steps(seconds: float) -> int:

@@ -12,6 +12,7 @@ from quorate.report.text.verdicts import answer
 from quorate.verdict import Outcome, PropertyResult
 from quorate.verdict.words import word_of_failure
 
+_BLANK: Cell = ("", "plain")
 _TONES: dict[Outcome, Tone] = {
     Outcome.PASSED: "good",
     Outcome.KNOWN: "warn",
@@ -69,7 +70,7 @@ def results_table(report: Report, style: Style) -> str:
                 (what, tone),
             ]
         )
-        rows += ([("", "plain")] * 3 + [(gap, "soft")] for gap in result_gaps(result))
+        rows += ([_BLANK, _BLANK, _BLANK, (gap, "soft")] for gap in result_gaps(result))
     return table(rows, style, indent=0)
 
 

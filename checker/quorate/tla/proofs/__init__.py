@@ -6,7 +6,7 @@ into the module's words, `scope` says what a proof covers, and `gaps` what it do
 `printer` writes formulas of the translation as TLA+. Before that, `expansion` removes what the module has no name for,
 quantifiers get `finite_domains`, and `options` become `module_terms` in the module's `notations`.
 
-**A module is proved as a spec** (`check/module_proofs.py`), so it gets the same kernel and validation. This translation
+**A module is proved as a spec** (`proving/translation.py`), so it gets the same kernel and validation. This translation
 guesses no range: `Nat` is a type whose bound is arbitrary, and `tla/translate/operations/numbers.py` says where that is
 sound. A setting is a free constant, or else an assumption that the verdict names. The reference evaluator replays a
 violation with the solver's constants. The samples for the comparison also come from the reference, because the direct

@@ -7,9 +7,10 @@ from dataclasses import replace
 from math import inf
 
 from quorate.check.checker import Method
-from quorate.check.module_proofs import ModuleProof, Tick, no_tick
 from quorate.check.modules import ModuleInstance
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.prover import NO_OBSERVER, Observer
+from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.support.plurals import count
@@ -24,17 +25,14 @@ _MAX_STATES, _MAX_DEPTH, _MAX_SECONDS = 1_000_000, 2_000, 60.0
 
 
 def prove_by_search(
-    proof: ModuleProof, options: ProofOptions, tick: Tick = no_tick, *, has_liveness: bool = True
+    proof: ModuleTranslation, options: ProofOptions, observer: Observer = NO_OBSERVER
 ) -> Verdict | None:
-    """Return the proof of safety if one search covers all behaviours of the module. Otherwise, the prover must decide.
-
-    Unless it `has_liveness`, such properties are left out, and are not just undecided.
-    """
+    """Return the proof of safety if one search covers all behaviours of the module. Otherwise, return None."""
     request = replace(proof.request, for_proof=False, is_kept=False, unbounded=False, expected=())
     asks_for_solver = request.lemmas or request.is_saved or options.only or options.smt2 or options.recheck
     if asks_for_solver or proof.module.dropped or not _names_only_model_values(proof):
         return None
-    if has_search_sections(read_configuration(request)) or proof.is_evidently_inductive(options, tick):
+    if has_search_sections(read_configuration(request)) or proof.is_evidently_inductive(options, observer):
         return None  # the prover is quick, and needs no compiler
     budget = options.total.sub_budget(min(_MAX_SECONDS, (options.total.seconds_left or inf) / 2))
     limits = Options(_MAX_DEPTH, budget, deadlock=False, threads=options.jobs, symmetry=False, states=_MAX_STATES)
@@ -43,17 +41,17 @@ def prove_by_search(
         instance.require_unchanged(proof.sources)
         if instance.has_inputs or instance.module.stale_translations or not instance.can_use_disk():
             return None  # only the direct evaluator can use a disk, and only without effects that can limit a search
-        searched = instance.check(limits, lambda _: tick(), Method(liveness=False, may_hunt=False))
+        searched = instance.check(limits, lambda _: observer.tick(), Method(liveness=False, may_hunt=False))
         if searched.cut == "interrupted":
             raise KeyboardInterrupt
         skipped = {x.name for x in instance.undecided_results(limits) if x.kind == "liveness"}
         if _is_complete(searched) and skipped <= proof.runs.translation.unproved.keys() and not instance.warnings:
             verdict = _as_proof(searched, instance)
-            return proof.verdict_translator().add_unproved_liveness(verdict, is_open=has_liveness)
+            return proof.verdict_translator().add_unproved_liveness(verdict, is_open=proof.has_liveness)
     return None
 
 
-def _names_only_model_values(proof: ModuleProof) -> bool:
+def _names_only_model_values(proof: ModuleTranslation) -> bool:
     """Whether each setting is like `Nil = Nil`, for a declared constant."""
     model = proof.module.model
     return not model.replaced_definitions and all(x.value == ModelValue(x.name.text) for x in model.config.settings)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.check.module_proofs import ModuleProof
+from quorate.proving.translation import ModuleTranslation
 from quorate.verdict import Assurance, ProofGraph, Status, Verdict
 from quorate.verdict.repair import ProofRepair
 
@@ -13,7 +13,7 @@ class TranslationCorrected(Exception):
     """The comparison with the module has changed the translation in which a search runs."""
 
 
-def translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
+def translate_result(repair: ProofRepair, assumed: ModuleTranslation) -> ProofRepair:
     """Return the result of the search in the words of the module, without its repair."""
     verdicts = assumed.verdict_translator()
     verdict = repair.verdict
@@ -48,7 +48,7 @@ def translate_result(repair: ProofRepair, assumed: ModuleProof) -> ProofRepair:
     )
 
 
-def translate_checkpoint(so_far: ProofRepair, assumed: ModuleProof) -> ProofRepair:
+def translate_checkpoint(so_far: ProofRepair, assumed: ModuleTranslation) -> ProofRepair:
     """Return the properties and clauses that a running search has proved, and its open obligations.
 
     It compares the translation with the module before it reports a proof. Raises TranslationCorrected.

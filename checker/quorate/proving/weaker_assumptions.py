@@ -3,25 +3,25 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
-from quorate.check.module_proofs import ModuleProof, Tick
 from quorate.language.load import reload
 from quorate.prove.needed_assumptions import AssumptionTrials
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.translation import ModuleTranslation
 from quorate.tla.loading import ADDED_ASSUMPTION
 from quorate.tla.proofs.assumptions import Proposal
 from quorate.verdict.repair import ProofRepair
 
 
 def propose_weaker_assumptions(
-    assumed: ModuleProof,
+    assumed: ModuleTranslation,
     repair: ProofRepair,
     proposals: Sequence[Proposal],
     options: ProofOptions,
     hints: HintCache,
-    tick: Tick,
+    tick: Callable[[], None],
 ) -> Iterator[list[str]]:
     """Yield at most two choices that may be enough for the `repair` of a module which has `assumed` all proposals.
 
@@ -48,7 +48,7 @@ def propose_weaker_assumptions(
             return
 
 
-def _added_assumptions(assumed: ModuleProof) -> Iterator[tuple[int, str]]:
+def _added_assumptions(assumed: ModuleTranslation) -> Iterator[tuple[int, str]]:
     """Yield the formulas of the request, each with its line in the translation, which is before all lemmas."""
     for clause in (clause for x in assumed.spec.properties if x.kind == "assume" for clause in x.clauses):
         if (span := assumed.runs.origin(clause.span.line)) and span.source.name == ADDED_ASSUMPTION:

@@ -5,11 +5,9 @@ from __future__ import annotations
 import json
 import os
 import shlex
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Iterator, Sequence
 from dataclasses import field, replace
-from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from quorate.cli import command_line
 from quorate.cli.errors import limit_diagnostic, usage_error
@@ -18,20 +16,21 @@ from quorate.cli.load_specs import LoadedSpecs
 from quorate.cli.next_command import NextCommand, ranking_advice, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
-from quorate.cli.output.repair_progress import STAGES, EarlyAnswers, LemmaSearchProgress
+from quorate.cli.output.repair_progress import SearchObserver
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.cli.output.spec_files import apply_changes, edit_in_place, is_current, require_editable
-from quorate.cli.proving import proof_options
-from quorate.language import ir
+from quorate.cli.solver_options import SolverOptions
 from quorate.language.load import LoadedSpec, load
+from quorate.proving.prover import InferOptions, Prover
+from quorate.proving.specs import SpecProver
 from quorate.report.formats.json import decode, encode, report_to_json
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted_result, invalid_result, out_of_budget_result, verdict_result
 from quorate.report.text.repair import answer, needs_only_rankings, report
 from quorate.report.text.style import named_answer
 from quorate.report.text.trace import View
-from quorate.source import Source, SpecError, digests
-from quorate.support.budget import Budget, Stopped
+from quorate.source import Source, SpecError
+from quorate.support.budget import Stopped
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
@@ -39,32 +38,33 @@ from quorate.support.resource_limits import ResourceGuard
 from quorate.support.store import Store
 from quorate.tla.proofs import saved
 from quorate.tla.request import ModuleOptions, Request
-from quorate.verdict import Assurance, Verdict
+from quorate.verdict import Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
-    from quorate.check.module_proofs import ModuleProof
-    from quorate.infer.results import RepairProgress
-    from quorate.prove.solver.discharge import ProofOptions
+    from quorate.proving.modules import ModuleProver
 
-_DEFAULT_TOTAL_SECONDS = 600.0  # seconds
+_DEFAULT_TOTAL_SECONDS = 600.0
 
 
 @frozen
-class RepairRequest:
-    """The options for the search in each file. `solver`: those of the solver, by name. `choice`: those for modules."""
+class InferRequest:
+    """The options for the search in each file. `choice` has those for modules."""
 
-    solver: dict[str, Any]
+    solver: SolverOptions
     total: float | None
-    memory: int | None
     write: bool
     resume: bool
     full: bool
     guesses: Source | None = None
     choice: ModuleOptions = field(default_factory=ModuleOptions)
 
+    @property
+    def seconds(self) -> float:
+        return self.total or _DEFAULT_TOTAL_SECONDS
 
-def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, console: Console) -> Exit:
+
+def infer_files(found: LoadedSpecs, request: InferRequest, formats: Formats, console: Console) -> Exit:
     """Searches in each file until an interrupt, and writes the reports."""
     for path, _ in found.loaded if request.write else ():
         require_editable(path)
@@ -72,11 +72,11 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
         _require_savable(proof.request)
     results, repairs, advice = list[Result](), list[object](), dict[str, NextCommand | None]()
     settled = set[str]()
-    subjects: list[tuple[str, LoadedSpec | ModuleProof]] = [*(_bases_first(found) if request.write else found.loaded)]
-    for path, subject in (*subjects, *((each.request.path, each) for each in found.proofs)):
+    subjects: list[tuple[str, LoadedSpec | ModuleProver]] = [*(_bases_first(found) if request.write else found.loaded)]
+    for path, subject in (*subjects, *((each.path, each) for each in found.proofs)):
         try:
             if isinstance(subject, LoadedSpec):
-                search = _FileSearch(path, _reload_if_edited(path, subject, request), request, console)
+                search = _FileSearch(SpecProver(_reload_if_edited(path, subject, request).spec, path), request, console)
             else:
                 search = _ModuleSearch(subject, request, console)
             repair = search.find_repair()
@@ -94,7 +94,7 @@ def repair_files(found: LoadedSpecs, request: RepairRequest, formats: Formats, c
             break
         results.append(search.write_and_print(repair, settled, printed=not formats.uses_stdout))
         repair = results[-1].repair or repair
-        settled.update(os.path.realpath(source.name) for source in search.loaded.sources)
+        settled.update(os.path.realpath(source.name) for source in search.prover.sources)
         advice[results[-1].file] = None if results[-1].verdict is None else search.advice(repair)
         is_written = repair.repaired is not None and results[-1].verdict is repair.repaired
         repairs.append(repair_to_json(repair, results[-1].file if is_written else path, is_written))
@@ -117,79 +117,49 @@ def _bases_first(found: LoadedSpecs) -> Iterator[tuple[str, LoadedSpec]]:
         yield first, left.pop(first)
 
 
-def _reload_if_edited(path: str, loaded: LoadedSpec, request: RepairRequest) -> LoadedSpec:
+def _reload_if_edited(path: str, loaded: LoadedSpec, request: InferRequest) -> LoadedSpec:
     """The spec with the lemmas that earlier searches have written. Raises SpecError and Stopped."""
     if not request.write or all(map(is_current, loaded.sources)):
         return loaded
-    with ResourceGuard(request.total or _DEFAULT_TOTAL_SECONDS, request.memory):
+    with ResourceGuard(request.seconds, request.solver.memory):
         return load(path)
 
 
 class _FileSearch:
-    """The search in one file. The cache keeps its repair for `--write`, and its candidates for `--resume`."""
+    """The search in one file. The cache keeps its result for `--write`, and its candidates for `--resume`."""
 
-    def __init__(self, path: str, loaded: LoadedSpec, request: RepairRequest, console: Console) -> None:
-        self.path, self.loaded, self.request, self.console = path, loaded, request, console
-        self.store, self.early = Store(directory("repairs")), EarlyAnswers()
-        self.budget: Budget | None = None
-        """The time for all searches in the file, from the start of the first."""
-        self.candidates_key = digest("candidates", os.path.realpath(path))
-        sources = (*loaded.sources, *loaded.spec.source.invariants)
-        inputs = digests(sources), request.solver["seed"], request.solver["timeout"], request.solver["hunt"]
-        guesses = request.guesses and (request.guesses.name, request.guesses.text)
-        self.repair_key = digest(program_digest(), repr((inputs, guesses)))
+    def __init__(self, prover: Prover, request: InferRequest, console: Console) -> None:
+        self.prover = prover
+        self.path = prover.path
+        self.request = request
+        self.console = console
+        self.store = Store(directory("repairs"))
+        self.candidates_key = digest("candidates", os.path.realpath(self.path))
+        self.observer = SearchObserver(
+            console, prover.spec.name, request.seconds, request.solver.memory, self._store_candidates
+        )
 
     def find_repair(self) -> ProofRepair:
-        cached = self.request.solver["cache"]
-        if cached and not self.request.resume and (stored := self.store.get(self.repair_key)) is not None:
+        request, solver = self.request, self.request.solver
+        guesses = request.guesses and (request.guesses.name, request.guesses.text)
+        key = digest(program_digest(), repr((self.prover.inputs, solver.seed, solver.timeout, solver.hunt, guesses)))
+        if solver.cache and not request.resume and (stored := self.store.get(key)) is not None:
             self.console.note("this repair was already found and proved for the same inputs", "soft")
             return decode(ProofRepair, json.loads(stored))
-        found = self._search(self._options())
-        if cached and found.repaired is not None and not (found.repaired.cut or found.has_diverged):
-            self.store.put(self.repair_key, json.dumps(encode(found)).encode())
+        search = InferOptions(request.seconds, self._load_candidates(), solver.hunt, request.guesses)
+        found = self.prover.infer(solver.for_proof(), search, self.observer)
+        if solver.cache and found.repaired is not None and not (found.repaired.cut or found.has_diverged):
+            self.store.put(key, json.dumps(encode(found)).encode())
         return found
 
-    def _options(self) -> ProofOptions:
-        return proof_options(**self.request.solver, smt2=None, profile=False)
-
-    def _search(self, options: ProofOptions) -> ProofRepair:
-        return self._search_in(self.loaded.spec, lambda so_far: so_far, options)
-
-    def _search_in(
-        self, spec: ir.Spec, translate: Callable[[ProofRepair], ProofRepair] | None, options: ProofOptions
-    ) -> ProofRepair:
-        """Searches in a spec or a translation. Results so far are shown if there is a way to `translate` them."""
-        from quorate.infer.answers import find_lemmas
-
+    def _load_candidates(self) -> list[str]:
         stored = self.store.get(self.candidates_key) if self.request.resume else None
         if self.request.resume and stored is None:
             self.console.note(f"{self.path} has no unfinished search, so a new one starts", "soft")
-        self.budget = self.budget or Budget(self.request.total or _DEFAULT_TOTAL_SECONDS)
-        total = self.budget.seconds_left
-        with (
-            LemmaSearchProgress(self.console, spec.name, self.request.memory) as line,
-            ResourceGuard(total, tick=line.refresh),
-        ):
-            candidates = (stored or b"").decode().splitlines()
-            hunt, guesses = self.request.solver["hunt"], self.request.guesses
+        return (stored or b"").decode().splitlines()
 
-            def progress(now: RepairProgress) -> None:
-                line(replace(now, subject="") if spec.source.is_for_proof else now)  # a module has other names
-
-            def on_checkpoint(so_far: ProofRepair) -> None:
-                self._store_candidates(so_far)
-                if translate is not None:
-                    self.early.print_news(translate(so_far), line)
-
-            found = find_lemmas(
-                spec, options, total, candidates, progress, hunt=hunt, guesses=guesses, on_checkpoint=on_checkpoint
-            )
-        self._store_candidates(found)
-        return found
-
-    def _store_candidates(self, found: ProofRepair) -> None:
-        if clauses := (*found.proved_clauses, *found.candidates):
-            self.store.put(self.candidates_key, "\n".join(clauses).encode())
+    def _store_candidates(self, formulas: Sequence[str]) -> None:
+        self.store.put(self.candidates_key, "\n".join(formulas).encode())
 
     def write_and_print(self, found: ProofRepair, settled: set[str], printed: bool) -> Result:
         """Writes the repair if that is requested, and prints it. The result is about the file as it is then.
@@ -218,7 +188,7 @@ class _FileSearch:
         if os.path.realpath(self.path) in settled:
             message = f"`{self.path}` is not written: an earlier result is about the same file"
             raise usage_error("Q0715", message, "name the file only once, or replace the link by a copy")
-        edit_in_place(self.path, self.loaded.sources, found.edits)
+        edit_in_place(self.path, self.prover.sources, found.edits)
         return self.path, found
 
     def advice(self, found: ProofRepair) -> NextCommand | None:
@@ -234,7 +204,7 @@ class _FileSearch:
             return (
                 ranking_advice() if is_done else NextCommand("search for what is still missing", ["infer", self.path])
             )
-        if found.repaired is not None and self.loaded.spec.source.invariants:
+        if found.repaired is not None and self.prover.spec.source.invariants:
             return NextCommand(
                 "write the lemmas, first declare the invariant in the file", ["infer", self.path, "--write"]
             )
@@ -246,37 +216,21 @@ class _FileSearch:
 
 
 class _ModuleSearch(_FileSearch):
-    """The search in the translation of a module, whose result is about the module."""
+    """The search in a module, whose proof is saved in another module."""
 
-    def __init__(self, proof: ModuleProof, request: RepairRequest, console: Console) -> None:
-        super().__init__(proof.request.path, proof.loaded, request, console)
-        self.proof = proof
-        self.repair_key = digest(self.repair_key, repr((digests(proof.sources), proof.request)))
-
-    def _search(self, options: ProofOptions) -> ProofRepair:
-        from quorate.check.module_repairs import repair_module
-
-        search = partial(self._search_in, options=replace(options, failures=None))
-        return repair_module(self.proof, options, search, self._run_stage)
-
-    @contextmanager
-    def _run_stage(self, name: str) -> Iterator[Callable[[], None]]:
-        line = LemmaSearchProgress(self.console, self.proof.spec.name, self.request.memory)
-        line.text = STAGES[name]
-        with line.start_early(), ResourceGuard(self.request.total or _DEFAULT_TOTAL_SECONDS, tick=line.refresh):
-            yield line.limits.check
+    prover: ModuleProver
 
     def _write_repair(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
         """Saves a proof. The verdict is that of the new module, which stays only if it proves what the repair has.
 
         An unfinished proof replaces no other.
         """
-        from quorate.check.module_repairs import additions_to_save
+        from quorate.proving.saving import additions_to_save
 
-        own, path = self.proof.request, saved.saved_path(self.proof.request)
+        own, path = self.prover.request, saved.saved_path(self.prover.request)
         if not (found.proved or (found.is_unfinished and (own.is_saved or not path.exists()))):
             return "", found
-        additions = additions_to_save(self.proof, found, self.request.choice)
+        additions = additions_to_save(self.prover.translation, found, self.request.choice)
         _require_savable(own)
         before = path.read_bytes() if path.exists() else None
         if own.is_saved and before is not None:
@@ -290,30 +244,22 @@ class _ModuleSearch(_FileSearch):
             raise
 
     def _prove_saved(self, path: str, found: ProofRepair) -> Verdict:
-        """Raises SpecError (Q0715) unless the proof succeeds. After an unfinished search, the lemmas are enough."""
-        from quorate.check.module_proofs import ModuleProof
-        from quorate.check.module_repairs import has_proved_lemmas, partial_proof_options
+        """Return the verdict of the saved module. Raises SpecError (Q0715) unless its proof succeeds."""
+        from quorate.proving.saving import SavedProofFails, prove_saved_module
 
-        unsaved = tuple(each for each in self.proof.request.lemmas if each not in self.request.choice.lemmas)
-        request = replace(self.proof.request, path=path, lemmas=unsaved, keeps_limits=False, is_saved=False)
+        unsaved = tuple(lemma for lemma in self.prover.request.lemmas if lemma not in self.request.choice.lemmas)
+        request = replace(self.prover.request, path=path, lemmas=unsaved)
         try:
-            with self._run_stage("proving") as tick:
-                proof, options = ModuleProof(saved.with_saved_options(request)), self._options()
-                verdict = proof.prove(options if found.proved else partial_proof_options(options), tick)
-            if verdict.assurance is Assurance.PROVED:
-                return verdict
-            if not found.proved and has_proved_lemmas(verdict, found.lemmas):
-                return replace(verdict, cut=found.verdict.cut or verdict.cut)
-            reason = verdict.reason
+            return prove_saved_module(request, found, self.request.solver.for_proof(), self.observer)
         except SpecError as error:
             reason = error.diagnostics[0].message
-        except Stopped as stop:
-            reason = str(stop)
+        except (SavedProofFails, Stopped) as failure:
+            reason = str(failure)
         hint = "paste the assumptions and the lemmas into your module, and name these with `--lemma`"
         raise usage_error("Q0715", f"`{path}` is not written, because its proof fails: {reason}", hint)
 
     def advice(self, found: ProofRepair) -> NextCommand | None:
-        own = self.proof.request
+        own = self.prover.request
         if found.repaired is None or (found.is_unfinished and not self.request.write):
             return super().advice(found)
         if found.is_unfinished:

@@ -6,10 +6,11 @@ from pathlib import Path
 
 import pytest
 import quorate as api
-from quorate.check.module_proofs import ModuleProof
 from quorate.cli import run
 from quorate.cli.output import progress
 from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.scopes import prove_with_algorithm
+from quorate.proving.translation import ModuleTranslation
 from quorate.report.formats.cache import is_final
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.request import Request
@@ -61,6 +62,7 @@ SWAPPING = replaced(
     (">= 0", ">= 0 /\\ x = 0"),
 )
 ASSUMED = "assumes W_is_as_configured"
+PROVE = ModuleTranslation.prove
 OPTIONS = ProofOptions(jobs=1, explore=0.0)
 
 
@@ -84,37 +86,43 @@ def test_the_api_falls_back_too(tmp_path):
 @pytest.mark.slow
 def test_safety_is_proved_as_configured_beside_open_liveness(tmp_path):
     text = replaced(FOLD, ("Inv ==", "Live == <>(best = 1)\nInv =="), ("INVARIANT", "PROPERTY Live INVARIANT"))
-    assert ModuleProof(Request(written(tmp_path, text))).prove(OPTIONS).reason == "no proof of Live"
+    assert (
+        prove_with_algorithm(ModuleTranslation(Request(written(tmp_path, text))), OPTIONS).reason == "no proof of Live"
+    )
 
 
 @pytest.mark.every_commit
 @pytest.mark.parametrize(("claim", "is_proved"), [("<= 1", False), (">= 0", True)])
 def test_the_wider_verdict_stays_unless_the_configured_set_proves_more(claim, is_proved, tmp_path):
-    verdict = ModuleProof(Request(written(tmp_path, replaced(COUNT, ("<= 2", claim))))).prove(OPTIONS)
+    verdict = prove_with_algorithm(
+        ModuleTranslation(Request(written(tmp_path, replaced(COUNT, ("<= 2", claim))))), OPTIONS
+    )
     assert (verdict.assurance is Assurance.PROVED) is is_proved
     assert ASSUMED not in verdict.size_limit
 
 
 @pytest.mark.every_commit
 @pytest.mark.parametrize(("claim", "assurance"), [(">= 0", Assurance.PROVED), ("<= 2", Assurance.VIOLATED)])
-def test_the_wider_proof_leaves_time_for_the_configured_set_and_a_hunt(claim, assurance, tmp_path):
-    def attempt(proof, options):
+def test_the_wider_proof_leaves_time_for_the_configured_set_and_a_hunt(claim, assurance, tmp_path, monkeypatch):
+    def attempt(proof, options, *_):
         if proof.has_identifier_sorts:
             assert options.total.seconds <= 500
             raise Stopped("time")
-        return proof.prove_once(options)
+        return PROVE(proof, options)
 
-    proof = ModuleProof(Request(written(tmp_path, replaced(COUNT, ("<= 2", claim)))))
-    verdict = proof.prove_widest(replace(OPTIONS, total=Budget(1000)), attempt)
+    monkeypatch.setattr(ModuleTranslation, "prove", attempt)
+    proof = ModuleTranslation(Request(written(tmp_path, replaced(COUNT, ("<= 2", claim)))))
+    verdict = prove_with_algorithm(proof, replace(OPTIONS, total=Budget(1000)))
     assert verdict.assurance is assurance and is_final(verdict) == (assurance is Assurance.VIOLATED)
 
 
 @pytest.mark.every_commit
-def test_a_run_counts_even_if_the_wider_proof_is_then_cut(tmp_path):
-    def attempt(proof, options):
-        return replace(proof.prove_once(options, hunts=True), cut="time" if proof.has_identifier_sorts else "")
+def test_a_run_counts_even_if_the_wider_proof_is_then_cut(tmp_path, monkeypatch):
+    def attempt(proof, *arguments):
+        return replace(PROVE(proof, *arguments), cut="time" if proof.has_identifier_sorts else "")
 
-    assert ModuleProof(Request(written(tmp_path, COUNT))).prove_widest(OPTIONS, attempt).violations
+    monkeypatch.setattr(ModuleTranslation, "prove", attempt)
+    assert prove_with_algorithm(ModuleTranslation(Request(written(tmp_path, COUNT))), OPTIONS).violations
 
 
 @pytest.mark.slow

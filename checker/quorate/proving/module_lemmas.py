@@ -1,0 +1,232 @@
+"""Finds the assumptions and the lemmas that the proof of a module lacks.
+
+The search for lemmas runs on the translation, with constants like the configured ones. The module is then proved with
+the text of the lemmas, and with the assumptions that these seem to need. So no verdict rests on the search or on the
+printer.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import count
+
+from quorate.language import ir
+from quorate.language.load import reload_with_warnings
+from quorate.prove.missing_intersections import missing_intersections
+from quorate.prove.solver.cache import HintCache
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.lemma_search import LemmaSearch
+from quorate.proving.module_answers import (
+    TranslationCorrected,
+    translate_checkpoint,
+    translate_result,
+    verdict_without_repair,
+)
+from quorate.proving.prover import Observer
+from quorate.proving.translation import ModuleTranslation, is_refuted, is_safety_proved
+from quorate.proving.weaker_assumptions import propose_weaker_assumptions
+from quorate.source import SpecError
+from quorate.support.budget import Budget, Stopped, Stopwatch
+from quorate.support.cache_directory import directory
+from quorate.support.frozen import frozen
+from quorate.tla.proofs.assumptions import (
+    Proposal,
+    propose_conjuncts,
+    propose_fixed_factors,
+    propose_orders,
+    propose_signs,
+)
+from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict.repair import NewLemma, ProofRepair
+
+_TRIAL_SECONDS = 2.0  # of work for each obligation of a proof that may fail
+_PARTIAL_SECONDS = 30.0  # the most for a proof with the lemmas of an unfinished search
+
+
+@frozen
+class ModuleLemmaSearch:
+    """The search in a module. If it `shows_checkpoints`, the observer gets its early answers."""
+
+    search: LemmaSearch
+    shows_checkpoints: bool
+
+    @property
+    def observer(self) -> Observer:
+        return self.search.observer
+
+    def run(self, proof: ModuleTranslation, options: ProofOptions) -> ProofRepair:
+        """Search for lemmas, and again with more assumptions while other constants than the configured ones fail.
+
+        A later search counts only if it proves safety, or finds a run with constants that are more like those.
+        """
+        clock = Stopwatch()
+        with self.observer.stage("checking", options.total):
+            proposals = [*_first_proposals(proof)]
+        best = latest = self._search_and_prove(proof, proposals, options)
+        while more := [proposal for proposal in _further_proposals(proof, latest) if proposal not in proposals]:
+            proposals += more
+            with suppress(SpecError):
+                latest = self._search_and_prove(proof, proposals, options)
+            if is_safety_proved(latest.repaired or latest.verdict):
+                return replace(_with_excluded_run(latest, best.verdict), seconds=clock.seconds)
+            if is_refuted(latest.verdict) or latest.verdict.cut == "interrupted":
+                best = latest
+        return replace(best, seconds=clock.seconds)
+
+    def _search_and_prove(
+        self, proof: ModuleTranslation, proposals: Sequence[Proposal], options: ProofOptions
+    ) -> ProofRepair:
+        """Search under all proposed assumptions, and prove the module with the lemmas and the needed assumptions."""
+        observer = self.observer
+        with observer.stage("checking", options.total):
+            assumed = proof.with_formulas(assumptions=[proposal.formula for proposal in proposals])
+        repair = self._search_in_translation(assumed, options)
+        with assumed.errors_in_module():
+            unrepaired = translate_result(repair, assumed)
+            clauses = _new_clauses(repair, assumed)
+        if repair.false_lemmas or not (repair.repaired or repair.proved):
+            return unrepaired
+        lines = assumed.verdict_translator().printer.conjunction(clauses)
+        prover = _LemmaProver(proof, lines, replace(options, hasty=repair.proved), observer, bool(repair.proofs))
+        verdict, assumptions = None, assumed.request.assumptions
+        if repair.repaired and repair.is_unfinished:
+            with suppress(Stopped, SpecError), observer.stage("proving", options.total):
+                verdict = prover.prove(assumptions, partial_proof_options(options))
+            if verdict and is_refuted(verdict):
+                return replace(unrepaired, verdict=verdict)
+            if not (verdict and has_proved_lemmas(verdict, prover.lemmas)):
+                return unrepaired
+            verdict = replace(verdict, cut=repair.verdict.cut or verdict.cut)
+            texts = tuple(map(assumed.verdict_translator().formula_in_tla, repair.proved_clauses))
+            return replace(_with_repair(unrepaired, verdict, prover.lemmas, assumptions), proved_clauses=texts)
+        with suppress(Stopped, SpecError), observer.stage("weakening", options.total):
+            choices = propose_weaker_assumptions(assumed, repair, proposals, prover.brief, prover.hints, observer.tick)
+            for weaker in choices:
+                if verdict := prover.try_assumptions(weaker):
+                    assumptions = weaker
+                    break
+        with observer.stage("proving", options.total):
+            if not (verdict or repair.repaired):
+                verdict = assumed.convert_proof(repair.verdict, options, observer)
+            try:
+                verdict = verdict or prover.prove(assumptions, prover.options)
+            except SpecError as error:
+                if not clauses:
+                    raise
+                texts = tuple(map(assumed.verdict_translator().printer.text, clauses))
+                return replace(unrepaired, candidates=texts, unreadable=error.diagnostics[0].message)
+        if is_refuted(verdict):
+            return replace(unrepaired, verdict=verdict)
+        if not (prover.lemmas or assumptions):
+            return replace(unrepaired, verdict=verdict, candidates=())
+        return _with_repair(unrepaired, verdict, prover.lemmas, assumptions)
+
+    def _search_in_translation(self, assumed: ModuleTranslation, options: ProofOptions) -> ProofRepair:
+        """Search in the translation, and again if its comparison with the module corrects it."""
+
+        def show_checkpoint(so_far: ProofRepair) -> None:
+            if self.shows_checkpoints:
+                self.observer.on_checkpoint(translate_checkpoint(so_far, assumed))
+
+        while True:
+            with self.observer.stage("checking", options.total):
+                assumed.drop_range_guesses(options, self.observer)
+            with suppress(TranslationCorrected):
+                return self.search.run(assumed.spec, replace(options, failures=None), show_checkpoint)
+
+
+def _first_proposals(proof: ModuleTranslation) -> Iterator[Proposal]:
+    with proof.errors_in_module():
+        yield from dict.fromkeys((*propose_signs(proof.runs), *propose_conjuncts(proof.runs, proof.module)))
+        yield from (Proposal(proof.verdict_translator().formula_in_tla(x)) for x in missing_intersections(proof.spec))
+
+
+def _further_proposals(proof: ModuleTranslation, repair: ProofRepair) -> Iterator[Proposal]:
+    """Yield the orders that exclude a violation. Numbers are fixed only without one, since that would hide most."""
+    verdict = repair.repaired or repair.verdict
+    if is_refuted(verdict):
+        yield from propose_orders(proof.runs, dict(verdict.sizes))
+    elif not (verdict.cut or verdict.violations or is_safety_proved(verdict)):
+        yield from propose_fixed_factors(proof.runs)
+
+
+def _with_excluded_run(repair: ProofRepair, earlier: Verdict) -> ProofRepair:
+    """Return the repair with a note on the violation that an earlier search has found, if there is one."""
+    if repair.repaired is None or not is_refuted(earlier):
+        return repair
+    names = ", ".join(result.name for result in earlier.violations)
+    note = f"without the assumptions, a run with {' and '.join(earlier.unconfigured)} violates {names}"
+    return replace(repair, repaired=replace(repair.repaired, notes=(*repair.repaired.notes, note)))
+
+
+def _with_repair(
+    unrepaired: ProofRepair, verdict: Verdict, lemmas: tuple[NewLemma, ...], assumptions: Sequence[str]
+) -> ProofRepair:
+    without = verdict_without_repair(verdict)
+    return replace(unrepaired, verdict=without, repaired=verdict, lemmas=lemmas, assumptions=(*assumptions,))
+
+
+def partial_proof_options(options: ProofOptions) -> ProofOptions:
+    """Return the options for a proof that is known to fail, and should show all that it can."""
+    timeout, total = min(options.timeout, _TRIAL_SECONDS), Budget(_PARTIAL_SECONDS, options.total.memory)
+    budget = replace(options.budget, explore=0.0)
+    return replace(
+        options, timeout=timeout, total=total, explore=0.0, budget=budget, hasty=True, finds_inductive_part=True
+    )
+
+
+def has_proved_lemmas(verdict: Verdict, lemmas: Sequence[NewLemma]) -> bool:
+    """Return whether these lemmas hold. Unless they have their names in the verdict, all lemmas must."""
+    rows = [result for result in verdict.properties if result.kind == "lemma"]
+    named = [result for result in rows if result.name in {lemma.name for lemma in lemmas}]
+    return {result.status for result in named or rows} == {Status.HOLDS}
+
+
+def _new_clauses(repair: ProofRepair, assumed: ModuleTranslation) -> list[ir.Expr]:
+    """Return the clauses of the lemmas that the search has added to the translation."""
+    names = {lemma.name for lemma in repair.lemmas}
+    properties = reload_with_warnings(assumed.spec, "declared", repair.text).written.properties if names else ()
+    return [clause for claim in properties if claim.name in names for clause in claim.clauses]
+
+
+class _LemmaProver:
+    """Proves a module with the lines of new lemmas.
+
+    `derives`: whether an invariant may follow from others, without an induction of its own.
+    """
+
+    def __init__(
+        self, proof: ModuleTranslation, lines: Sequence[str], options: ProofOptions, observer: Observer, derives: bool
+    ) -> None:
+        self.options = options
+        self._proof = proof
+        self._observer = observer
+        self._derives = derives
+        self._bodies = ["\n".join(f"    {line}" for line in lines)] if lines else []
+        self.lemmas = tuple(define_lemmas(proof, self._bodies, ()))
+        self.hints = HintCache(directory() if options.cache else None)
+        unexplained = replace(options.budget, shrink=0.0, explore=0.0)
+        self.brief = replace(options, timeout=min(options.timeout, _TRIAL_SECONDS), explore=0.0, budget=unexplained)
+
+    def prove(self, assumptions: Sequence[str], options: ProofOptions) -> Verdict:
+        """Return the verdict with the lemmas and these assumptions. Without any, it has the liveness properties."""
+        proof = self._proof.with_formulas(assumptions=assumptions, lemmas=self._bodies)
+        return proof.prove(options, observer=self._observer, hints=self.hints, derives=self._derives)
+
+    def try_assumptions(self, assumptions: Sequence[str]) -> Verdict | None:
+        """Return the verdict of a `brief` proof with these assumptions, if it succeeds."""
+        with suppress(SpecError):
+            if (verdict := self.prove(assumptions, self.brief)).cut == "interrupted":
+                raise KeyboardInterrupt
+            if verdict.assurance is Assurance.PROVED or (verdict.unprovable and is_safety_proved(verdict)):
+                return verdict
+        return None
+
+
+def define_lemmas(proof: ModuleTranslation, bodies: Sequence[str], taken: Sequence[str]) -> Iterator[NewLemma]:
+    """Yield a definition for each body, with a name that is neither in the module nor `taken`."""
+    words = {*proof.runs.translation.model.order.words, *taken}
+    names = (word for n in count(1) if (word := f"Lemmas{n if n > 1 else ''}") not in words)
+    return (NewLemma(name, f"{name} ==\n{body}") for body, name in zip(bodies, names, strict=False))

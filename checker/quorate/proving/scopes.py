@@ -1,0 +1,124 @@
+"""Chooses what the proof of a module is about: every size, or else the sets that its configuration has.
+
+A set of strings or numbers, such as `Node = {1, 2}`, is first made a sort, so that the *wide* proof covers any number
+of nodes. If that fails, the *narrow* proof keeps the configured set. A narrow proof could hide a bug that needs a third
+node, so `_refute_narrow_proof` hunts for such a run, whatever `Diagnosis` the caller has chosen.
+
+A proof and a search for lemmas share that rule. They differ in their use of time, since a search takes minutes.
+"""
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from quorate.check.algorithms import decide_with_algorithm
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, Observer
+from quorate.proving.translation import ModuleTranslation, is_refuted, is_safety_proved
+from quorate.source import SpecError
+from quorate.support.budget import Budget, Stopped, Stopwatch, cause_of
+from quorate.verdict import Cut, Verdict
+from quorate.verdict.check import UNSUPPORTED
+from quorate.verdict.repair import ProofRepair
+
+if TYPE_CHECKING:
+    from quorate.proving.module_lemmas import ModuleLemmaSearch
+
+
+def prove_with_algorithm(
+    translation: ModuleTranslation,
+    options: ProofOptions,
+    diagnosis: Diagnosis = NO_DIAGNOSIS,
+    observer: Observer = NO_OBSERVER,
+) -> Verdict:
+    """Prove the widest scope of a module. If its algorithm of PlusCal differs from it, the worse verdict counts."""
+
+    def decide(subject: ModuleTranslation, total: Budget) -> Verdict:
+        return _prove_widest(subject, replace(options, total=total), diagnosis, observer)
+
+    return decide_with_algorithm(translation.module, translation, translation.for_algorithm, decide, options.total)
+
+
+def _prove_widest(
+    translation: ModuleTranslation, options: ProofOptions, diagnosis: Diagnosis, observer: Observer
+) -> Verdict:
+    """Return the verdict of the wide proof, or else of the narrow one if that proves more and hides no run.
+
+    The wide proof gets half of the time. If it is stopped and the narrow one succeeds, the verdict has its cut, so that
+    no cache keeps it.
+    """
+    if not translation.has_identifier_sorts:
+        return translation.prove(options, diagnosis, observer, shows_failures=True)
+    seconds = options.total.seconds_left
+    half = replace(options, total=Budget(seconds and seconds / 2, options.total.memory))
+    wide = None
+    cut: Cut = ""
+    try:
+        wide = translation.prove(half, replace(diagnosis, hunt=True), observer)
+        cut = wide.cut
+    except Stopped as stop:
+        cut = cause_of(stop)
+    except SpecError:
+        pass
+    if wide and (cut == "interrupted" or is_refuted(wide) or is_safety_proved(wide)):
+        return wide
+    if not wide or cut:
+        narrow = translation.with_configured_sets().prove(options, diagnosis, observer)
+        if cut and is_safety_proved(narrow):
+            return _refute_narrow_proof(translation, options) or replace(narrow, cut=cut)
+        return narrow
+    with suppress(SpecError, Stopped):
+        narrow = translation.with_configured_sets().prove(replace(options, explore=0.0), diagnosis, observer)
+        if narrow.cut == "interrupted":
+            return narrow
+        if is_safety_proved(narrow):
+            return _refute_narrow_proof(translation, options) or narrow
+    return wide
+
+
+def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: ModuleLemmaSearch) -> ProofRepair:
+    """Search for the lemmas of the wide proof, or else try the narrow one.
+
+    The narrow proof gets a search of its own only if the wide one has a false lemma, is refused, or is abstracted.
+    """
+    if not translation.has_identifier_sorts:
+        return search.run(translation, options)
+    observer, text = search.observer, translation.sources[0].text
+    clock = Stopwatch()
+    with observer.stage("checking", options.total), suppress(SpecError):
+        if translation.with_configured_sets().is_evidently_inductive(options, observer):
+            return ProofRepair(_prove_widest(translation, options, NO_DIAGNOSIS, observer), text, seconds=clock.seconds)
+    try:
+        wide = search.run(translation, options)
+    except SpecError:
+        return search.run(translation.with_configured_sets(), options)
+    if is_refuted(wide.verdict) or wide.verdict.cut or is_safety_proved(wide.repaired or wide.verdict):
+        return wide
+    is_refused = any(result.code == UNSUPPORTED and result.kind != "liveness" for result in wide.verdict.properties)
+    with suppress(SpecError, Stopped):
+        if wide.verdict.violations or is_refused or translation.runs.translation.abstracted:
+            narrow = search.run(translation.with_configured_sets(), options)
+        else:
+            with observer.stage("proving", options.total):
+                trial = replace(options, explore=0.0, hasty=True)
+                narrow = ProofRepair(translation.with_configured_sets().prove(trial, observer=observer), text)
+        is_proved = is_safety_proved(narrow.repaired or narrow.verdict)
+        if is_proved and (refuted := _refute_narrow_proof(translation, options)):
+            return ProofRepair(refuted, text, seconds=clock.seconds)
+        if is_proved or (narrow.verdict.cut and not wide.repaired):
+            return replace(narrow, seconds=clock.seconds)
+    return wide
+
+
+def _refute_narrow_proof(wide: ModuleTranslation, options: ProofOptions) -> Verdict | None:
+    """Hunt for a run with other sets that violates safety or is undefined. Return it if the module confirms it."""
+    from quorate.failed_proofs.growing import ShortSearches
+    from quorate.failed_proofs.suspects import MAX_HUNT_SECONDS, find_refutation
+
+    names = [claim.name for claim in wide.spec.properties if claim.kind in ("invariant", "step")]
+    with suppress(SpecError, Stopped), wide.errors_in_module():
+        searches = ShortSearches(wide.spec, options.seed, options.jobs, None)
+        if found := find_refutation(searches, names, options.total.sub_budget(MAX_HUNT_SECONDS), or_undefined=True):
+            verdict = wide.convert_refutation(found, options)
+            return verdict if is_refuted(verdict) else None
+    return None

@@ -1,0 +1,289 @@
+"""The translation of a module of TLA+ to a spec, on which the prover runs, and the way back for its verdicts.
+
+A configuration gives the constants their types, and names the behaviour and the properties.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager, suppress
+from dataclasses import dataclass, replace
+
+from quorate.language import ir
+from quorate.language.load import reload
+from quorate.prove.preview import ProofPreview
+from quorate.prove.prove import ProofProgress, prove
+from quorate.prove.solver.cache import HintCache
+from quorate.prove.solver.discharge import ProofOptions
+from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, Observer, Stage
+from quorate.proving.specs import SpecProver
+from quorate.source import Diagnostic, Source, SpecError
+from quorate.support.budget import Budget
+from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
+from quorate.tla.importer import Import
+from quorate.tla.loading import LoadedModule, allow_deep_calls
+from quorate.tla.proofs.config_match import require_matching_config
+from quorate.tla.proofs.fixed_constants import is_only_configured_instance
+from quorate.tla.proofs.suggestions import drop_false_suggestions
+from quorate.tla.proofs.verdicts import ModuleVerdicts
+from quorate.tla.request import Request
+from quorate.tla.verdict_mapping import VerdictMapper
+from quorate.tla.watching import ModuleWatcher
+from quorate.verdict import Assurance, Status, Verdict
+
+_ONE_INSTANCE = "all constants are fixed, so this proof shows no more than a complete `quorate check`"
+
+
+def is_safety_proved(verdict: Verdict) -> bool:
+    """Return whether the proof has shown all that it was asked to, except for liveness, which it never covers."""
+    properties = () if verdict.assurance is Assurance.SELECTED else verdict.properties
+    statuses = {obligation.status for obligation in verdict.obligations} | {
+        result.status for result in properties if result.kind != "liveness"
+    }
+    return verdict.assurance is Assurance.PROVED or (statuses == {Status.HOLDS} and not verdict.cut)
+
+
+def is_refuted(verdict: Verdict) -> bool:
+    """Return whether a run violates something else than a lemma, which may be meant only for the configured sets."""
+    return any(result.kind != "lemma" for result in verdict.violations)
+
+
+class ModuleTranslation:
+    """A module with the spec that the prover gets for it. The constructor and the methods raise SpecError.
+
+    `watches` are expressions of TLA+ for the states of each counterexample. Liveness is never proved: if the proof
+    `has_liveness`, such properties are undecided, and otherwise left out. By default, only a saved proof leaves them
+    out.
+    """
+
+    def __init__(self, request: Request, watches: Sequence[str] = (), *, has_liveness: bool | None = None) -> None:
+        self.has_liveness = not request.is_saved if has_liveness is None else has_liveness
+        self.request = replace(request, for_proof=True, is_kept=True, unbounded=True)
+        self._watches = watches
+        self._notes: tuple[str, ...] = ()
+        self._signed_variables: set[str] = set()
+        if request.is_saved:
+            require_matching_config(request)
+        try:
+            self._import = Import(self.request)
+        except (Unsupported, UnsupportedProperty) as error:
+            at = f" at {error.span.place}" if error.span else ""
+            self._notes = (f"this is about the finite sets of the configuration, because{at} {error.message}",)
+            self.request = replace(self.request, keeps_limits=True)
+            try:
+                self._import = Import(self.request)
+            except SpecError:
+                raise error from None
+        ModuleWatcher(self._import.module, watches)
+        if not self.spec.provable_claims:
+            hint = "list an invariant in the configuration, or name one with `--invariant`"
+            raise BadConfiguration(f"`{request.config_path}` has no property of safety to prove", None, hint)
+
+    @property
+    def spec(self) -> ir.Spec:
+        return self._import.loaded.spec
+
+    @property
+    def is_compared(self) -> bool:
+        """Whether the translation was compared with the module. Each `prove` that proves something does that."""
+        return self._import.is_compared
+
+    @property
+    def runs(self) -> VerdictMapper:
+        return self._import.runs
+
+    @property
+    def module(self) -> LoadedModule:
+        return self._import.module
+
+    @property
+    def sources(self) -> tuple[Source, ...]:
+        return self._import.module.sources
+
+    @property
+    def warnings(self) -> tuple[Diagnostic, ...]:
+        return self._import.warnings
+
+    def for_algorithm(self, request: Request) -> ModuleTranslation:
+        """Return the translation for the `algorithm_request` of its module."""
+        return ModuleTranslation(replace(request, keeps_limits=False), self._watches, has_liveness=self.has_liveness)
+
+    def with_formulas(self, *, assumptions: Sequence[str] = (), lemmas: Sequence[str] = ()) -> ModuleTranslation:
+        """Return the translation with these formulas of TLA+. Like a saved proof, it then leaves liveness out."""
+        if not (assumptions or lemmas):
+            return self
+        request = replace(self.request, lemmas=(*self.request.lemmas, *lemmas), keeps_limits=False)
+        request = replace(request, assumptions=(*request.assumptions, *assumptions))
+        return ModuleTranslation(request, self._watches, has_liveness=False)
+
+    @property
+    def has_identifier_sorts(self) -> bool:
+        """Whether a set of strings or numbers is a sort, so that the proof is about other values of it too."""
+        return self._import.has_identifier_sorts
+
+    def with_configured_sets(self) -> ModuleTranslation:
+        """Return the translation that is only about the configured value of each set of strings or numbers."""
+        request = replace(self.request, keeps_sets=True, keeps_limits=False)
+        return ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
+
+    def prove(
+        self,
+        options: ProofOptions,
+        diagnosis: Diagnosis = NO_DIAGNOSIS,
+        observer: Observer = NO_OBSERVER,
+        *,
+        hints: HintCache | None = None,
+        derives: bool = True,
+        shows_failures: bool = False,
+    ) -> Verdict:
+        """Prove only this translation, and return the verdict in the words of the module.
+
+        `hints` replaces the cache of proofs on disk. `derives`: whether an invariant may follow from others, without an
+        induction of its own. `shows_failures`: whether the observer gets each obligation that fails. That would mislead
+        if another attempt can still succeed.
+        """
+        in_module = _ModuleObserver(observer, self if shows_failures else None)
+        return self._run_prover(
+            self._prepare_spec(options, observer, derives=derives),
+            options,
+            lambda spec, own_options: SpecProver(spec, hints=hints).prove(own_options, diagnosis, in_module),
+            has_liveness=self.has_liveness,
+        )
+
+    def convert_proof(self, verdict: Verdict, options: ProofOptions, observer: Observer) -> Verdict:
+        """Return the prover's verdict about the `spec` as one about the module. A corrected spec is proved again."""
+        proved = self.spec
+
+        def prover(spec: ir.Spec, own_options: ProofOptions) -> Verdict:
+            return verdict if spec is proved else prove(spec, own_options, lambda _: observer.tick())
+
+        return self._run_prover(proved, options, prover, has_liveness=self.has_liveness)
+
+    def convert_refutation(self, verdict: Verdict, options: ProofOptions) -> Verdict:
+        """Return a verdict with a run of the `spec` as one about the module, which may not have that run."""
+        return self._run_prover(self.spec, options, lambda *_: verdict, has_liveness=False)
+
+    def is_evidently_inductive(self, options: ProofOptions, observer: Observer) -> bool:
+        """Return whether short queries prove all obligations. This only chooses what to try, and is not a proof."""
+        brief = replace(options, only=("*",), uses_scopes=False, portfolio=False, failures=None)
+        with suppress(SpecError), self.errors_in_module():
+            self.drop_range_guesses(options, observer)
+            if (verdict := prove(self.spec, brief, lambda _: observer.tick())).cut == "interrupted":
+                raise KeyboardInterrupt
+            return verdict.assurance is Assurance.SELECTED
+        return False
+
+    def _prepare_spec(
+        self, options: ProofOptions, observer: Observer = NO_OBSERVER, *, derives: bool = True
+    ) -> ir.Spec:
+        """Return the translation, in which a property that follows from others has a `proof` that says so."""
+        with observer.stage("translating", options.total), self.errors_in_module():
+            preview = self.drop_range_guesses(options, observer)
+            if not (derives and (derivations := preview.find_derivable_invariants())):
+                return self.spec
+            lines = (f"proof {name} from {', '.join(premises)}\n" for name, premises in derivations.items())
+            return reload(self.spec, "declared", "\n".join([self.spec.source.text, *lines]))
+
+    def _run_prover(
+        self,
+        prepared: ir.Spec,
+        options: ProofOptions,
+        prover: Callable[[ir.Spec, ProofOptions], Verdict],
+        *,
+        has_liveness: bool,
+    ) -> Verdict:
+        """Run a `prover` on the prepared spec, and return its verdict in the words of the module.
+
+        Before anything counts as proved, the translation is compared with the module. If that corrects the
+        translation, the prover runs again.
+        """
+        explore = 0.0 if self._import.runs.translation.numbers.has_cut_quantifier else options.explore
+        with self.errors_in_module():
+            verdict = prover(
+                prepared, replace(options, failures=None, explore=explore)
+            )  # a stored run lacks its instance
+        if any(result.status is Status.HOLDS for result in verdict.properties) and not self.confirm_translation():
+            return self._run_prover(self._prepare_spec(options), options, prover, has_liveness=has_liveness)
+        with self.errors_in_module():
+            verdict = replace(verdict, notes=(*self._notes, *verdict.notes))
+            is_only_run = explore and verdict.violations and not verdict.obligations
+            verdict = self.verdict_translator().convert_verdict(verdict, has_liveness=has_liveness)
+        if is_only_run and not verdict.violations and self.runs.translation.abstracted:  # other properties may hold
+            return self._run_prover(prepared, replace(options, explore=0.0), prover, has_liveness=has_liveness)
+        with self.errors_in_module():
+            is_fixed = verdict.size_limit and is_only_configured_instance(self.spec, self.runs, self.module)
+            if is_fixed and any(result.status is Status.HOLDS for result in verdict.properties):
+                verdict = replace(verdict, notes=(*verdict.notes, _ONE_INSTANCE))
+            return drop_false_suggestions(verdict, self.request)
+
+    def confirm_translation(self) -> bool:
+        """Finish the comparison with the module, and return whether the `spec` has stayed the same."""
+        text_before = self.spec.source.text
+        if not self.is_compared:
+            self._import.finish_comparison()
+        return self.spec.source.text == text_before
+
+    def drop_range_guesses(self, options: ProofOptions, observer: Observer) -> ProofPreview:
+        """Drop each guess that a variable has only natural numbers, unless it is easy to prove.
+
+        Returns the preview of the resulting translation.
+        """
+        while True:
+            with self.errors_in_module():
+                preview = ProofPreview(self.spec, options, observer.tick)
+                variables = self._import.runs.written.variables
+            if not (
+                newly_signed := {variables[name] for name in preview.find_unproved_ranges()} - self._signed_variables
+            ):
+                return preview
+            self._signed_variables |= newly_signed
+            self._import.allow_negative_numbers(newly_signed)
+
+    def verdict_translator(self) -> ModuleVerdicts:
+        """Return the object that translates verdicts and formulas about the spec into the terms of the module."""
+        return ModuleVerdicts(self.request, self._import, self._watches)
+
+    @contextmanager
+    def errors_in_module(self) -> Iterator[None]:
+        """Move the errors that the prover raises in this block to their places in the module."""
+        try:
+            with allow_deep_calls(self.request.path):
+                yield
+        except SpecError as error:
+            name, origin = self.spec.source.name, self._import.runs.origin
+            in_spec = (
+                diagnostic
+                for diagnostic in error.diagnostics
+                if diagnostic.span and diagnostic.span.source.name == name
+            )
+            if moved := [
+                replace(diagnostic, span=diagnostic.span and origin(diagnostic.span.line), notes=())
+                for diagnostic in in_spec
+            ]:
+                raise SpecError(moved) from None
+            raise
+
+
+@dataclass
+class _ModuleObserver(Observer):
+    """Passes on the progress of a proof, with its failures in the words of the module, or else without them."""
+
+    observer: Observer
+    translation: ModuleTranslation | None
+
+    def stage(self, name: Stage, budget: Budget) -> AbstractContextManager[None]:
+        return self.observer.stage(name, budget)
+
+    def tick(self) -> None:
+        self.observer.tick()
+
+    def on_hunt(self) -> None:
+        self.observer.on_hunt()
+
+    def on_obligation(self, progress: ProofProgress) -> None:
+        latest = progress.latest
+        shown = ProofProgress(progress.decided, progress.obligations)
+        if self.translation is not None and progress.refused:
+            convert = self.translation.verdict_translator().convert_obligation
+            shown = replace(shown, refused=tuple(map(convert, progress.refused)))
+        elif self.translation is not None and latest is not None and latest.status is not Status.HOLDS:
+            shown = replace(shown, latest=self.translation.verdict_translator().convert_obligation(latest))
+        self.observer.on_obligation(shown)
