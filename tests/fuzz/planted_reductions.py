@@ -39,24 +39,32 @@ def _all_conjuncts(walk, binders, conditions):
 
 
 REDUCTION_FAULTS = {
-    "eager_exact_messages": Fault(12, "nodes.h", ((" && !step->sent->exact;", ";"),)),
-    "dead_only_for_now": Fault(26, "classes.c", (("classes = meet(w, classes, edge->to->latest);", "(void)0;"),)),
+    "eager_exact_messages": Fault(12, "nodes/nodes.h", ((" && !step->sent->exact;", ";"),)),
+    "dead_only_for_now": Fault(26, "nodes/classes.c", (("classes = meet(w, classes, edge->to->latest);", "(void)0;"),)),
     "subsumption_ignores_inboxes": Fault(
-        26, "store.c", (("few->inbox[i] & ~many->inbox[i]", "false"), ("return signature;", "return 0 * signature;"))
+        26,
+        "states/store.c",
+        (("few->inbox[i] & ~many->inbox[i]", "false"), ("return signature;", "return 0 * signature;")),
     ),
-    "subsumption_ignores_counters": Fault(2, "counters.h", (("mask[i])) return false;", "mask[i])) return true;"),)),
+    "subsumption_ignores_counters": Fault(
+        2, "states/counters.h", (("mask[i])) return false;", "mask[i])) return true;"),)
+    ),
     "lazy_visible_sends": Fault(
-        16, "components.h", (("!has_slot(state[node], slot))", "!has_slot(state[node], slot) && node != w->centre)"),)
+        16,
+        "states/components.h",
+        (("!has_slot(state[node], slot))", "!has_slot(state[node], slot) && node != w->centre)"),),
     ),
     "symmetry_keeps_the_centre": Fault(
-        36, "symmetry.h", (("image[node] = component_", "image[node] = node == w->centre ? state[node] : component_"),)
+        36,
+        "states/symmetry.h",
+        (("image[node] = component_", "image[node] = node == w->centre ? state[node] : component_"),),
     ),
     "negation_is_monotone": Fault(31, attribute=(polarity._Polarity, "flip", lambda place, really=True: place)),
     "summaries_are_all_equal": Fault(
-        0, "summaries.c", (("w->summary, *word)", "w->summary, 0 * *word)"),), "aggregates"
+        0, "exploration/summaries.c", (("w->summary, *word)", "w->summary, 0 * *word)"),), "aggregates"
     ),
     "summaries_ignore_chosen_nodes": Fault(
-        9, "goals.c", (("if (check->chosen & BIT(node)) forget_summaries(w);", ""),), "aggregates"
+        9, "exploration/goals.c", (("if (check->chosen & BIT(node)) forget_summaries(w);", ""),), "aggregates"
     ),
     "each_guard_closes": Fault(23, attribute=(lifetimes, "is_monotone", lambda *_: True), kind="guards"),
     "assignments_keep_guards": Fault(
@@ -66,7 +74,9 @@ REDUCTION_FAULTS = {
         28, attribute=(lifetimes._ReadCollector, "leading_conjuncts", _all_conjuncts), kind="guards"
     ),
     "each_reading_can_wait": Fault(12, attribute=(split, "_delayable_actions", _all_readers), kind="guards"),
-    "one_watcher_is_enough": Fault(19, "components.h", (("is_live = is_live || ", "is_live = "),), kind="guards"),
+    "one_watcher_is_enough": Fault(
+        19, "states/components.h", (("is_live = is_live || ", "is_live = "),), kind="guards"
+    ),
 }
 
 

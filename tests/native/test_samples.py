@@ -212,7 +212,9 @@ def test_states_that_the_reduced_search_does_not_cover_are_found():
     """The property is true, so only the test of the states can notice that the messages of `initially` are dropped."""
     asked = question(TOKEN.format(network="lossy, duplicating, reordering", invariant="true"))
     assert reduced.explore(asked, OPTIONS).end is End.COMPLETE
-    dropped = Fault(0, "expansion.c", (("send(w, state, sent, true)", "send(w, state, w->search->no_messages, true)"),))
+    dropped = Fault(
+        0, "exploration/expansion.c", (("send(w, state, sent, true)", "send(w, state, w->search->no_messages, true)"),)
+    )
     with (
         patch.dict(REDUCTION_FAULTS, dropped=dropped),
         planted_reduction("dropped"),

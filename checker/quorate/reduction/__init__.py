@@ -64,6 +64,7 @@ stored state.
 
 A successor is dropped if another one leads to it by silent steps, because its product is a part of the other's.
 
-native/runtime/search.c lists the parts in C, and each has a header that says what it offers. There, goals.h evaluates
-properties on a product, symmetry.h renames states, and runs.h recovers real runs.
+native/runtime/search.c lists the parts in C, and each has a header that says what it offers. There,
+exploration/goals.h evaluates properties on a product, states/symmetry.h renames states, and results/runs.h recovers
+real runs.
 """

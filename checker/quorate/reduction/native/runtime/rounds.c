@@ -8,22 +8,22 @@
  * local state and all later ones (classes.h). A *job* is a function that some threads run; one job ends before the next
  * begins.
  */
-#include "alone.h"
-#include "classes.h"
-#include "components.h"
 #include "containers/memory.h"
 #include "containers/queue.h"
 #include "containers/table.h"
-#include "coverage.h"
-#include "expansion.h"
-#include "goals.h"
+#include "exploration/alone.h"
+#include "exploration/expansion.h"
+#include "exploration/goals.h"
 #include "interface.h"
-#include "model_calls.h"
 #include "model_thread.h"
-#include "nodes.h"
-#include "runs.h"
-#include "store.h"
-#include "symmetry.h"
+#include "nodes/classes.h"
+#include "nodes/model_calls.h"
+#include "nodes/nodes.h"
+#include "results/coverage.h"
+#include "results/runs.h"
+#include "states/components.h"
+#include "states/store.h"
+#include "states/symmetry.h"
 #include "worker.h"
 
 #define FIRST_PAUSE 4 /* expanded states; early classes save work, but are soon out of date */

@@ -1,7 +1,7 @@
 #include "classes.h"
 
-#include "containers/memory.h"
-#include "containers/table.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
 #include "model_calls.h"
 #include "nodes.h"
 

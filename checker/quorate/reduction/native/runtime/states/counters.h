@@ -9,7 +9,7 @@
 #ifndef COUNTERS_H
 #define COUNTERS_H
 
-#include "worker.h"
+#include "../worker.h"
 
 HOT uint64_t ordered_counters(const Task *task) { return task->reductions & SUBSUMPTION ? task->counter_count : 0; }
 

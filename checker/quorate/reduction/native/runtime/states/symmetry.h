@@ -1,17 +1,18 @@
-/* Symmetry: the renamings that give the variables and exact messages of a state their least form.
- *
- * Any order of forms will do. One local state selects a few renamings, and the others then decide between these.
+/* Symmetry reduction: finds the renamings that give a state its canonical form.
  *
  * A *renaming* permutes the symmetric sorts, and its result is an *image*. The renamings of the task are assumed to be
- * a group, with the identity first. A *local state* is the variables of one node, and its *orbit* has all its images.
- * The *ties* are the renamings that are equally good so far. With subsumption, inboxes do not break ties, so store.h
- * compares the image under each one that remains.
+ * a group, with the identity first. The canonical form is the least image of the variables and exact messages (data.h),
+ * in any fixed order.
+ *
+ * A *local state* is the variables of one node, and its *orbit* has all its images. One local state selects a few
+ * renamings, and the others then decide between these. The *ties* are the renamings that are equally good so far. With
+ * subsumption, inboxes do not break ties, so store.h compares the image under each one that remains.
  */
 #ifndef REDUCED_SYMMETRY_H
 #define REDUCED_SYMMETRY_H
 
-#include "nodes.h"
-#include "worker.h"
+#include "../nodes/nodes.h"
+#include "../worker.h"
 
 /* Make the caches of this thread, before it renames a component. They last for one round. */
 INTERNAL void prepare_caches(Worker *w);

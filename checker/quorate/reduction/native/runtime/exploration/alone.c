@@ -1,10 +1,10 @@
 #include "alone.h"
 
-#include "components.h"
-#include "containers/memory.h"
-#include "containers/table.h"
-#include "model_calls.h"
-#include "nodes.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
+#include "../nodes/model_calls.h"
+#include "../nodes/nodes.h"
+#include "../states/components.h"
 
 typedef struct {
     Local *local;

@@ -1,9 +1,9 @@
 #include "symmetry.h"
 
+#include "../containers/memory.h"
+#include "../nodes/model_calls.h"
+#include "../nodes/nodes.h"
 #include "components.h"
-#include "containers/memory.h"
-#include "model_calls.h"
-#include "nodes.h"
 
 #define CACHED_RENAMINGS (1 << 16) /* entries of each cache of a thread; more save renamings, and cost memory */
 

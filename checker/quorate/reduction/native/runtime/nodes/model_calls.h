@@ -11,7 +11,7 @@
 #ifndef MODEL_CALLS_H
 #define MODEL_CALLS_H
 
-#include "worker.h"
+#include "../worker.h"
 
 /* A mark says what happened in some steps. The first marks are the actions that were taken. The others follow. */
 HOT uint32_t mark_of_bound(const Task *task, uint32_t bound) { return (uint32_t)task->action_count + bound; }

@@ -1,20 +1,21 @@
-/* What is learnt about single nodes: the messages that they can get, the effects of these, and their state graphs.
- *
- * Messages and edges are always learnt with all their images. So the classes (classes.h) are symmetric, too.
+/* Records for each node the messages that it can get, their effects, and the graph of its states.
  *
  * A *local state* is the variables of one node. The *graph* of a node has its local states and the steps between them.
  * A *slot* is the number of a message at a node that reads it; slot 0 stands for no message. An *effect* is what the
  * steps for one slot do in one local state, without the variables of the centre. An *image* is the result of a renaming
  * of symmetric sorts, and renaming 0 changes nothing.
  *
- * An effect is assumed to depend only on the local state and the message. So it is computed once, and lasts for all
- * rounds. Several threads may learn at once.
+ * Messages and edges are always recorded with all their images. So the classes of equivalent messages (classes.h) are
+ * symmetric, too.
+ *
+ * An effect is assumed to depend only on the local state and the message. So it is computed once, and lasts for the
+ * whole search. Several threads may record at once.
  */
 #ifndef NODES_H
 #define NODES_H
 
-#include "containers/memory.h"
-#include "worker.h"
+#include "../containers/memory.h"
+#include "../worker.h"
 
 /* --- images ------------------------------------------------------------------------------------------------------- */
 

@@ -1,7 +1,7 @@
 #include "summaries.h"
 
-#include "containers/memory.h"
-#include "containers/table.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
 
 #define SUMMARY_CHAINS ((size_t)1 << 16)
 #define MOST_SUMMARY_WORDS ((size_t)1 << 22)

@@ -1,12 +1,12 @@
 #include "expansion.h"
 
-#include "components.h"
-#include "containers/memory.h"
-#include "containers/table.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
+#include "../nodes/model_calls.h"
+#include "../nodes/nodes.h"
+#include "../states/components.h"
+#include "../states/store.h"
 #include "goals.h"
-#include "model_calls.h"
-#include "nodes.h"
-#include "store.h"
 
 /* Add the members that silent steps with the centre lead to, from the one at this position. */
 static void add_delayed(Worker *w, Component *const *state, Members *members, size_t at)

@@ -1,4 +1,4 @@
-/* Components: the delivery of messages with all eager steps that follow, and the moves of a single node.
+/* Delivers messages to the inboxes of a reduced state, and computes the steps of a single node.
  *
  * A *component* is the variables of a node with its inbox, which has one *slot* (number of a message) for each class of
  * equivalent messages, and none for dead ones. The *centre* is the component of all other variables; its inbox has the
@@ -7,15 +7,15 @@
  * are the messages for other components. A *need* is an action that must be evaluated with the centre.
  *
  * The functions assume that all eager steps of the given state have been taken, and `send` restores this. Components
- * depend on the classes, so they last for one round.
+ * depend on the classes of messages (nodes/classes.h), so they last until rounds.c replaces these.
  */
 #ifndef COMPONENTS_H
 #define COMPONENTS_H
 
-#include "containers/memory.h"
-#include "model_calls.h"
-#include "nodes.h"
-#include "worker.h"
+#include "../containers/memory.h"
+#include "../nodes/model_calls.h"
+#include "../nodes/nodes.h"
+#include "../worker.h"
 
 /* A draft is the key of a component that is being built: the address of its local state, then its inbox. */
 HOT Words *begin_draft(Worker *w, Words *draft, const Local *local)

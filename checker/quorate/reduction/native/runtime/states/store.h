@@ -1,4 +1,4 @@
-/* The reduced states: for each value of the variables and exact messages, those with maximal inboxes (an antichain).
+/* The set of visited states. It keeps only those that no other state subsumes, so it is an antichain.
  *
  * A state *subsumes* another if both have the same variables and exact messages, and each of its inboxes contains that
  * of the other. A message is *exact* if it may disable or change a step, or hide a finding. The others are assumed to
@@ -12,7 +12,7 @@
 #ifndef REDUCED_STORE_H
 #define REDUCED_STORE_H
 
-#include "worker.h"
+#include "../worker.h"
 
 typedef struct {
     _Atomic uint64_t signature; /* has all bits of the signatures of the states that this one subsumes */

@@ -1,10 +1,10 @@
 #include "runs.h"
 
-#include "components.h"
-#include "containers/memory.h"
-#include "expansion.h"
-#include "model_calls.h"
-#include "nodes.h"
+#include "../containers/memory.h"
+#include "../exploration/expansion.h"
+#include "../nodes/model_calls.h"
+#include "../nodes/nodes.h"
+#include "../states/components.h"
 
 typedef struct {
     size_t cause; /* the step that first sent the message that this one handles; 0 if there is none */

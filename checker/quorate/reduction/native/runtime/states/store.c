@@ -1,10 +1,10 @@
 #include "store.h"
 
+#include "../containers/memory.h"
+#include "../containers/table.h"
+#include "../nodes/model_calls.h"
 #include "components.h"
-#include "containers/memory.h"
-#include "containers/table.h"
 #include "counters.h"
-#include "model_calls.h"
 #include "symmetry.h"
 
 static Bucket *bucket_of(Worker *w, Component *const *state)

@@ -1,9 +1,9 @@
 #include "goals.h"
 
-#include "components.h"
-#include "containers/memory.h"
-#include "containers/table.h"
-#include "model_calls.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
+#include "../nodes/model_calls.h"
+#include "../states/components.h"
 #include "summaries.h"
 
 #define ALL_NODES UINT64_MAX

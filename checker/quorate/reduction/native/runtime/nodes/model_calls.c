@@ -1,7 +1,7 @@
 #include "model_calls.h"
 
-#include "containers/memory.h"
-#include "containers/table.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
 
 /* --- from components to packed states ----------------------------------------------------------------------------- */
 

@@ -1,10 +1,10 @@
 #include "components.h"
 
-#include "containers/memory.h"
-#include "containers/table.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
+#include "../nodes/model_calls.h"
+#include "../nodes/nodes.h"
 #include "counters.h"
-#include "model_calls.h"
-#include "nodes.h"
 
 /* The data of a new component of the centre. `exact` stays NULL if it is this component itself. */
 static Centre *new_centre(Worker *w, const Words *draft)

@@ -12,7 +12,7 @@
 #ifndef EXPANSION_H
 #define EXPANSION_H
 
-#include "worker.h"
+#include "../worker.h"
 
 /* Set `members` and `members_seen` to the closure of a node. The other moves are added to `visibles`, unless it is
  * NULL. */

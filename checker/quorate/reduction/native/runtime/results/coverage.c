@@ -1,13 +1,13 @@
 #include "coverage.h"
 
-#include "components.h"
-#include "containers/memory.h"
-#include "containers/table.h"
-#include "counters.h"
-#include "expansion.h"
-#include "model_calls.h"
-#include "nodes.h"
-#include "store.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
+#include "../exploration/expansion.h"
+#include "../nodes/model_calls.h"
+#include "../nodes/nodes.h"
+#include "../states/components.h"
+#include "../states/counters.h"
+#include "../states/store.h"
 
 /* for one thread; more need the shared cursor less often, but divide the work less evenly */
 #define BUCKETS_AT_ONCE 256

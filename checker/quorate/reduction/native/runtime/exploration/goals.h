@@ -1,22 +1,25 @@
-/* Goals on the product of the closures of a state, and on the steps from it.
+/* Evaluates the goals, such as the violation of an invariant, in a stored state and on the steps from it.
  *
- * A part of a goal sees only a *view* of each component, and only a few nodes at once. So it is evaluated for each
- * group of that many nodes, with one component for each of their views, while the other nodes stay as they are. Groups
- * whose views have been decided before are skipped. The model always evaluates the whole goal on a reachable state.
- * A part that sees all nodes at once has a summary, by which most elements are skipped (summaries.h).
+ * A stored state stands for many. A *component* is the variables and the inbox of a node. Its *closure* has the
+ * components that the node reaches unseen by others (expansion.h). The *product* of a state has each combination of
+ * these, an *element*.
+ *
+ * A *part* is a clause of a goal, or a whole goal. It reads only some bits of each component, its *view*, and only a
+ * few nodes at once. So it is evaluated for each group of that many nodes, with one component for each of their views,
+ * while the other nodes stay as they are. Groups whose views have been decided before are skipped. The model always
+ * evaluates the whole goal on a reachable state. A part that sees all nodes at once has a summary, by which most
+ * elements are skipped (summaries.h).
  *
  * A step property is also evaluated as if no variable changed. As long as it holds then, only steps that change a view
  * can violate it. Otherwise the search starts again with `careful`.
  *
- * A *component* is the variables and the inbox of a node. Its *closure* has the components that the node reaches unseen
- * by others (expansion.h), and the *product* has each combination of these, an *element*. A *part* is a clause of a
- * goal, or a whole goal. Its `mask` and `arity` come from parts.py and are trusted: if they are too small, a violation
- * is missed. A finding is only pending until rounds.c has confirmed the classes of its round.
+ * The `mask` and `arity` of a part come from parts.py and are trusted: if they are too small, a violation is missed. A
+ * finding is only pending until rounds.c has confirmed the classes of equivalent messages that the search has used.
  */
 #ifndef GOALS_H
 #define GOALS_H
 
-#include "worker.h"
+#include "../worker.h"
 
 /* A state with its closures, which are in the worker. */
 typedef struct {

@@ -13,7 +13,7 @@
 #ifndef CLASSES_H
 #define CLASSES_H
 
-#include "worker.h"
+#include "../worker.h"
 
 /* A local state in Tarjan's algorithm. */
 typedef struct {

@@ -1,7 +1,7 @@
 #include "nodes.h"
 
-#include "containers/memory.h"
-#include "containers/table.h"
+#include "../containers/memory.h"
+#include "../containers/table.h"
 #include "model_calls.h"
 
 /* --- images ------------------------------------------------------------------------------------------------------- */

@@ -1,6 +1,6 @@
 #include "counters.h"
 
-#include "model_calls.h"
+#include "../nodes/model_calls.h"
 
 Local *without_counters(Worker *w, Local *centre)
 {
