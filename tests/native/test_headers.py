@@ -17,7 +17,7 @@ from tests.reduction.native.test_reduced_search import ELECTION, problem_of
 PACKAGE = SOURCES.parents[1]
 HEADERS = sorted(PACKAGE.rglob("*.h"))
 ONLY_WITH_MODEL = {SOURCES / name for name in ("footprints.h", "parts.h", "renamings.h", "symmetry.h", "visited.h")} | {
-    SOURCES / "liveness" / name for name in ("stored_graph.h", "symmetric_loops.h", "unfolding.h")
+    SOURCES / "liveness" / name for name in ("stored_graph.h", "stored_states.h", "symmetric_loops.h", "unfolding.h")
 }
 WITH_MODEL = sorted({*ONLY_WITH_MODEL, *SOURCES.glob("liveness/*.h")})
 CASES = [(each, False) for each in HEADERS if each not in ONLY_WITH_MODEL] + [(each, True) for each in WITH_MODEL]

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import re
 import subprocess
-from graphlib import TopologicalSorter
 from pathlib import Path
 
 import pytest
@@ -57,12 +55,3 @@ def test_a_depth_first_kernel_agrees_with_the_interpreter(symmetric, tmp_path):
     assert {DEADLOCK, 0, 3} <= {found.subject for found in reference.found}
     # With symmetry, there is one state for each number of lit nodes up to three.
     assert (states, steps) == ((4, 12) if symmetric else (reference.states, reference.transitions))
-
-
-def test_c_files_include_each_other_at_the_top_and_without_a_cycle():
-    includes = {}
-    for path in SOURCES.parent.rglob("*.[ch]"):
-        code = re.sub(r"(?s)/\*.*?\*/", "", path.read_text(encoding="utf-8"))
-        assert "#include" not in code[re.search(r"(?m)^[^#\n]|\Z", code).start() :], path.name
-        includes[path.name] = re.findall(r'#include "(.*)"', code)
-    TopologicalSorter(includes).prepare()

@@ -8,10 +8,7 @@
 #include "fair_graph.h"
 #include "fair_paths.h"
 #include "renamings.h"
-#include "search.h"
-
-/* The including file defines this: write the state at a place of the path, with the names that it has in the run. */
-static void state_on_path(const FairGraph *g, uint32_t place, State *state);
+#include "stored_states.h"
 
 /* A group that a search follows to a state, with the names of this state. `edge` leads there from the lead `before`.
  * `other` is another lead in the same state, or NONE. */

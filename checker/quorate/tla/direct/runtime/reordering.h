@@ -6,6 +6,7 @@
 #define TLA_REORDERING_H
 
 #include "machine.h"
+#include "numbers.h"
 
 #define IS_MOVED (UINT32_C(1) << 31) /* beside a value in `moved_values` */
 
@@ -48,8 +49,6 @@ typedef struct {
 
 enum { ELEMENT_STEP = 1, ENTRY_STEP, DOMAIN_STEP };
 
-HOT Value domain_of(Machine *m, Value f);
-
 /* Notes the kinds within a value. Returns false if a place has two, or if there are too many places. */
 static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
 {
@@ -74,14 +73,14 @@ static bool note_kinds(Machine *m, Places *known, Value v, uint64_t place)
 
 /* Gives up the symmetry unless two values have one kind at each place. `b` may be NO_VALUE, or stand for an element of
  * `a`. */
-static __attribute__((noinline)) void check_mixed_kinds(Machine *m, Value a, Value b, bool is_element)
+static __attribute__((noinline)) void check_mixed_kinds(Machine *m, Value a, Value b, bool as_element)
 {
-    uint64_t pair = (uint64_t)a << 32 | b | (is_element ? IS_MOVED : 0),
+    uint64_t pair = (uint64_t)a << 32 | b | (as_element ? IS_MOVED : 0),
              *unmixed = &m->unmixed_pairs[pair % MOVED_VALUES];
     if (*unmixed == pair) return;
     Places known;
     known.count = 0;
-    if (note_kinds(m, &known, a, 0) && note_kinds(m, &known, b, is_element ? mix(0, ELEMENT_STEP) : 0))
+    if (note_kinds(m, &known, a, 0) && note_kinds(m, &known, b, as_element ? mix(0, ELEMENT_STEP) : 0))
         *unmixed = pair;
     else
         note_order_dependence();
