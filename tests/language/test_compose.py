@@ -10,7 +10,8 @@ from quorate.language.canonical import canonical_form
 from quorate.language.elaborate.context import ElaborationFailed
 from quorate.language.elaborate.statements import BodyElaborator
 from quorate.language.load import LoadedSpec, load, load_source, reload
-from quorate.language.syntax.compose import source_with_bases, sources_with_dependencies
+from quorate.language.syntax.compose import source_with_bases
+from quorate.language.syntax.parser import read_source
 from quorate.search.check import check
 from quorate.source import Diagnostic, Source, SpecError
 
@@ -261,7 +262,7 @@ def test_sources_are_all_files_of_a_spec(tmp_path: Path) -> None:
     (tmp_path / "base.spec").write_text(BASE)
     (tmp_path / "middle.spec").write_text("spec Middle extends base\n")
     (tmp_path / "main.spec").write_text("# no more than\nspec Main extends middle\n\nthe first = declaration is read\n")
-    found = sources_with_dependencies(tmp_path / "main.spec")
+    found = source_with_bases(read_source(tmp_path / "main.spec"), read_source)
     assert [Path(source.name).name for source in found] == ["main.spec", "middle.spec", "base.spec"]
     assert found[2].text == BASE
     assert load(tmp_path / "middle.spec").spec.name == "Middle"

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 from quorate.language.syntax import tree as s
-from quorate.language.syntax.compose import combine_parsed_files, sources_with_dependencies
+from quorate.language.syntax.compose import combine_parsed_files, source_with_bases, with_named_files
 from quorate.language.syntax.keywords import word_set
-from quorate.language.syntax.parser import parse, parse_expression
+from quorate.language.syntax.parser import parse, parse_expression, read_source
 from quorate.source import Source
 
 from tests.edits import replaced
@@ -122,7 +122,8 @@ def test_the_sources_of_a_spec_include_those_that_it_refines(tmp_path: Path) -> 
     }
     for name, text in files.items():
         (tmp_path / f"{name}.spec").write_text(text)
-    assert [Path(source.name).stem for source in sources_with_dependencies(tmp_path / "a.spec")] == ["a", "b", "c", "d"]
+    sources = with_named_files(source_with_bases(read_source(tmp_path / "a.spec"), read_source), read_source)
+    assert [Path(source.name).stem for source in sources] == ["a", "b", "c", "d"]
 
 
 def test_lines_of_an_instance() -> None:

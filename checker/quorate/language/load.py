@@ -40,12 +40,6 @@ class LoadedSpec:
         """The spec for exploration, with sparse maps."""
         return with_sparse_maps(self.written)
 
-    def with_warnings(self, warnings: tuple[Diagnostic, ...]) -> LoadedSpec:
-        """A copy that shares the `spec`, which takes long to compute."""
-        copy = LoadedSpec(self.written, warnings)
-        vars(copy)["spec"] = self.spec
-        return copy
-
     @property
     def sources(self) -> tuple[Source, ...]:
         """The sources of the spec and of all specs that it extends, uses or refines."""

@@ -13,7 +13,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from os import PathLike
 from os.path import exists, normpath, realpath
 from pathlib import Path
 from typing import TypeAlias, cast
@@ -44,15 +43,6 @@ Reader: TypeAlias = Callable[[str], Source]
 MAX_COMPONENTS = 100  # of one spec, with those within components
 
 
-def sources_with_dependencies(path: str | PathLike[str]) -> tuple[Source, ...]:
-    """The source of a spec, followed by those of all specs that it extends, the nearest first, uses or refines.
-
-    Parses only the lines that name files, so it is fast enough to compute cache keys.
-    Raises SpecError like `read_source`, and with Q0214 or Q0215 if a base is missing or the extension is cyclic.
-    """
-    return with_named_files(source_with_bases(read_source(path), read_source), read_source)
-
-
 def with_named_files(known: Sequence[Source], read: Reader) -> tuple[Source, ...]:
     """The sources, followed by the readable ones that they use or refine, directly or not, with their bases."""
     found = list(known)
@@ -69,7 +59,8 @@ def with_named_files(known: Sequence[Source], read: Reader) -> tuple[Source, ...
 def source_with_bases(source: Source, read: Reader) -> tuple[Source, ...]:
     """A source, followed by those of all specs that it extends, the nearest first.
 
-    Raises SpecError like `sources_with_dependencies`.
+    Parses only the lines that name files. Raises SpecError like `read`, and with Q0214 or Q0215 if a base is missing or
+    the extension is cyclic.
     """
     return tuple(reversed(_sources_in_merge_order([source], read, {})))
 
