@@ -19,8 +19,8 @@ from quorate.language.analyses.unbounded_types import bound_offsets
 from quorate.search.check import check
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress
-from quorate.source import SpecError
-from quorate.support.budget import Budget, stop_for
+from quorate.search.short_checks import try_search
+from quorate.support.budget import Budget
 from quorate.support.work import PER_SECOND
 from quorate.verdict import Verdict
 
@@ -87,14 +87,11 @@ class ShortSearches:
         if budget.is_late or any(decl == other and rounds <= done for other, done in self._searched_in_vain):
             return None
         options = Options(budget=budget, deadlock=False, threads=self.threads)
-        try:
-            verdict = check(self.spec, decl, replace(options, states=_FEW_STATES), self.progress)
-            if rounds and verdict.cut == "states" and not verdict.violations:
-                verdict = hunt(self.spec, decl, Hunt(self.seed, rounds, _STEPS), options, self.progress)
-        except SpecError:  # also without a compiler. `check` reports errors of instances; proofs do not depend on them
+        verdict = try_search(lambda: check(self.spec, decl, replace(options, states=_FEW_STATES), self.progress))
+        if rounds and verdict is not None and verdict.cut == "states" and not verdict.violations:
+            verdict = try_search(lambda: hunt(self.spec, decl, Hunt(self.seed, rounds, _STEPS), options, self.progress))
+        if verdict is None:
             return None
-        if verdict.cut == "interrupted":
-            raise stop_for(verdict.cut)
         if verdict.violations:
             return verdict
         if verdict.cut != "time":

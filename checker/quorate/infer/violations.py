@@ -7,9 +7,8 @@ from dataclasses import replace
 
 from quorate.check.engines import engine
 from quorate.language import ir
-from quorate.search.check import check
 from quorate.search.options import Options
-from quorate.source import SpecError
+from quorate.search.short_checks import try_instance
 from quorate.support.budget import stop_for
 from quorate.verdict import Verdict
 
@@ -51,13 +50,9 @@ class RunFinder:
             yield from (p.place.line for p in (found.violations if found else ()) if p.kind == "range" and p.place)
 
     def _check_instance(self, decl: ir.InstanceDecl, names: list[str], states: int) -> Verdict | None:
-        """The verdict, or None if the instance has an error. `check` reports these; proofs do not need instances."""
-        decl = replace(decl, only=tuple(names), expected=(), engine=None, view=None)
-        options = Options(states=states, deadlock=False, stop_at_first=False, threads=1)
-        try:
-            found = check(self.spec, decl, options, lambda _: self.tick(), engine=engine("auto"))
-        except SpecError:
-            return None
-        if found.cut == "time" or found.cut == "interrupted":  # not by a limit of this search
+        """The verdict about these properties, or None if the instance has an error."""
+        decl, options = replace(decl, only=tuple(names), expected=()), Options(states=states, stop_at_first=False)
+        found = try_instance(self.spec, decl, options, engine("auto"), lambda _: self.tick())
+        if found is not None and found.cut == "time":  # not by a limit of this search
             raise stop_for(found.cut)
         return found

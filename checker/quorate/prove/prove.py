@@ -531,20 +531,11 @@ def find_violations(spec: ir.Spec, seconds: float, engine: Engine) -> tuple[tupl
     Liveness is left to the hunt after the proof, since its violation says nothing about the other obligations.
     """
     from quorate.language.passes.claims import without_liveness
-    from quorate.search.check import check  # most proofs do not need it
     from quorate.search.options import Options
+    from quorate.search.short_checks import try_instances  # most proofs do not need it
 
-    options = Options(budget=Budget(seconds), deadlock=False, threads=1)
     provable = {p.name for p in spec.provable_claims}
-    for decl in spec.instances:
-        if options.budget.is_late:
-            break
-        try:
-            answer = check(without_liveness(spec), replace(decl, engine=None, view=None), options, engine=engine)
-        except SpecError:
-            continue  # `check` reports errors of instances; proofs do not depend on them
-        if answer.cut == "interrupted":
-            raise KeyboardInterrupt
+    for decl, answer in try_instances(without_liveness(spec), spec.instances, Options(budget=Budget(seconds)), engine):
         claimed = (p for p in answer.violations if p.name in provable or p.code == FAILED_ASSERTION)
         violations = tuple((decl.name, p) for p in claimed if p.trace is not None)
         if violations:
