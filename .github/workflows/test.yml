@@ -50,7 +50,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 0 # the number of commits chooses the rotation
+          fetch-depth: 0 # the number of commits chooses the rotation, and the base gives the changes
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version-file: .python-version # the long tests need Ray
@@ -62,6 +62,7 @@ jobs:
       - run: .ci/run "$SHARD"
         env:
           SHARD: ${{ matrix.shard }}
+          QUORATE_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
           # All seeds and cases: each night, by hand, and for a release.
           QUORATE_THOROUGH: >-
             ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')

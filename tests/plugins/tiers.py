@@ -1,6 +1,7 @@
 """Decides which tests run: the quick tier, which `tests/quick.txt` lists, or the long tier, which is all the rest.
 
 The long tier can be split into shards for several machines, and `rotations.py` spreads parts of it over commits.
+`changes.py` adds the tests of changed files to a rotation.
 """
 
 from __future__ import annotations
@@ -10,8 +11,10 @@ import zlib
 from pathlib import Path
 
 import pytest
+from xdist.workermanage import WorkerController
 
-from tests.plugins.durations import module_of, recorded
+from tests.plugins.changes import EXTRA_SECONDS, Changes, changed_tests, choose_tests, describe_choice, find_changes
+from tests.plugins.durations import module_of, recorded, row_of
 from tests.plugins.rotations import ROTATIONS, rotation, schedule
 
 BUDGET = 55
@@ -23,6 +26,8 @@ WITH_GALLERY = "tests/gallery/test_specs.py"
 """This module reads the cached verdicts of `quorate ci`. Together they are the first shard."""
 
 _QUICK = pytest.StashKey[set[str]]()
+_CHANGES = pytest.StashKey[Changes]()
+_LEFT_OUT = pytest.StashKey[dict[str, int]]()
 
 
 def quick_modules(root: Path) -> set[str]:
@@ -40,6 +45,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=["quick", "long"], help="default: quick, unless a path, -k or -m selects tests")
     parser.addoption("--shard", type=shard, default="1/1", metavar="K/N", help="run the part for machine K of N")
     parser.addoption("--rotation", type=rotation, metavar="HEX", help="run only the tests of this rotation")
+    parser.addoption(
+        "--changed-since", metavar="COMMIT", help="add the tests of changes to a rotation; if empty, of the last day"
+    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -48,6 +56,24 @@ def pytest_configure(config: pytest.Config) -> None:
     if not (option.tier or has_paths or option.keyword or option.markexpr or config.getoption("lf", False)):
         option.tier = "quick"
     config.stash[_QUICK] = quick_modules(config.rootpath)
+    if hasattr(config, "workerinput"):
+        if changes := config.workerinput.get("changes"):
+            config.stash[_CHANGES] = Changes(*changes)
+    elif option.changed_since is not None:
+        config.stash[_CHANGES] = find_changes(config.rootpath, option.changed_since)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: WorkerController) -> None:
+    """All workers of xdist must choose the same tests, even if a file changes while they start."""
+    node.workerinput["changes"] = tuple(node.config.stash.get(_CHANGES, ()))
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_testnodedown(node: WorkerController) -> None:
+    """Only the workers of xdist collect tests. One that has crashed has no output."""
+    if (left_out := getattr(node, "workeroutput", {}).get("left_out")) is not None:
+        node.config.stash[_LEFT_OUT] = left_out
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -65,6 +91,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if option.rotation is not None:
         rotations = schedule([item for item in items if _tier_of(item) == "long"], recorded(config.rootpath))
         postponed = {item for item in rotations if option.rotation not in rotations[item]}
+        if _CHANGES in config.stash:
+            postponed -= _choose_changed(config, [item for item in items if item in postponed])
 
     def runs(item: pytest.Item) -> bool:
         if item.get_closest_marker("tlc") and not (with_tlc or item.session.isinitpath(item.path)):
@@ -73,6 +101,18 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
     config.hook.pytest_deselected(items=[item for item in items if not runs(item)])
     items[:] = filter(runs, items)
+
+
+def _choose_changed(config: pytest.Config, postponed: list[pytest.Item]) -> set[pytest.Item]:
+    """Return the postponed tests that run because of the changes, and keep the counts of those that do not fit."""
+    table, (_, shards) = recorded(config.rootpath), config.option.shard
+    chosen, left_out = choose_tests(
+        changed_tests(config.rootpath, config.stash[_CHANGES].lines),
+        {item: (module_of(item.nodeid), table[row_of(item)].mean) for item in postponed},
+        EXTRA_SECONDS * max(1, shards - 1),  # the first shard has only the gallery
+    )
+    config.stash[_LEFT_OUT] = getattr(config, "workeroutput", {})["left_out"] = left_out
+    return chosen
 
 
 def _tier_of(item: pytest.Item) -> str:
@@ -86,6 +126,7 @@ def _shard_of(item: pytest.Item, count: int) -> int:
     return 2 + zlib.crc32(item.nodeid.partition("[")[0].encode()) % (count - 1)
 
 
+@pytest.hookimpl(trylast=True)  # after the long list of `--cpu-times`
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     if config.option.tier == "quick":
         terminalreporter.line("This is the quick tier. CONTRIBUTING.md says how to run the other tests.")
@@ -94,3 +135,6 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
             f"Costly tests are spread over {ROTATIONS} rotations, and only one has run. "
             f"`pytest --tier long --rotation {current:x}` repeats it. Without `--rotation`, all of them run."
         )
+    if _LEFT_OUT in config.stash:
+        for line in describe_choice(config.stash[_CHANGES].base, config.stash[_LEFT_OUT]):
+            terminalreporter.line(line)
