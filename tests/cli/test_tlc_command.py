@@ -17,6 +17,8 @@ import pytest
 from quorate.cli import run
 from quorate.cli.tlc.arguments import parse_arguments
 from quorate.report.formats.tlc import tlc_result
+from quorate.search.answer import Answer, End
+from quorate.search.walks import ENDLESS, Walks, extent_of_walks
 from quorate.source import Diagnostic, SpecError
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK
@@ -52,6 +54,8 @@ NotLast == step # 10050
 Rises == step' > step
 KeepsRising == [][Rises]_step
 Fragile == <<TRUE, TRUE>>[step + 1]
+Never == FALSE /\ step = 0
+TooHigh == Top > 5 /\ step = 0
 ====
 """
 
@@ -127,7 +131,12 @@ def test_errors_before_the_search_have_their_codes(tlc: Tlc) -> None:
         pytest.param(
             "-Dtlc2.TLC.stopAfter=1", "INIT Init NEXT Endless CHECK_DEADLOCK FALSE", 255, marks=pytest.mark.slow
         ),
-        pytest.param("-Dtlc2.TLC.stopAfter=1 -simulate", "SPECIFICATION Spec", 255, marks=pytest.mark.slow),
+        pytest.param(
+            "-Dtlc2.TLC.stopAfter=1 -simulate num=999999999999", "SPECIFICATION Spec", 255, marks=pytest.mark.slow
+        ),
+        *(("", f"INIT Never NEXT Climb {claim}", 75) for claim in ("INVARIANT Low", "PROPERTY StaysLow")),
+        ("", "INIT Never NEXT Stumble", 75),
+        ("", "INIT TooHigh NEXT Climb", 75),
     ],
 )
 def test_a_violated_or_undecided_model_fails_also_where_tlc_passes(
@@ -135,6 +144,75 @@ def test_a_violated_or_undecided_model_fails_also_where_tlc_passes(
 ) -> None:
     found, output = tlc(f"{words} Stairs", config)
     assert found == code and "No error" not in output, output
+
+
+EVALUATION = r"""---- MODULE Eval ----
+EXTENDS Stairs
+ASSUME PrintT(<<"value", SUBSET {Top}>>)
+VARIABLE v
+Start == START
+Step == FALSE /\ v' = v
+Whole == Start /\ [][Step]_v
+====
+"""
+
+
+@pytest.mark.parametrize("start", [r"FALSE /\ v = 0", r"/\ FALSE /\ v = 0 /\ Init", "FALSE"])
+@pytest.mark.parametrize("config", ["INIT Start NEXT Step", "SPECIFICATION Whole"])
+def test_an_editor_can_evaluate_an_expression(tlc: Tlc, start: str, config: str) -> None:
+    Path("Eval.tla").write_text(EVALUATION.replace("START", start))
+    code, output = tlc("Eval.tla -tool -modelcheck -config Stairs.cfg -coverage 1 -dump dot graph", config)
+    assert code == 0 and SUCCESS in output and '<<"value", {{}, {3}}>>' in output, output
+    assert tlc("Eval.tla -config Stairs.cfg", config, top=0)[0] == 10
+
+
+@pytest.mark.compiler
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("claim", "code"),
+    [("INVARIANT Inside", 0), ("PROPERTY Returns", 13), ("PROPERTY Leaves", 0), ("INVARIANT Low", 12)],
+)
+def test_the_time_limit_is_the_end_of_a_simulation_without_a_number(tlc: Tlc, claim: str, code: int) -> None:
+    Path("Stairs.tla").write_text(STAIRS.replace("\n====", "\nLeaves == <>Started\n===="))
+    config = f"SPECIFICATION Spec {claim}"
+    assert tlc("Stairs -simulate num=1", config)[0] == code  # builds the C code
+    properties = "-Dutil.ExecutionStatisticsCollector.waitForCompletion=true -Dtlc2.TLC.stopAfter=3"
+    found, output = tlc(f"{properties} tlc2.TLC Stairs -cleanup -simulate", config)
+    assert found == code and SUCCESS not in output, output
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("end", "taken", "is_sample"), [(End.TIME, 1, True), (End.TIME, 0, False), (End.MEMORY, 1, False)]
+)
+def test_endless_walks_pass_only_at_the_time_limit_and_after_a_walk(end: End, taken: int, is_sample: bool) -> None:
+    extent = extent_of_walks(Answer(end, 1, 0, 0, 0, (), (), {}, ()), Walks(ENDLESS), taken)
+    assert (extent.assurance is Assurance.SAMPLED) == is_sample
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize(("words", "states"), [("-simulate -invlevel 7", 7), ("-invlevel 3", 3)])
+def test_invlevel_shows_a_run_of_that_length(tlc: Tlc, words: str, states: int) -> None:
+    code, output = tlc(f"{words} Stairs")
+    assert (code, len(re.findall(r"(?m)^State \d+:", output))) == (12, states)
+
+
+def test_a_module_that_is_not_in_utf_8_is_refused_with_the_cause(tlc: Tlc) -> None:
+    Path("Stairs.tla").write_text(STAIRS + "\\* geändert\n", encoding="cp1252")
+    code, output = tlc("Stairs")
+    assert code == 255 and f"line {STAIRS.count('\n') + 1} is not UTF-8" in output and "save it as UTF-8" in output
+
+
+@pytest.mark.compiler
+def test_the_jar_of_apalache_can_stand_for_the_tools(tlc: Tlc) -> None:
+    Path("Stairs.tla").write_text(STAIRS.replace("Naturals, TLC", "Naturals, TLC, Apalache, Variants"))
+    with ZipFile("apalache.jar", "w") as jar:
+        for name in ("Apalache", "Variants"):
+            jar.writestr(f"tla2sany/StandardModules/{name}.tla", "")
+    assert tlc("-cp apalache.jar tlc2.TLC Stairs")[0] == 150
+    with ZipFile("apalache.jar", "a") as jar:
+        jar.writestr("tlc2/TLC.class", "")
+    assert tlc("-cp apalache.jar tlc2.TLC Stairs")[0] == 0
 
 
 @pytest.mark.every_commit

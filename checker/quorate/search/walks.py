@@ -9,6 +9,7 @@ A violation comes with a real run, though rarely a shortest one. Walks without a
 
 from __future__ import annotations
 
+import sys
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from random import Random, SystemRandom
@@ -29,6 +30,7 @@ if TYPE_CHECKING:
     from quorate.search.interpreted.stepping import SpecStepper
 
 ENGINE = "simulation"
+ENDLESS = sys.maxsize  # as the number of walks: only the time limit ends them
 MAX_STARTS = 10_000  # initial states from which walks start
 _PROGRESS_SECONDS = 0.25
 _STATES_PER_MEMORY_CHECK = 256
@@ -208,7 +210,7 @@ class RandomWalker:
 def extent_of_walks(answer: Answer, walks: Walks, taken: int) -> Extent:
     """Return what the walks have covered, of which `taken` were completed."""
     unseen = f"not violated in {taken:,} random walks"
-    if answer.end in (End.COMPLETE, End.FOUND):
+    if answer.end in (End.COMPLETE, End.FOUND) or (answer.end is End.TIME and walks.number == ENDLESS and taken):
         return Extent(Assurance.SAMPLED, seed=walks.seed, open_message=unseen)
     why, cut = _REASONS[answer.end]
     reason = f"{why} after {taken:,} of {walks.number:,} walks"

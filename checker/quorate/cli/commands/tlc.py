@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import sys
 from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import replace
@@ -57,9 +56,10 @@ def command(words: tuple[str, ...]) -> int:
       -DTLA-Library=DIR:DIR    Also look for modules here.
       -deadlock                Do not report deadlocks.
       -inv EXPR                Add this invariant.
+      -invlevel N              Show a run with N states, as a violation.
       -continue                Find a violation for each property.
       -workers N               Number of cores to use; default: all.
-      -Dtlc2.TLC.stopAfter=N   Fail after N seconds.
+      -Dtlc2.TLC.stopAfter=N   Fail after N seconds, or end a -simulate without num.
       -simulate [num=N]        Take random walks; also -depth N, -seed N.
       -coverage N              Show how often each action is taken.
       -dump [dot] FILE         Write the states, or their graph.
@@ -161,12 +161,12 @@ def _search(
 ) -> Verdict:
     from quorate.cli.tlc.metadir import check_with_metadir
     from quorate.search.options import Options
-    from quorate.search.walks import Walks
+    from quorate.search.walks import ENDLESS, Walks
 
     options = Options(budget=budget, stop_at_first=not arguments.continues, threads=arguments.workers)
     if not arguments.simulates:
         return check_with_metadir(model, options, progress, arguments, console)
-    number = sys.maxsize if arguments.walks is None else arguments.walks * (arguments.workers or 1)
+    number = ENDLESS if arguments.walks is None else arguments.walks * (arguments.workers or 1)
     walks = Walks(number, arguments.walk_length, arguments.seed)
     verdict = model.simulate(walks, options, progress)
     if not (verdict.failures or verdict.cut):

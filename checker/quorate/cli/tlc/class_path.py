@@ -24,6 +24,9 @@ _MODULES_OF_KNOWN_JARS = frozenset({
     "_TLCTracePlain",
 })  # fmt: skip
 """Those that they ship. Somebody can have added others to such a jar."""
+_APALACHE = "tla2sany/StandardModules/Apalache.tla"
+_MODULES_OF_APALACHE = frozenset({_APALACHE, "tla2sany/StandardModules/Variants.tla"})
+"""The jar of Apalache has the tools and these."""
 _LIST_OF_OVERRIDES = "tlc2/overrides/TLCOverrides.class"
 _MANIFEST = "META-INF/MANIFEST.MF"
 _MAX_MANIFEST_BYTES = 16_000_000
@@ -42,7 +45,6 @@ def refuse_unread_files(
         is_hidden = any(os.path.realpath(Path(each, f"{name}.tla")) in read_paths for each in earlier_directories)
         wanted.add(f"{name}.class")
         wanted.update(() if is_hidden else _module_files(name))
-    shipped = {_LIST_OF_OVERRIDES, *(file for name in _MODULES_OF_KNOWN_JARS for file in _module_files(name))}
     todo, seen = [*_expand_wildcards(class_path)], set[str]()
     while todo:
         if (real_path := os.path.realpath(place := todo.pop(0))) in seen:
@@ -54,9 +56,17 @@ def refuse_unread_files(
         else:
             members, manifest = _read_jar(place)
             todo[:0] = _list_manifest_entries(manifest, place)  # Java looks there before the next entry
-        if found := members & (wanted if members.isdisjoint(_CLASSES_OF_KNOWN_JARS) else wanted - shipped):
+        if found := (members & wanted) - _shipped_files(members):
             hint = "take it off the class path, and name a directory with its modules in `-DTLA-Library=DIR`"
             raise BadModule(f"TLC can read `{min(found)}` from `{place}`, which is not supported", None, hint)
+
+
+def _shipped_files(members: set[str]) -> set[str]:
+    """Return the files that a known jar with these members has by itself, and that are built in here."""
+    if members.isdisjoint(_CLASSES_OF_KNOWN_JARS):
+        return set()
+    shipped = {_LIST_OF_OVERRIDES, *(file for name in _MODULES_OF_KNOWN_JARS for file in _module_files(name))}
+    return shipped | _MODULES_OF_APALACHE if _APALACHE in members else shipped
 
 
 def _module_files(name: str) -> tuple[str, str]:

@@ -47,7 +47,7 @@ def write_dumps(
 
 def _explore_graph(model: ModuleInstance, verdict: Verdict, budget: Budget, progress: OnProgress) -> StateGraph:
     """After a violation, the graph ends one step beyond the search, because the whole can be infinite."""
-    if not model.module.has_behaviour:
+    if not (verdict.census.states or verdict.failures):
         return StateGraph(model.name, verdict.instance, (), (), (), 0, (), (), frozenset())
     options = Options(budget=budget, depth=verdict.census.depth + 1 if verdict.failures else None)
     try:

@@ -15,7 +15,7 @@ from quorate.native.build import compiler_notes
 from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress, stage_progress
-from quorate.search.walks import Walks
+from quorate.search.walks import ENDLESS, Walks
 from quorate.source import Diagnostic
 from quorate.support.budget import Stopwatch
 from quorate.support.resource_limits import strict_guard
@@ -26,7 +26,7 @@ from quorate.tla.direct.model.registers import refuse_updates_in_several_modules
 from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.ordered import OrderedSearch
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
-from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
+from quorate.tla.direct.results.replay import DEADLOCK_RESULT, no_initial_state_error, undecided_result
 from quorate.tla.direct.results.verdicts import as_random_sample, as_timed_sample, mark_if_violated
 from quorate.tla.direct.search.views import with_tested_view
 from quorate.tla.direct.searches import Searches
@@ -34,6 +34,8 @@ from quorate.tla.direct.walks.stepping import ModuleStepper
 from quorate.tla.errors import UncheckedEffect, Unsupported
 from quorate.tla.loading import CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
+from quorate.tla.resolve.expressions import Op
+from quorate.tla.resolve.model import Model
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, Item, Topic
 
@@ -73,7 +75,8 @@ class DirectCheck:
             if host.may_set_registers:
                 self._check_updates_in_assumptions()
             self._effects = effects = EffectLowering(self._model, self.module.reference, host)
-            self._system = System(self._model, request.without, effects) if self.module.has_behaviour or named else None
+            needs_search = named or (self.module.has_behaviour and not _is_placeholder(self._model))
+            self._system = System(self._model, request.without, effects) if needs_search else None
             self._postconditions = Postconditions(
                 self.module, host, request.without, is_volatile=bool(effects.volatile)
             )
@@ -212,7 +215,7 @@ class DirectCheck:
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for a violation of safety, and leave liveness undecided. Raises as `check`."""
         refuse_uses([*self._ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
-        self._model.behaviour()
+        self._require_system()
         return self._run_search(options, True, lambda searches, open_: searches.hunt(open_, plan, options, progress))
 
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
@@ -227,18 +230,24 @@ class DirectCheck:
         """Check the module on random walks, which test each step that they generate. Raises as `check`.
 
         In TLC's place, the first levels and some slower walks are also tested for liveness. Both come first, because
-        the other walks may never end.
+        the other walks may never end. If only the time ends those, each of the two gets a third of what is left.
         """
         from quorate.tla.direct.walks.ordered import LIVENESS_WORK, with_sampled_liveness
+
+        def share_time() -> Options:
+            if walks.number != ENDLESS or (seconds := options.budget.seconds_left) is None:
+                return options
+            return replace(options, budget=options.budget.sub_budget(seconds / 3))
 
         def search(searches: Searches, undecided: Verdict) -> Verdict:
             if self._ordered or self._effects.exits:
                 return self._walk_in_order(undecided, walks, options, progress)
             if not (self._request.replaces_tlc and self._system and self._system.liveness_claims):
                 return searches.simulate(undecided, walks, options, progress)
-            first = self._walk_in_order(undecided, walks, options, stage_progress(progress, "fair runs"), LIVENESS_WORK)
+            stage = stage_progress(progress, "fair runs")
+            first = self._walk_in_order(undecided, walks, share_time(), stage, LIVENESS_WORK)
             if first.assurance is Assurance.SAMPLED:
-                first = searches.test_first_levels(first, replace(options, depth=walks.length), progress)
+                first = searches.test_first_levels(first, replace(share_time(), depth=walks.length), progress)
             if first.cut or (first.assurance is not Assurance.SAMPLED and options.stop_at_first):
                 return first
             return with_sampled_liveness(searches.simulate(undecided, walks, options, progress), first)
@@ -248,18 +257,21 @@ class DirectCheck:
     @contextmanager
     def open_stepper(self, options: Options) -> Iterator[ModuleStepper]:
         """Yield a stepper for the module during a `with` block. Raises as `check`."""
-        self._model.behaviour()
+        system = self._require_system()
         refuse_uses([*self._ordered, *self._effects.unrepeatable.values()], "in single steps or in a graph", _USE_CHECK)
-        assert self._system is not None
         with (
             self._host.restoring_registers(),
-            open_runtime(
-                Kernel.PLAIN, self._system.lowering, self._model.order, options.budget, self._flagged
-            ) as runtime,
+            open_runtime(Kernel.PLAIN, system.lowering, self._model.order, options.budget, self._flagged) as runtime,
         ):
             with allow_deep_calls(self._request.path):
-                stepper = ModuleStepper(self._system, self.module.reference, runtime)
+                stepper = ModuleStepper(system, self.module.reference, runtime)
             yield stepper
+
+    def _require_system(self) -> System:
+        """Return the system, for work that needs states. Raises a Refusal if there are only assumptions."""
+        if self._system is None:
+            raise no_initial_state_error(self._model)
+        return self._system
 
     def _run_search(
         self,
@@ -335,3 +347,12 @@ class DirectCheck:
             return replace(verdict, properties=(replace(result, status=Status.UNKNOWN, message=reason),), reason=reason)
         whole = Assurance.EXHAUSTIVE
         return replace(verdict, properties=(result,) * bool(spans), assurance=whole, error_free=whole)
+
+
+def _is_placeholder(model: Model) -> bool:
+    """Whether `Init` begins with `FALSE`, as in an editor's model of one expression, and no step has an `Assert`."""
+    behaviour = model.behaviour()
+    first = behaviour.inits[0].unfold().expr
+    while first.op is Op.AND:
+        first = first.args[0]
+    return first.op is Op.LITERAL and first.data is False and not behaviour.next.asserts
