@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from itertools import batched
 from random import Random
 
 import pytest
@@ -415,10 +416,31 @@ def test_a_tail_call_must_not_lose_the_parameters_of_a_waiting_call(recursion, i
     [
         (r"process (A \in 1..2) variables a = self, b \in 1..a; { l: skip }", "of another process"),
         (r"process (A \in 1..2) variables a \in 1..2, b \in {[f |-> (a)]}; { l: skip }", "of another process"),
+        (r"process (A \in 1..2) variables a = self, c = a + 1, b \in 1..c; { l: skip }", "of another process"),
+        (r"process (A \in 1..2) variables a \in 1..2, c = a, b \in 1..c; { l: skip }", "of another process"),
     ],
 )
 def test_no_process_silently_uses_the_variable_of_another(text, message):
     assert message in forms_or_error(f"--algorithm M {{ variables x = 0; {text} }}")
+
+
+@pytest.mark.parametrize("earlier", ["c = 2", "c = x", "a = x, c = a + 1", "a = self, c = 1"])
+def test_a_choice_can_depend_on_a_variable_with_which_all_processes_start_alike(earlier):
+    process = rf"process (A \in 1..2) variables {earlier}, b \in 1..c; {{ l: skip }}"
+    text = rf"--algorithm M {{ variables x \in 1..2; {process} }}"
+    (change,), _ = update_translation(Source("M.tla", module(text)))
+    assert r"b \in [1..2 -> 1..c[CHOOSE self \in 1..2 : TRUE]]" in change.text
+
+
+def test_an_algorithm_in_unicode_has_the_translation_of_the_one_in_ascii():
+    plain = main(
+        r"a: x := [y |-> y] || y := <<x>> \o <<>>; b: with (d \in 0..1, e = \E i, j \in {d} : i # j /\ i <= 1) "
+        r"{ await ~e \/ \A i, j \in {} : i >= j; x := {d} \cup {} || y := d \notin {1} }"
+    )
+    symbols = r":= ≔ |-> ↦ || ‖ << ⟨ >> ⟩ \o ∘ \in ∈ .. ‥ \E ∃ \A ∀ # ≠ /\ ∧ \/ ∨ <= ≤ >= ≥ ~ ¬ \cup ∪ \notin ∉"  # noqa: RUF001
+    pairs = [*batched(symbols.split(), 2, strict=True)]
+    text = with_translation(replaced(plain, *pairs))
+    assert forms(replaced(text, *(pair[::-1] for pair in pairs))) == forms(module(plain))
 
 
 @pytest.mark.every_commit

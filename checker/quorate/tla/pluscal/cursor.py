@@ -13,6 +13,7 @@ KEYWORDS = frozenset({
     "or", "print", "procedure", "process", "return", "skip", "then", "variable", "variables", "when", "while", "with",
 })  # fmt: skip
 _SEPARATORS = frozenset({"", ";", ":=", "≔"})
+PARALLEL = ("||", "‖")
 _BINDERS = {
     **dict.fromkeys(("\\A", "\\E", "\\AA", "\\EE", "\\forall", "\\exists", "∀", "∃", "LAMBDA"), ":"),
     "LET": "IN",
@@ -99,7 +100,7 @@ class Cursor:
             return previous in CLOSING or (previous[-1].isalnum() and previous[0] != "\\" and previous not in _PREFIXES)
         if text in KEYWORDS:
             return previous != "."
-        return text in _SEPARATORS or text in CLOSING or text == "||" or (text == "," and not is_in_binder)
+        return text in _SEPARATORS or text in CLOSING or text in PARALLEL or (text == "," and not is_in_binder)
 
     def _skip_token_or_brackets(self) -> None:
         brackets = list[Token]()

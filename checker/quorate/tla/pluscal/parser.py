@@ -8,7 +8,7 @@ from itertools import islice
 
 from quorate.tla.errors import BadAlgorithm, TooLarge
 from quorate.tla.pluscal import syntax as s
-from quorate.tla.pluscal.cursor import Cursor
+from quorate.tla.pluscal.cursor import PARALLEL, Cursor
 from quorate.tla.pluscal.expressions import Expression
 from quorate.tla.pluscal.tokens import Token
 
@@ -219,7 +219,7 @@ class _Parser(Cursor):
             if self.peek(1).text == "(":
                 return s.MacroCall(span, self.take(), self._read_list(self.read_expression))
             assignments = [self._read_assignment()]
-            while self.accept("||"):
+            while self.accept(*PARALLEL):
                 assignments.append(self._read_assignment())
             return s.Assign(span, tuple(assignments))
         if self.accept("await", "when"):

@@ -139,6 +139,8 @@ class _Translator:
             domain = word("ProcSet") if algorithm.processes else None
             if isinstance(routine, s.Process):
                 domain = routine.identity.lay_out() if routine.is_set else None
+            if domain is not None:
+                self._refuse_choice_by_process(routine)
             yield from (self._initialise(binding, domain) for binding in routine.declarations)
         if algorithm.procedures:
             yield self._for_all_processes("stack", word("<< >>"))
@@ -165,16 +167,20 @@ class _Translator:
                 name, " \\in " if binding.is_choice else " = ", self._scope(None).write_initial_value(binding)
             )
         if binding.is_choice:
-            self._refuse_choice_by_process(binding)
             any_process = beside("CHOOSE self \\in ", domain, " : TRUE")
             return beside(name, " \\in [", domain, " -> ", self._scope(any_process).write_initial_value(binding), "]")
         value = self._scope(word("self")).write_initial_value(binding)
         return beside(name, " = [self \\in ", domain, " |-> ", value, "]")
 
-    def _refuse_choice_by_process(self, binding: s.Binding) -> None:
-        """Raise BadAlgorithm if the set of initial values can differ by process, since all choose from the same."""
-        for name in binding.value.names() if binding.value else ():
-            if name.text in self._per_process:
+    def _refuse_choice_by_process(self, routine: s.Routine) -> None:
+        """Raise BadAlgorithm if a set of initial values can differ by process, since all choose from the same."""
+        may_differ = {"self", *self._per_process}
+        for binding in routine.declarations:
+            names = binding.value.names() if binding.value else ()
+            differing = [name for name in names if name.text in may_differ]
+            if not (binding.is_choice or differing):
+                may_differ.discard(binding.name.text)
+            elif binding.is_choice and (name := next((x for x in differing if x.text != "self"), None)):
                 message = f"`pcal` would choose `{binding.name.text}` by the `{name.text}` of another process"
                 raise BadAlgorithm(message, name.span, "choose the value in the first step, with `with`")
 
