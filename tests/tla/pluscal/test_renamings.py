@@ -9,6 +9,7 @@ from tests.entry_points import WAYS, run_through
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 MODULE = """---- MODULE Doors ----
+EXTENDS Naturals, Sequences
 (* --algorithm Doors {
 process (Front = 1) variable n = 0; { open: skip }
 process (Back = 2) variable n = 0; { open: skip }
@@ -43,10 +44,25 @@ def test_tlc_keeps_its_answer_and_warns_of_an_old_name(formula, warns, tmp_path,
         ("n = 0", True),
         (r'[l \in {"open", "open_"} |-> pc[1] = l]["open"] \in BOOLEAN', True),
         (r"ENABLED open \/ TRUE", True),
-        (r'pc[2] \in {"open", "Done"}', True),
+        (r'pc[2] \in {"open", "Done"}', False),
         (r'\A p \in {1} : pc[p] \in {"open", "open_", "Done"} /\ pc[p] # "open"', True),
         (r'\A p \in {1, 2} : pc[p] \in {"open_", "open", "Done"}', False),
-        ("n = n_", True),
+        ("n = n_", False),
+        ('~(pc[1] = "open_" /\\ pc[2] = "open" /\\ n = n_ + 1)', False),
+        (r'\A p, q \in {1, 2} : pc[p] = "open_" /\ pc[q] = "open" => p # q', False),
+        (r'pc[1] = "open" => pc[2] # "open_"', True),
+        ("n_ = 0 /\\ LET other == n IN other = 0", False),
+        (r'pc[1] # "Error" /\ "open" \in {"open", "shut"}', False),
+        (r'<<pc[1], "open">>[2] # "shut"', False),
+        (r'<<pc[1], "open">>[1] # "open"', True),
+        (r'Head(Tail(<<0, pc[1]>>)) # "open"', True),
+        (r'"open" \notin {pc[p] : p \in {1}}', True),
+        (r'\A <<p, l>> \in {1} \X {"open"} : pc[p] # l', True),
+        (r'[[at |-> "x"] EXCEPT !.at = pc[1]].at # "open"', True),
+        (r'LET All(T(_)) == T(pc[1]) IN All(LAMBDA l : l # "open")', True),
+        (r'SelectSeq(<<pc[1]>>, LAMBDA l : l = "open") = <<>>', True),
+        (r'(CHOOSE l \in {"open"} : TRUE) # (IF TRUE THEN pc[1] ELSE "")', True),
+        (r'pc \notin [{1, 2} -> {"open"}]', True),
         (r'"open" \in {"open", "shut"}', False),
         (r'[door |-> pc].door[1] # "Error"', False),
         (r"pc[1] \notin DOMAIN [open |-> 0]", True),
@@ -124,6 +140,62 @@ def test_an_old_name_that_reaches_a_formula_in_another_way_is_an_error(formula, 
     (tmp_path / "Door.tla").write_text("---- MODULE Door ----\nVARIABLE pc\nShut == ~pc\n====\n")
     (tmp_path / "Doors.tla").write_text(replaced((tmp_path / "Doors.tla").read_text(), *changes))
     assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
+
+
+COMMIT = r"""---- MODULE Doors ----
+EXTENDS Naturals, Sequences
+(* --algorithm Doors {
+variables decision = "none", sent = {}, state = [r \in 1..2 |-> "working"];
+procedure Send(kind) { send: sent := sent \cup {[type |-> kind, from |-> self]}; return }
+process (Coordinator = 0) { commit: await pc[1] # "Error"; decision := "commit"; call Send("commit") }
+process (Member \in 1..2) { commit: await \E m \in sent : m.type = "commit"; state[self] := decision }
+} *)
+Inv == FORMULA
+====
+"""
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("is_written", [False, True])
+@pytest.mark.parametrize(
+    ("formula", "code"),
+    [
+        (r'\A r \in 1..2 : pc[r] = "Done" => state[r] = "commit" /\ decision = "commit"', 0),
+        (r'LET at(p, l) == pc[p] = l IN at(0, "Done") => decision = "commit"', 0),
+        (r'pc[0] = "commit" => decision = "none"', 2),
+        ("pc[0] # decision", 2),
+        (r"\A m \in sent : pc[m.from] # m.type", 2),
+    ],
+)
+def test_a_string_is_an_old_name_only_if_it_may_be_compared_with_a_label(formula, code, is_written, tmp_path, capsys):
+    path = write_module(tmp_path, "TRUE")
+    (tmp_path / "Doors.tla").write_text(COMMIT.replace("FORMULA", formula))
+    (tmp_path / "Doors.cfg").write_text("SPECIFICATION Spec INVARIANT Inv CONSTANT defaultInitValue = none")
+    assert not is_written or run(["pluscal", path]) == 0
+    assert (run(["check", path]), "Q1132" in capsys.readouterr().err) == (code, code == 2)
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(("second", "code"), [("open", 2), ("open_B", 1)])
+def test_one_new_name_does_not_excuse_another_renaming(second, code, tmp_path):
+    path = write_module(tmp_path, rf'\A a \in {{1}}, b \in {{2}} : ~(pc[a] = "open_" /\ pc[b] = "{second}")')
+    third = "} *)", "process (Side = 3) { open: skip }\n} *)"
+    (tmp_path / "Doors.tla").write_text(replaced((tmp_path / "Doors.tla").read_text(), third))
+    assert run(["check", path]) == code
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("local", ["", "LOCAL"])
+def test_the_new_name_in_another_definition_excuses_nothing(local, tmp_path):
+    path = write_module(tmp_path, f"n_ = 0\n{local} Other == n = 0")
+    (tmp_path / "Doors.cfg").write_text("SPECIFICATION Spec INVARIANTS Inv Other")
+    assert run(["check", path]) == 2
+
+
+def test_a_process_can_use_the_name_that_it_keeps(tmp_path):
+    path, change = write_module(tmp_path, "TRUE"), ("{ open: skip }\n}", "{ open: with (x = n) { n := x + 1 } }\n}")
+    (tmp_path / "Doors.tla").write_text(replaced((tmp_path / "Doors.tla").read_text(), change))
+    assert run(["check", path]) == 0
 
 
 def test_the_old_name_of_a_process_is_no_label(tmp_path):

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import cache, cached_property
-from itertools import accumulate, pairwise
+from itertools import accumulate
 
 from tree_sitter import Node
 
@@ -155,9 +155,7 @@ class EmbeddedAlgorithm:
         generated = frozenset(translated) | (self.names & {"Terminating"})  # a normal form lacks this one
         if definitions := self._algorithm.definitions:
             generated -= declared_names(_parse_block(definitions.lay_out(), definitions.items[-1].span))
-        words = {token.text: token.span for token in reversed(self.tokens)}
-        words |= {f'"{key.text}"': key.span for key, after in pairwise(self.tokens) if after.text == "|->"}
-        return AlgorithmNames(tuple(self._translate(options).renamings), generated, words)
+        return AlgorithmNames(tuple(self._translate(options).renamings), generated)
 
     def _check_nesting(self, block: Block) -> None:
         try:

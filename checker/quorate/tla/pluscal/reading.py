@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Protocol
 
 from quorate.source import Diagnostic, Span
@@ -50,14 +49,10 @@ class Renaming:
 
 @frozen
 class AlgorithmNames:
-    """The `renamings` of a translation, and its `generated` names, which are not those of a `define` block.
-
-    `words` has a place for each token of the algorithm. A string has its quotes, and so has the key of a record.
-    """
+    """The `renamings` of a translation, and its `generated` names, which are not those of a `define` block."""
 
     renamings: tuple[Renaming, ...]
     generated: frozenset[str]
-    words: Mapping[str, Span]
 
 
 @frozen
