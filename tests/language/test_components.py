@@ -301,3 +301,40 @@ def test_each_word_of_a_copied_declaration_is_renamed_or_local() -> None:
             if "Word" in names and field.name not in MEANINGS.get(tree, {}):
                 words.add(f"{tree.__name__}.{field.name}")
     assert words == LOCAL_WORDS
+
+
+INVOICES = """spec Invoices
+enum Status = unpaid, paid
+enum Reply = silent, late(days: 0..1)
+type State = Status
+record note(seen: Bool)
+record Row(paid: Bool, late: Bool, note: Bool)
+type Entry = note | 0..1
+state status: Status = Status.unpaid
+state row: Row = Row(false, false, false)
+state reply: Reply = silent
+state entry: Entry = note(false)
+action pay
+    status := Status.paid
+    row.paid := true
+    reply := Reply.late(1)
+    entry := note(true)
+invariant Agree
+    row.paid <=> FORMULA
+"""
+
+
+@pytest.mark.parametrize("outer", ["invoices", "billing"])
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "status == State.paid",
+        "status != Status.unpaid",
+        "reply == Reply.late(1) and not row.late",
+        "entry.note.seen and not row.note",
+    ],
+)
+def test_a_case_in_a_component_can_have_the_name_of_a_field(formula, outer):
+    files = {"invoices": INVOICES.replace("FORMULA", formula), "billing": "spec Billing\ncomponent b of invoices\n"}
+    states, results = explore(load(f"spec Top\ncomponent a of {outer}\ninstance one\n    expect states 2\n", **files))
+    assert (states, {*results.values()}) == (2, {"holds"}) and any(name.endswith("::Agree") for name in results)

@@ -69,6 +69,7 @@ MEANINGS: dict[type[s.Tree], dict[str, Meaning]] = {
 }
 """The fields of trees that name declarations."""
 
+_TYPE_ITEMS = s.EnumItem, s.RecordItem, s.MessageItem, s.SortItem, s.OrderItem, s.QuorumItem, s.TypeItem
 _BUILT_IN_FIELDS = ("next", "prev", "from", "to", "case", "moved", "reaches", "queued")
 
 
@@ -127,6 +128,7 @@ class Renaming:
         self._fields = {tree.name.text for tree in s.walk(file.items) if isinstance(tree, s.Parameter)}
         self._callable = {name for tree in s.walk(file.items) for name in _callable_names(tree)}
         self._messages = {item.name.text for item in file.items if isinstance(item, s.MessageItem)}
+        self._cases = {name for name, _ in declared_names(x for x in file.items if isinstance(x, _TYPE_ITEMS))}
         self._orders = {item.name.text for item in file.items if isinstance(item, s.OrderItem)}
         self._old_names: dict[str, list[str]] = defaultdict(list)
         for name in dict(declared_names(file.items)).keys() - {ACTION_ANY}:
@@ -268,10 +270,11 @@ class Renaming:
             if (old := word.in_role(role).text) in names and not (role in self._orders and old in ("next", "prev"))
         }
         is_field = word.text in self._fields or word.text in _BUILT_IN_FIELDS
-        meanings = {*members.values(), *([word.text] if is_field else [])}
+        case = self._values.get(old_case := word.as_case().text, old_case)
+        meanings = {*members.values(), *([word.text] if is_field else []), *([case] if old_case in self._cases else [])}
         if len(meanings) > 1:
-            return s.MemberWord(self._move(word.span), word.text, tuple(members.items()))
-        return self._word(word, meanings.pop() if meanings else self._values.get(word.text, word.text))
+            return s.MemberWord(self._move(word.span), word.text, tuple(members.items()), case)
+        return self._word(word, meanings.pop() if meanings else case)
 
     # --- names of steps -----------------------------------------------------------------------------
 

@@ -28,18 +28,27 @@ class Word(Tree):
         """The name of the member that this word means after a node of the role."""
         return self
 
+    def as_case(self) -> Word:
+        """The name of the case that this word means after an enum, or of the type that it means after a union."""
+        return self
+
 
 @frozen
 class MemberWord(Word):
     """A word after a dot in a component, whose name in the whole spec depends on the type before the dot.
 
-    `members` has pairs of a role and the name of its member. For all other types, the name is `text`.
+    `members` has pairs of a role and the name of its member. `case` is the name after an enum or a union. For all other
+    types, the name is `text`.
     """
 
     members: tuple[tuple[str, str], ...]
+    case: str
 
     def in_role(self, role: str) -> Word:
         return Word(self.span, dict(self.members).get(role, self.text))
+
+    def as_case(self) -> Word:
+        return Word(self.span, self.case)
 
 
 # --- types ------------------------------------------------------------------------------------------

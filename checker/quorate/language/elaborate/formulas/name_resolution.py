@@ -189,7 +189,7 @@ def elaborate_dot(ex: Expressions, tree: s.Dot, scope: Scope, wanted: t.Type | N
     An option is unwrapped first.
     """
     word, span = tree.name, tree.span
-    if case := ex.symbols.lookup_case(word, named_type_of(ex, tree.operand, scope)):
+    if case := ex.symbols.lookup_case(word.as_case(), named_type_of(ex, tree.operand, scope)):
         return _elaborate_enum_case(ex, span, word, case, (), scope)
     neighbour = word.text in ("next", "prev")
     base = (
@@ -234,7 +234,7 @@ def _elaborate_union_field(
     """`u.field` for the members that have the field, or `u.Member`. It is undefined for the other members."""
     names = {case: _names_after_dot(ex, member) for case, member in union.members.items()}
     having = [case for case in names if _word_after(union.members[case], word).text in names[case]]
-    if (named := unions.member_named(ex, union, word)) is not None:
+    if (named := unions.member_named(ex, union, word.as_case())) is not None:
         if having:
             message = f"`{word.text}` is both a member of `{union.name}` and a field of `{having[0]}`"
             ex.report.error("Q0322", message, word.span, "rename the field")
@@ -492,7 +492,7 @@ def _elaborate_record(
 
 def elaborate_method_call(ex: Expressions, tree: s.Method, scope: Scope) -> ir.Expr:
     """`n.d(…)`: a definition of a role, evaluated for a node. `E.c(…)`: a case of an enum."""
-    if case := ex.symbols.lookup_case(tree.name, named_type_of(ex, tree.operand, scope)):
+    if case := ex.symbols.lookup_case(tree.name.as_case(), named_type_of(ex, tree.operand, scope)):
         return _elaborate_enum_case(ex, tree.span, tree.name, case, tree.arguments, scope)
     node, word = unwrap_if_option(elaborate_dot_operand(ex, tree.operand, tree.name, scope)), tree.name
     node = members.narrow_to_kind(ex.symbols, node, t.Sort | t.Order)
