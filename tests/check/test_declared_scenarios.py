@@ -1,5 +1,6 @@
 """The scenarios of an instance: what passes, what fails, what stays unknown, and what is an error."""
 
+import re
 from textwrap import indent
 
 import pytest
@@ -190,6 +191,27 @@ def result_of(lines, text=SPEC):
 )
 def test_a_true_scenario_holds(lines):
     assert result_of(lines).status is Status.HOLDS
+
+
+@pytest.mark.parametrize(
+    ("lines", "reasons"),
+    [
+        ("blocked win", ["`coin` is false"]),
+        ("blocked n1 on Ask", ["there is no Ask to receive"]),
+        ("n0 ask(n1); blocked n1 on Ask(term: 1)", ["no such message is in transit"]),
+        ("n0 ask(n1); blocked on Ask from n1", ["no such message is in transit"]),
+        ("n0 ask(n1); blocked n0 on Ask", ["the message is for another node"]),
+        ("n0 ask(n1); n1 advance; blocked n1 on Ask(term: 0)", ["`m.term >= term` is false"]),
+        ("n0 ask(n1); n1 advance; blocked n1 on Ask(0) from n0 with chosen = n0", ["`m.term >= term` is false"]),
+        ("n0 ask; n1 advance; blocked n1 on Ask", ["the message is for another node, or `m.term >= term` is false"]),
+        ("n0 ask; blocked n0 ask; n0 advance; blocked n0 jump(0)", ["`not asked` is false", "`t > term` is false"]),
+        ("toss; win", []),
+    ],
+)
+def test_each_blocked_line_says_what_blocks_its_step(lines, reasons):
+    result = result_of(lines)
+    assert result.status is Status.HOLDS
+    assert re.findall(r"line \d+: `[^`]+` is blocked because ([^;]+)", result.message) == reasons
 
 
 @pytest.mark.parametrize(

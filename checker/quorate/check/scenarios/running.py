@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
+from itertools import islice
 
 from quorate.bounds import EndOf
 from quorate.check.beyond.instances import LargerSettings, Settings, setting_words
@@ -42,6 +43,7 @@ MAX_STATES = 10_000
 """In which the runs of a scenario can be after one of its lines."""
 
 _MAX_OBSTACLES = 3
+_MAX_EXPLAINED_STATES = 20
 
 
 def run_scenarios(
@@ -125,6 +127,7 @@ class _Runner:
         runs, missing = {start: Run(start) for start in starts}, ""
         if (beyond := self._interpreter.cut_interpreter) and next(beyond.initial(), None):
             missing = "a constraint of the instance excludes an initial state"
+        blocked = list[str]()
         for line in scenario.lines:
             is_step = isinstance(line, s.StepLine) and not line.is_blocked
             try:
@@ -132,6 +135,7 @@ class _Runner:
                     self._require_true(line, runs)
                 elif line.is_blocked:
                     self._require_blocked(patterns[line], runs)
+                    blocked.append(f"line {line.span.line}: {self._explain_blocked(patterns[line], runs)}")
                 else:
                     runs, missing = self._take_step(patterns[line], runs, missing)
                 if missing and not is_step:
@@ -142,7 +146,7 @@ class _Runner:
                 # An undecided `blocked` or `assert` changes no run, so it need not hide a later failure.
                 if end.run is not None or is_step:
                     break
-        return result
+        return replace(result, message="; ".join(blocked)) if result.status is Status.HOLDS else result
 
     def _not_passed(self, result: PropertyResult, span: Span, end: _NotPassed) -> PropertyResult:
         return replace(
@@ -195,6 +199,16 @@ class _Runner:
         if cut is not None:
             raise _NotPassed(f"only a bound of the instance ({cut.bound}) blocks `{pattern.text}`; raise it")
 
+    def _explain_blocked(self, pattern: StepPattern, runs: dict[State, Run]) -> str:
+        """Say what blocks a step, so that a line which passes for the wrong reason is noticed."""
+        obstacles = (x for state in islice(runs, _MAX_EXPLAINED_STATES) for x in self._obstacles(pattern, state))
+        reasons = dict.fromkeys(
+            f"`{' '.join(each.clause.text.split())}` is false" if each.clause else each.differences[0]
+            for each in obstacles
+        )
+        scope = f" (in {_MAX_EXPLAINED_STATES} of {len(runs):,} states)" if len(runs) > _MAX_EXPLAINED_STATES else ""
+        return f"`{pattern.text}` is blocked because {', or '.join(reasons)}{scope}"
+
     def _require_true(self, line: s.AssertLine, runs: dict[State, Run]) -> None:
         formula, place = self._read(line.condition.span.text, ty.Bool()), span_place(line.span)
         for state, run in runs.items():
@@ -225,5 +239,6 @@ class _Runner:
         for number in pattern.actions:
             with suppress(SpecError):  # the action has no such choice in this state
                 found += explain_action(driver, state, number, pattern.text).obstacles
-        absent = Obstacle(pattern.text, "message", differences=("this state has no such message or choice",))
-        return found[:_MAX_OBSTACLES] or [absent]
+        is_received = self._interpreter.spec.actions[pattern.actions[0]].message is not None and not pattern.picks
+        absent = "no such message is in transit" if is_received else "this state has no such message or choice"
+        return found[:_MAX_OBSTACLES] or [Obstacle(pattern.text, "message", differences=(absent,))]
