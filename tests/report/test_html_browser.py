@@ -6,6 +6,7 @@ tests in `test_html.py` need no browser and always run.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from itertools import pairwise
 from pathlib import Path
@@ -52,10 +53,15 @@ class Reader(Window):
     def box(self, selector: str) -> dict[str, float]:
         return dict(self.ask(f"document.querySelector('{selector}').getBoundingClientRect()"))
 
-    def search(self, text: str) -> int:
-        """Return the number of states that a search of the graph finds."""
+    def search(self, text: str) -> int | None:
+        """Return the number of states that a search of the graph finds, or None if it is not understood."""
         self.driver.execute_script("search.value = arguments[0]; search.dispatchEvent(new Event('input'))", text)
-        return self.count(".node:not(.miss)")
+        answer, shown = self.text("#hits"), self.count(".node:not(.miss)")
+        if answer.startswith("not understood: "):
+            assert shown == self.count(".node") and not re.search(r"undefined|null|TypeError", answer), answer
+            return None
+        assert answer.startswith(f"{shown} of "), answer
+        return shown
 
 
 def changed_cells(reader: Reader) -> list[str]:
@@ -355,10 +361,10 @@ def test_the_graph_can_be_searched_moved_and_filtered(browser: Any, graph: Path)
 
     reader = Reader(browser, graph)
     reader.press("/")
-    reader.press("phase = [1 -> critical")
+    reader.press("phase[1] = critical")
     assert reader.text("#hits") == "3 of 42"
     assert reader.count(".node:not(.miss)") == 3
-    assert [*map(reader.search, ("phase[1] = critical", "phase==critical", "hase = critical"))] == [3, 6, 0]
+    assert [*map(reader.search, ("phase==critical", "hase = critical", "phase = [1 -> critical"))] == [6, None, None]
     size = "document.querySelector('#sheet').viewBox.baseVal"
     whole = reader.ask(f"{size}.width")
     reader.click("#in")
@@ -381,9 +387,113 @@ def test_the_graph_finds_the_fields_of_nodes(browser: Any, tmp_path: Path) -> No
         21,
         21,
         11,
-        0,
-        0,
+        None,
+        None,
     ]
+
+
+MODES = """spec Modes
+sort Node
+enum Mode = idle, idle_wait, lead, leader
+record Entry(term: 0..2, ok: Bool)
+role Node
+    durable mode: Mode = idle
+    durable last: Entry = Entry(0, false)
+    durable seen: Set[Node] = {}
+    action go
+        require mode == idle
+        mode := idle_wait
+        last := Entry(1, false)
+    action up
+        require mode == idle_wait
+        mode := lead
+        last := Entry(2, true)
+        seen := {self}
+    action win
+        require mode == lead
+        mode := leader
+        seen := Node
+instance two
+    Node = 2
+"""
+SERVICE = """spec Grants
+sort Client
+message Grant(token: 1..2) from Service to Client
+network lossy, duplicating, reordering
+state uses: Map[Set[Client], 0..2] = []
+single role Service
+    durable holder: Client? = none
+    durable log: Seq[0..1, Client] = []
+    action grant(c in Client)
+        require holder == none
+        holder := c
+        log := [c]
+        send Grant(1) to c
+role Client
+    on Grant(m)
+        require false
+action use
+    require Service.holder != none and uses == []
+    uses[{the Service.holder}] := 1
+instance two
+    Client = 2
+"""
+DESK_MODULE = r"""---- MODULE Desk ----
+EXTENDS Integers, Sequences
+CONSTANT Clerk
+VARIABLES pc, form, queue
+Init == pc \in [Clerk -> {"in", "in and out"}] /\ form \in [n : {-1, 1}, ok : {TRUE}] /\ queue \in {<<>>, <<{1, 2}>>}
+Next == UNCHANGED <<pc, form, queue>>
+====
+"""
+SEARCHES = {
+    "modes.spec": (MODES, {
+        "n0.mode = lead": 4, "n0.mode==idle": 4, "lead = n0.mode": 4, 'n0.mode = "lead"': 4, "n0.mode != lead": 12,
+        "mode[n1] = lead": 4, "mode = lead": 7, "n0.mode = n1.mode": 4, "n0.mode = lead and n1.mode != idle": 3,
+        "n0.mode = lead and n0.mode = idle": 0, "mode = [n1 -> idle, n0 -> lead]": 1, "Node.mode = [_ -> idle]": 1,
+        "n0.last.term = 2": 8, "n0.last.term = 20": 0, "last.term = 2": 12, "n0.last = Entry(2, true)": 8,
+        "n0.last == Entry(ok: false, term: 1)": 4, "n0.seen = {}": 8, "n0.seen = {n0}": 4, "n0.seen = {n1,n0}": 4,
+        "n0 in n0.seen": 8, "n0.seen != {n1}": 16, "violates": 1, "violates Deadlock and n0.last.ok = true": 1, "3": 1,
+        **dict.fromkeys([
+            "n0.mod = lead", "n2.mode = lead", "n0.mode = led", "n0.mode != led", "n0.mode = 1", "n0.last.trm = 2",
+            "n0.last.term > 1", "n0.last.term <= 1", "n0.last.term = 1 + 1", "n0.mode = lead or n1.mode = lead",
+            "not n0.mode = lead", "n0.mode", "n0.mode =", "n0.mode = lead and", "mode != idle", "lead", "1 = 1",
+            "mode = lead and last.term = 1", "n0.last = Entry(2)", "n0.seen = n0", "mode = [n0 -> lead]",
+            "violates Safe", "n0.seen = n1.seen", "n0 not in n0.seen", "constructor = 1", 'n0.mode = "lead',
+        ]),
+    }),
+    "service.spec": (SERVICE, {
+        "holder != none": 4, "holder = none": 1, "Service.holder == c0": 2, "holder = [Service -> c0]": 2,
+        "holder != none and holder != c0": 2, "log = []": 1, "log = [c1]": 2, "c1 in Service.log": 2, "log[1] = c1": 2,
+        "Grant(token: 1) in sent Grant": 4, "Grant(to: c0) in sent Grant": 2, "sent Grant = {}": 1,
+        "uses = []": 3, "uses[{c0}] = 1": 1, "uses[{c0}] != 1": 4, "uses = [{c1} -> 1]": 1,
+        **dict.fromkeys(["uses[{c0}] = 0", "uses = [{c0} -> 0]", "holder = c7", "Grant(1) in sent Grant"]),
+        "log[5] = c0": None,
+    }),
+    "Desk.tla": (DESK_MODULE, {
+        'pc[a] = "in"': 8, 'pc[a] = "in and out"': 8, 'pc[a] # "in"': 8, 'pc[a] /= "IN"': 16, 'pc[a] = "out"': 0,
+        r'/\ pc[a] = "in" /\ form.n = -1': 4, 'pc = (b :> "in" @@ a :> "in")': 4, 'pc = "in"': 12, "pc[a] = pc[b]": 8,
+        "form = [ok |-> TRUE, n |-> 1]": 8, 'form["n"] = 1': 8, "form.ok = FALSE": 0, "queue = <<>>": 8,
+        "queue # << {2, 1} >>": 8, r"2 \in queue[1]": 8,
+        **dict.fromkeys([
+            'pc[c] = "in"', r'pc[a] = "in" \/ form.n = 1', "Len(queue) = 1", "form.n = N", "form.n' = 1", 'pc # "in"',
+            r"form.n \in {1}", 'form.n = "1"', "form = [n |-> 1]", "~form.ok", r"2 \notin queue[1]",
+        ]),
+    }),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", ["modes.spec", "service.spec", pytest.param("Desk.tla", marks=pytest.mark.compiler)])
+def test_a_search_of_the_graph_has_the_right_count_or_is_not_understood(
+    browser: Any, tmp_path: Path, name: str
+) -> None:
+    text, counts = SEARCHES[name]
+    (tmp_path / name).write_text(text)
+    (tmp_path / "Desk.cfg").write_text("INIT Init NEXT Next CONSTANT Clerk = {a, b}")
+    assert run(["check", "-q", str(tmp_path / name), "--graph", str(tmp_path / "graph.html")]) in (0, 1)
+    reader = Reader(browser, tmp_path / "graph.html")
+    assert {question: reader.search(question) for question in counts} == counts
+    assert reader.complaints() == []
 
 
 def test_an_arrow_within_a_row_passes_no_other_state(browser: Any, graph: Path) -> None:

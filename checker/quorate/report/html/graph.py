@@ -6,17 +6,18 @@ arc. `layout` places the nodes, and `graph.html` is the template of the page.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from quorate.report.html.diagram import COLORS
 from quorate.report.html.graph_layout import Point, layout
 from quorate.report.html.page import render
-from quorate.report.text.state_changes import brief_text, selector_text
+from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import printable
 from quorate.report.text.trace import event_text
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
-from quorate.verdict import MapValue, SeqValue, ShownValue, StateGraph, Variable
+from quorate.verdict import StateGraph, Variable
+from quorate.verdict.values import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue, TlaLiteral
 
 _MAX_LABELLED_NODES = 60
 """Up to this number of nodes, DOT shows values and events as labels; in larger graphs they are tooltips."""
@@ -57,7 +58,7 @@ class Arc:
 class Drawing:
     """Nodes in the order of their first states, arcs in the order of their first steps, actions, and variable names.
 
-    `entries` has, for each variable and each text of its value, the other equations by which a search finds it.
+    For the search, `variables` has those of the `names`, and `values` has the value for each of their texts.
     """
 
     title: str
@@ -68,7 +69,8 @@ class Drawing:
     nodes: tuple[GraphNode, ...]
     arcs: tuple[Arc, ...]
     actions: tuple[str, ...]
-    entries: tuple[Mapping[str, tuple[str, ...]], ...]
+    variables: tuple[Variable, ...]
+    values: tuple[Mapping[str, ShownValue], ...]
 
 
 def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
@@ -111,37 +113,12 @@ def draw(graph: StateGraph, by: Sequence[str] | None = None) -> Drawing:
         nodes=nodes,
         arcs=tuple(Arc(*key, tuple(words), tuple(sorted(violates[key]))) for key, words in events.items()),
         actions=tuple(map(printable, actions)),
-        entries=tuple(_equations_by_value(graph, i) for i in chosen),
+        variables=tuple(graph.variables[i] for i in chosen),
+        values=tuple(
+            {node.values[column]: graph.states[states[0]][i] for node, states in zip(nodes, members, strict=True)}
+            for column, i in enumerate(chosen)
+        ),
     )
-
-
-def _equations_by_value(graph: StateGraph, i: int) -> dict[str, tuple[str, ...]]:
-    values = dict.fromkeys(state[i] for state in graph.states)
-    return {
-        printable(brief_text(value)): tuple(dict.fromkeys(map(printable, _equations(graph.variables[i], value))))
-        for value in values
-        if _entries(value)
-    }
-
-
-def _equations(variable: Variable, value: ShownValue) -> Iterator[str]:
-    """For each entry: `Client.has_lock = true` and `c0.has_lock = true`, or `pc = "Done"` and `pc[1] = "Done"`."""
-    for key, entry in _entries(value):
-        yield f"{variable.full_name} = {brief_text(entry)}"
-        path = f"{brief_text(key)}.{variable.short_name}" if variable.role else variable.name + selector_text(key)
-        yield from _equations_at(path, entry)
-
-
-def _equations_at(path: str, value: ShownValue) -> Iterator[str]:
-    yield f"{path} = {brief_text(value)}"
-    for key, entry in _entries(value):
-        yield from _equations_at(path + selector_text(key), entry)
-
-
-def _entries(value: ShownValue) -> Sequence[tuple[ShownValue, ShownValue]]:
-    if isinstance(value, SeqValue):
-        return [*enumerate(value.items, value.first)]
-    return value.entries if isinstance(value, MapValue) else ()
 
 
 def _variable_indices(graph: StateGraph, by: Sequence[str] | None) -> list[int]:
@@ -227,7 +204,8 @@ def graph_page(drawing: Drawing) -> str:
     places = layout([node.depth for node in drawing.nodes], forward)
     data = {
         "names": drawing.names,
-        "entries": drawing.entries,
+        "fields": [variable.role and printable(variable.short_name) for variable in drawing.variables],
+        "values": [{text: _value_tree(value) for text, value in values.items()} for values in drawing.values],
         "nodes": [[node.values, node.depth, node.states, node.inner, node.violated] for node in drawing.nodes],
         "arcs": [[arc.source, arc.target, arc.action, arc.events, arc.violates] for arc in drawing.arcs],
         "actions": drawing.actions,
@@ -246,6 +224,33 @@ def graph_page(drawing: Drawing) -> str:
         data=data,
         colors=COLORS,
     )
+
+
+def _value_tree(value: ShownValue) -> object:
+    """Return a value as the search of `graph.js` reads it. A scalar is its text, and a string keeps its quotes."""
+    match value:
+        case SetValue(items):
+            return {"kind": "set", "entries": [[None, _value_tree(item)] for item in items]}
+        case SeqValue(items, first):
+            return {"kind": "sequence", "entries": _entry_trees(enumerate(items, first))}
+        case RecordValue(name, fields) if fields:
+            return {"kind": "record", "name": printable(name), "entries": _entry_trees(fields)}
+        case BagValue(items):
+            return {"kind": "map", "entries": _entry_trees(items), "rest": "0"}
+        case MapValue(entries, sparse):
+            return {
+                "kind": "map",
+                "entries": _entry_trees(entries),
+                **({"rest": {"kind": "default"}} if sparse else {}),
+            }
+        case TlaLiteral(bool(truth)):
+            return brief_text(truth)
+        case _:
+            return printable(brief_text(value))
+
+
+def _entry_trees(entries: Iterable[tuple[ShownValue, ShownValue]]) -> list[list[object]]:
+    return [[_value_tree(key), _value_tree(entry)] for key, entry in entries]
 
 
 def _svg_path(a: Point, b: Point, loop: bool) -> str:
