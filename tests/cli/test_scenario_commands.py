@@ -2,6 +2,7 @@
 
 import io
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -160,3 +161,10 @@ def test_explore_does_not_save_a_scenario_with_an_error(door, monkeypatch, comma
     door.write_text(DOOR)
     assert explore(monkeypatch, commands + "\n") == 2
     assert door.read_text() == DOOR
+
+
+def test_each_report_says_what_blocks_a_step(door, capsys):
+    Path("told.spec").write_text(DOOR + SCENARIO)
+    assert run(["check", "told.spec", "--html", "r.html", "--junit", "r.xml", "--json=r.json"]) == 0
+    for report in (capsys.readouterr().out, *(Path(name).read_text() for name in ("r.html", "r.xml", "r.json"))):
+        assert re.search(r"is\s+blocked\s+because\s+\S*entries", report)

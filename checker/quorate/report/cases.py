@@ -112,7 +112,7 @@ def _checklist_cases(result: Result) -> Iterator[Case]:
 def _entry_case(result: Result, verdict: Verdict, entry: Entry) -> Case:
     name, p, expectation = entry.item.name, entry.result, entry.expectation
     if entry.standing is Standing.PASSED:
-        return Case(name, message=p.message if p is not None and p in verdict.qualified else "")
+        return Case(name, message=p.message if p is not None and (p.is_scenario or p in verdict.qualified) else "")
     if entry.is_known_gap:
         return Case(name, "skipped", Outcome.KNOWN.value, f"{KNOWN_GAP}: {(p and p.message) or 'not decided'}")
     if p is not None and p in (*verdict.failures, *verdict.doubts):

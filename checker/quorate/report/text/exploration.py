@@ -536,7 +536,7 @@ def _property_details(word: Word, result: PropertyResult, verdict: Verdict) -> C
         case Word.UNKNOWN:
             return f": {result.message or 'not decided'}", "warn"
         case _ if result.is_scenario:
-            return " on all runs with its steps", "plain"
+            return "; ".join(filter(None, (" on all runs with its steps", result.message))), "plain"
         case _ if result.kind == "liveness" and result.message:
             is_scope = result.only_within_bounds and not result.vacuous
             return f" {result.message}" if is_scope else f" ({result.message})", "warn"
