@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -133,16 +134,36 @@ def test_an_export_replaces_no_other_file(name: str, capsys: pytest.CaptureFixtu
     assert_refused("export lamp.spec", capsys)
 
 
-def test_a_configuration_without_the_mark_is_an_export_only_beside_one(capsys: pytest.CaptureFixture[str]) -> None:
-    configuration, module = Path("Lamp_two.cfg"), Path("Lamp.tla")
+@pytest.mark.every_commit
+@pytest.mark.parametrize("name", ["Lamp.tla", "Lamp_two.cfg"])
+@pytest.mark.parametrize(
+    "edit", [(r"\Z", "Mine\n"), (r"\.\n", ". Mine\n"), ("TypeOK", "Mine"), (r"\A", "\\\\* mine\n")]
+)
+def test_an_edited_export_is_not_replaced(name: str, edit: tuple[str, str], capsys: pytest.CaptureFixture[str]) -> None:
     assert run(["export", "lamp.spec"]) == 0
-    unmarked = configuration.read_text().partition("\n")[2]
-    configuration.write_text(unmarked)
-    module.write_text(module.read_text().replace("quorate export", "quorate export --tla"))
+    Path(name).write_text(re.sub(*edit, Path(name).read_text(), count=1))
+    assert_refused("export lamp.spec --set Node=3", capsys)
+
+
+def test_an_export_with_other_line_ends_is_replaced() -> None:
     assert run(["export", "lamp.spec"]) == 0
-    configuration.write_text(unmarked)
-    module.unlink()
-    assert_refused("export lamp.spec", capsys)
+    for path in Path().glob("Lamp*"):
+        path.write_text(path.read_text(), newline="\r\n")
+    Path("lamp.spec").write_text(SPEC.replace("AtMostOne", "Single"))
+    assert run(["export", "lamp.spec"]) == 0 and "Single" in Path("Lamp_two.cfg").read_text()
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("mark", ["", ", written by `quorate export`.", ", written by `quorate export --tla`."])
+def test_an_export_without_a_checksum_is_replaced_only_by_the_same_text(
+    mark: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    assert run(["export", "lamp.spec"]) == 0
+    written = contents()
+    for path in Path().glob("Lamp*"):
+        path.write_text(re.sub(r"(.*), written by .*\n", mark and rf"\1{mark}\n", path.read_text()))
+    assert_refused("export lamp.spec --set Node=3", capsys)
+    assert run(["export", "lamp.spec"]) == 0 and contents() == written
 
 
 def test_a_dump_keeps_json_lines_that_are_about_other_variables(capsys: pytest.CaptureFixture[str]) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.export.comments import comment_lines
+from quorate.export.marks import export_mark
 from quorate.export.module import Module
 from quorate.interpret.instance import Instance
 from quorate.language import ir
@@ -21,7 +22,7 @@ def configuration_text(instance: Instance, module: Module) -> str:
     invariants += ["NoDeadlock"] if checks_deadlock(decl) and module.has_faults else []
     reachable = [names["never", p.name] for p in spec.properties if p.kind == "reachable" and p.name not in unreachable]
     temporal = [names["property", p.name] for p in spec.claims if p.kind in ("step", "liveness")]
-    lines = [f"\\* {spec.name}, written by `quorate export`."]
+    lines = [export_mark(names.module)]
     lines += [] if decl.span == spec.span else comment_lines(decl.span)
     lines += ["SPECIFICATION Spec", "CONSTANTS", *(f"    {line}" for line in _constant_assignments(instance, module))]
     lines += ["INVARIANTS", *(f"    {name}" for name in invariants)]

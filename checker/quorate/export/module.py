@@ -12,6 +12,7 @@ from quorate.export.constants import ConstantValues
 from quorate.export.expressions import TlaExpressions, TlaScope
 from quorate.export.helpers import helper_definitions
 from quorate.export.initial import InitTranslator
+from quorate.export.marks import export_mark
 from quorate.export.names import Names
 from quorate.export.temporal import TemporalTranslator
 from quorate.export.terms import (
@@ -99,7 +100,7 @@ class Module:
         yield from (*definitions[1:], "") if definitions else ()
 
     def header_comment(self) -> Iterator[str]:
-        yield f"\\* {self.spec.name}, written by `quorate export`."
+        yield export_mark(self.names.module)
         yield from self.comments.module_comments()
         if re.search(r"(?<!\w )-1\b", self.code):
             yield "\\*"

@@ -24,6 +24,7 @@ from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import prepare_for_fair_runs, prepare_for_instance, prepare_for_safety
 from quorate.language.passes.unbounded import actions_cut_by_ghost_updates
 from quorate.source import Diagnostic, Severity, SpecError
+from quorate.support.checksums import with_checksum
 from quorate.support.frozen import frozen
 
 
@@ -38,7 +39,8 @@ class ExportedModule:
 
     @property
     def files(self) -> dict[str, str]:
-        return {f"{self.name}.tla": self.text, **self.configurations}
+        texts = {f"{self.name}.tla": self.text, **self.configurations}
+        return {name: with_checksum(text) for name, text in texts.items()}
 
 
 def export(spec: ir.Spec, decls: Iterable[ir.InstanceDecl]) -> tuple[ExportedModule, ...]:

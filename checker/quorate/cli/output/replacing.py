@@ -38,15 +38,6 @@ REPORT_OR_STATES = ANY_REPORT + rb'|(?!\{"trace":1[,}]|[^\n]*"type":"invoke")\{(
 
 This is all that is known before the search; see `report_or_states_of`."""
 
-EXPORT = rb"(-+ MODULE \w+ -+\r?\n)?\\\* \S+, written by `quorate export"
-"""The beginning of an exported module or configuration."""
-
-UNMARKED_EXPORT = EXPORT + (
-    rb"|(\\\*[^\n]*\n)*SPECIFICATION Spec\r?\nCONSTANTS\r?\n(    [^\n]*\n)*INVARIANTS\r?\n    TypeOK\r?\n"
-    rb".*CHECK_DEADLOCK \w+\r?\n\Z"
-)
-"""Also a configuration in the layout of an export. Releases that do not mark configurations write these."""
-
 _OPEN_FILES = ("/dev", "/dev/fd", "/proc/self/fd")
 _BEGINNING_BYTES = 1 << 16
 
@@ -80,19 +71,22 @@ def reserve_report(target: str, earlier: bytes = ANY_REPORT) -> None:
 
 def require_replaceable(target: str, earlier: bytes) -> None:
     """Raises SpecError (Q0714, Q0715, Q0725) unless the target is new, empty, or begins like an `earlier` output."""
+    if not is_stream(target) and (kind := _kind_of_source(target)):
+        raise usage_error("Q0714", f"`{target}` is the name of {kind}, and not of a report", "name another file")
+    if replaces_content(target) and not _begins_like(target, earlier):
+        message = f"`{target}` is not replaced, because it is not an earlier report"
+        raise usage_error("Q0725", message, "name another file, or delete this file if you do not need it")
+
+
+def replaces_content(target: str) -> bool:
+    """Whether a target is a file that is not empty. Raises SpecError (Q0715, Q0725) for an unsafe link or an input."""
     if is_stream(target):
-        return
+        return False
     if os.path.islink(target):
         resolve_safe_link(Path(target))
-    is_export = earlier in (EXPORT, UNMARKED_EXPORT)
-    if not is_export and (kind := _kind_of_source(target)):
-        raise usage_error("Q0714", f"`{target}` is the name of {kind}, and not of a report", "name another file")
     if any(is_same_file(target, name) for name in _inputs):
         raise _input_error(target)
-    if os.path.isfile(target) and os.path.getsize(target) and not begins_like(target, earlier):
-        what, other = ("export", "directory with `--out`") if is_export else ("report", "file")
-        message = f"`{target}` is not replaced, because it is not an earlier {what}"
-        raise usage_error("Q0725", message, f"name another {other}, or delete this file if you do not need it")
+    return os.path.isfile(target) and os.path.getsize(target) > 0
 
 
 def resolve_safe_link(link: Path) -> Path:
@@ -109,7 +103,7 @@ def resolve_safe_link(link: Path) -> Path:
     )
 
 
-def begins_like(target: str, earlier: bytes) -> bool:
+def _begins_like(target: str, earlier: bytes) -> bool:
     """Whether a file can be read, and has such a beginning."""
     try:
         with open(target, "rb") as file:

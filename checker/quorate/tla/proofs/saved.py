@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 import re
 import shlex
-import zlib
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import count
@@ -17,6 +16,7 @@ from pathlib import Path
 
 from quorate.files import UnreadableFile, may_be_file
 from quorate.source import Source, SpecError
+from quorate.support.checksums import CONDITION, is_as_written, with_checksum
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule
 from quorate.tla.lexical import Places, module_starts, read_source, separate_comments
@@ -26,8 +26,7 @@ from quorate.verdict.repair import TextChange
 _OPTIONS_MARK = "\\* quorate: prove"
 _OPTIONS_LINE = re.compile(rf"^{re.escape(_OPTIONS_MARK)}\b(.*)$", re.MULTILINE)
 _OPTIONS, _RETRANSLATE = ("--config", "--lemma", "--without"), "--retranslate"
-_HEADING = "\\* `quorate infer --write` has saved this proof, and replaces it only while its checksum is "
-_CHECKSUM = re.compile(rf"(?<={re.escape(_HEADING)})\w*")
+_HEADING = f"\\* `quorate infer --write` has saved this proof, and replaces it {CONDITION}"
 _EXTENDS = re.compile(r"\bEXTENDS\s+(\w+(?:\s*,\s*\w+)*)")
 
 
@@ -155,12 +154,7 @@ def _usual_paths(request: Request) -> Iterator[Path]:
 
 def is_unedited(proof: str) -> bool:
     """Whether a saved proof still has the text that `new_proof_text` has returned."""
-    text = read_source(proof).text
-    return _CHECKSUM.search(text) is not None and text == _with_checksum(text)
-
-
-def _with_checksum(text: str) -> str:
-    return _CHECKSUM.sub(f"{zlib.crc32(_CHECKSUM.sub('', text).encode()):08x}", text)
+    return is_as_written(read_source(proof).text)
 
 
 def new_proof_text(path: Path, request: Request, additions: Additions) -> str:
@@ -169,7 +163,7 @@ def new_proof_text(path: Path, request: Request, additions: Additions) -> str:
     options = shlex.join(["--config", config, *_new_option_words(additions.options, ModuleOptions())])
     bases = ", ".join([Path(request.path).stem, *additions.libraries])
     head = f"---- MODULE {path.stem} ----\n{_HEADING}.\n{_OPTIONS_MARK} {options}\nEXTENDS {bases}"
-    return _with_checksum("\n\n".join([head, *additions.declarations, "====\n"]))
+    return with_checksum("\n\n".join([head, *additions.declarations, "====\n"]))
 
 
 def proof_insertions(proof: str, additions: Additions) -> list[TextChange]:
