@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -417,3 +418,18 @@ def test_the_copy_of_the_earlier_file_replaces_no_other_file(quorate):
     write_model(ALGORITHM + BEGIN + "Mine == 1\n" + END)
     Path("M.old").write_text("my notes")
     assert "kept as M.2.old" in quorate("pluscal M.tla")[1] and Path("M.old").read_text() == "my notes"
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("command", ["pluscal M.tla", "tlc pcal.trans -nocfg M.tla"])
+@pytest.mark.parametrize("line_end", ["\n", "\r\n"])
+def test_no_later_translation_drops_the_last_copy_of_written_text(command, line_end, quorate):
+    write_model(ALGORITHM + BEGIN + "Mine == 1\n" + END)
+    module = Path("M.tla")
+    for number, own in enumerate(["", "", "\\* my note\n", "", "Other == 2\n", ""], 70):
+        text = re.sub(r"\b7\d?\b", str(number), module.read_text(), count=1)
+        module.write_text(replaced(text, (END, own + END)), newline=line_end)
+        assert quorate(command)[0] == 0
+    copies = {path.name: path.read_text() for path in Path().glob("*.old")}
+    assert copies.keys() == {"M.old", "M.2.old", "M.3.old"}
+    assert "Mine == 1" in copies["M.old"] and "my note" in copies["M.2.old"] and "Other == 2" in copies["M.3.old"]

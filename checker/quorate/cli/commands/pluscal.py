@@ -14,8 +14,8 @@ from quorate.cli.next_command import recommend_page
 from quorate.cli.options import console_options
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
-from quorate.cli.output.replacing import begins_like
 from quorate.source import Diagnostic, SpecError, printable
+from quorate.support.checksums import is_as_written
 
 
 @click.command("pluscal")
@@ -26,8 +26,8 @@ def command(files: tuple[str, ...], console: Console) -> Exit:
     """Translate the PlusCal in each FILE, and write the result between its BEGIN and END TRANSLATION lines.
 
     The rest of the file stays as it is, and so does a translation that already agrees with its algorithm. If text is
-    replaced, the earlier file is kept as NAME.old. Other commands do not need this: they translate a module without a
-    translation in memory.
+    replaced that this command has not written, the earlier file is kept as NAME.old, or as NAME.2.old and so on. Other
+    commands do not need this: they translate a module without a translation in memory.
     """
     errors = list[Diagnostic]()
     for file in files:
@@ -62,7 +62,8 @@ def translate_file(file: str) -> str:
     if read_source(file).text != source.text:
         raise usage_error("Q0715", f"`{file}` is not written, because it has just changed", "run the command again")
     outcome = "translated"
-    if any(line.strip() for change in changes for line in source.lines[change.line - 1 : change.end_line - 1]):
+    replaced = "".join(f"{line}\n" for each in changes for line in source.lines[each.line - 1 : each.end_line - 1])
+    if replaced.strip() and not is_as_written(replaced):
         save_bytes(before, backup := _backup_name(file))
         outcome += f"; the earlier file is kept as {printable(backup)}"
     save_bytes(apply_changes(before, changes), os.path.realpath(file))
@@ -70,7 +71,7 @@ def translate_file(file: str) -> str:
 
 
 def _backup_name(file: str) -> str:
-    """Return `NAME.old`, or `NAME.2.old` and so on if a file of this name is not an earlier copy."""
+    """Return `NAME.old`, or `NAME.2.old` and so on if that is taken. An earlier copy can be the last of its text."""
     stem = file.removesuffix(".tla")
     names = (f"{stem}.old" if number == 1 else f"{stem}.{number}.old" for number in count(1))
-    return next(name for name in names if not os.path.lexists(name) or begins_like(name, rb".*BEGIN TRANSLATION"))
+    return next(name for name in names if not os.path.lexists(name))

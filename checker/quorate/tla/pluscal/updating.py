@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import accumulate
 
 from quorate.source import Source, Span
+from quorate.support.checksums import CONDITION, with_checksum
 from quorate.tla.errors import BadAlgorithm, NoAlgorithm, Refusal
 from quorate.tla.lexical import Text, module_starts, separate_comments
 from quorate.tla.modules import parse_reading
@@ -17,6 +18,7 @@ from quorate.tla.pluscal.options import Options, read_options
 from quorate.tla.pluscal.reading import Reading, Renaming
 from quorate.verdict.repair import TextChange
 
+_MARK = f"\\* `quorate pluscal` replaces this translation without a copy {CONDITION}."
 _CHECKSUMS = re.compile(
     r"\s*(?:\(chksum\(p\w*cal\)[^()]*(?:\(tla\)[^()]*)?\)|-\s*the hash of the [^:]*code[^:]*: (?:PCal|TLA)-[0-9a-f]+)"
 )
@@ -44,7 +46,7 @@ def update_translation(source: Source) -> tuple[list[TextChange], list[Renaming]
 
 def _replace_translation(source: Source, algorithm: EmbeddedAlgorithm) -> list[TextChange]:
     rows = algorithm.replaced_rows()
-    translation = algorithm.translate().text + "\n"
+    translation = with_checksum(f"{algorithm.translate().text}\n{_MARK}\n")
     if not algorithm.markers:
         translation = f"\\* BEGIN TRANSLATION\n{translation}\\* END TRANSLATION\n"
     changes = [TextChange(rows.start + 1, 1, rows.stop + 1, 1, translation)]
