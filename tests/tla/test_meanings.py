@@ -788,7 +788,7 @@ def test_an_operator_that_only_tlc_has_hides_that_of_a_later_module(tmp_path: Pa
         verdict_of(written(tmp_path, f"EXTENDS Integers, UndirectedGraphs, Graphs\n{rest}"))
 
 
-@pytest.mark.parametrize("name", ["Functions", "Combinatorics", "Compiled"])
+@pytest.mark.parametrize("name", ["Randomization", "Compiled"])
 def test_a_module_that_tlc_can_replace_by_java_code_gets_a_warning(name: str, tmp_path: Path) -> None:
     (tmp_path / "Compiled.class").touch()
     path = written(tmp_path, f"EXTENDS Integers, {name}\n{COUNTER}++ {name}\nIsInjective(f) == TRUE")

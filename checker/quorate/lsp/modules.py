@@ -23,6 +23,7 @@ from quorate.support import processes
 from quorate.support.frozen import frozen
 from quorate.tla.lexical import module_starts, read_source
 from quorate.tla.request import ModuleOptions, Request
+from quorate.tla.toolbox import spec_directory
 
 _LINT_SECONDS = 20
 
@@ -91,7 +92,8 @@ def _find_requests(name: str) -> tuple[tuple[str, ...], list[Request]]:
 def _possible_inputs(requests: Iterable[Request]) -> Iterator[str]:
     for request in requests:
         yield os.path.abspath(request.config_path)
-        for directory in (Path(request.path).parent, *map(Path, request.libraries)):
+        edited = filter(None, [spec_directory(request.path)])
+        for directory in (Path(request.path).parent, *edited, *map(Path, request.libraries)):
             yield from map(os.path.abspath, directory.glob("*.tla"))
 
 

@@ -16,6 +16,7 @@ from tree_sitter import Node
 from quorate.files import may_be_file
 from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
+from quorate.tla import toolbox
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
 from quorate.tla.lexical import Text, module_starts, read_source, separate_comments
 from quorate.tla.long_forms import continues_chain, distinct_parts
@@ -33,11 +34,6 @@ _STANDARD_MODULES = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets"
 _PARTLY_BUILT_IN = frozenset({"Reals", "Bags", "TLCExt"})
 OF_APALACHE = frozenset({"Apalache", "Variants"})
 """TLC has neither a copy of these modules of the library nor Java code for them, so a user's copy is used as it is."""
-_ONLY_IN_JAVA = frozenset({
-    "AnySet", "CSV", "Combinatorics", "GraphViz", "Json", "Randomization", "SVG", "Statistics", "TLCEval", "TLCGetSet",
-    "TransitiveClosure", "_JsonTrace", "_Possible", "_TLCTrace",
-})  # fmt: skip
-"""The modules without a file in `library/` for which TLC has Java code. It uses that code in any module of the name."""
 
 _WITHOUT_OPERATORS = {
     "Integers": "Naturals",
@@ -111,16 +107,26 @@ class Modules:
     """The `root` module, and all that it uses, by name. Raises SpecError if one is missing or invalid.
 
     The algorithms of PlusCal in the `translated` modules are translated. With `retranslate`, so are those that have
-    another translation.
+    another translation. A model of the Toolbox gets a copy in its folder only if there is no other module of that name,
+    unless it `prefers_copies` as TLC does.
     """
 
     def __init__(
-        self, path: str, directories: Sequence[str] = (), *, retranslate: bool = False, translated: Sequence[str] = ()
+        self,
+        path: str,
+        libraries: Sequence[str] = (),
+        *,
+        retranslate: bool = False,
+        translated: Sequence[str] = (),
+        prefers_copies: bool = False,
     ) -> None:
         self._path, self._retranslate, self._translated = path, retranslate, translated
         self.untranslated: dict[Module, UntranslatedAlgorithm] = {}
         self._requested_names: dict[Module, str] = {}
-        self._directories = [Path(path).parent, *map(Path, directories)]
+        self._libraries, self._prefers_copies = libraries, prefers_copies
+        self.directories = [Path(path).parent, *map(Path, libraries)]
+        if not prefers_copies and (edited := toolbox.spec_directory(path)):
+            self.directories = [edited, *map(Path, libraries), Path(path).parent]
         self.by_name: dict[str, Module] = {}
         self._added: list[Module] = []
         self._bases: dict[Module, frozenset[Module]] = {}
@@ -139,18 +145,13 @@ class Modules:
         return self._read_again(self._translated, retranslate=True)
 
     def _read_again(self, translated: Sequence[str], *, retranslate: bool) -> Modules:
-        directories = [str(directory) for directory in self._directories[1:]]
-        return Modules(self._path, directories, retranslate=retranslate, translated=translated)
-
-    @property
-    def java_override_spans(self) -> list[Span]:
-        """The names of the user's modules whose operators TLC can replace by Java code, its own or the user's."""
-        overridden = (
-            module
-            for module in self.by_name.values()
-            if not module.in_library and self._may_have_java_code(module.name)
+        return Modules(
+            self._path,
+            self._libraries,
+            retranslate=retranslate,
+            translated=translated,
+            prefers_copies=self._prefers_copies,
         )
-        return [module.span(module.node.children_by_field_name("name")[0]) for module in overridden]
 
     @property
     def local_instances(self) -> list[Span]:
@@ -164,22 +165,21 @@ class Modules:
         ]
 
     def has_users_file(self, name: str) -> bool:
-        return any(may_be_file(directory / f"{name}.tla") for directory in self._directories)
+        return self._find_file(name) is not None
+
+    def _find_file(self, name: str) -> Path | None:
+        is_model = name == toolbox.MODEL  # a saved proof extends the one beside it
+        directories = [Path(self._path).parent, *self.directories] if is_model else self.directories
+        return next(filter(may_be_file, (directory / f"{name}.tla" for directory in directories)), None)
 
     def find_users_module(self, name: str) -> Module | None:
         """Return the user's module that SANY reads, even if the library replaces it. None if missing or invalid."""
         if name in self.by_name and not self.by_name[name].in_library:
             return self.by_name[name]
-        for path in (directory / f"{name}.tla" for directory in self._directories):
-            if may_be_file(path):
-                with suppress(SpecError):
-                    return parse_file(read_source(str(path)), name, in_library=False)[0]
-                break
+        if path := self._find_file(name):
+            with suppress(SpecError):
+                return parse_file(read_source(str(path)), name, in_library=False)[0]
         return None
-
-    def _may_have_java_code(self, name: str) -> bool:
-        has_class = any(may_be_file(each / f"{name}.class") for each in self._directories)
-        return has_class or name in _ONLY_IN_JAVA or _is_in_library_of_tlc(name)
 
     def bases(self, module: Module) -> frozenset[Module]:
         """Return a module of the user and all that it extends, also indirectly."""
@@ -234,9 +234,7 @@ class Modules:
 
     def _load_imports(self, module: Module, path: tuple[str, ...]) -> None:
         """Load all that a module extends or instantiates. `path` has the names of the modules that lead to it."""
-        for use in _extended_names(module) + [
-            instance.named_children[0] for instance in _nodes_outside_proofs(module.node, "instance")
-        ]:
+        for use in imported_names(module):
             name, span = text_of(use), module.span(use)
             if name in path and not module.in_library:
                 raise BadModule(f"the module `{name}` uses itself", span, "break the cycle: " + ", ".join(path))
@@ -256,12 +254,11 @@ class Modules:
 
     def _find_source(self, name: str, span: Span) -> tuple[Source, bool]:
         """Return the source of a module, and whether it is in the library. Raises a Refusal."""
-        for directory in () if name in _STANDARD_MODULES else self._directories:
-            if may_be_file(directory / f"{name}.tla"):
-                if name in _PARTLY_BUILT_IN:
-                    message = f"TLC uses only some definitions of `{directory / name}.tla`"
-                    raise Unsupported(message, span, "rename your module, or remove it to get the standard one")
-                return read_source(str(directory / f"{name}.tla")), False
+        if name not in _STANDARD_MODULES and (path := self._find_file(name)):
+            if name in _PARTLY_BUILT_IN:
+                message = f"TLC uses only some definitions of `{path}`"
+                raise Unsupported(message, span, "rename your module, or remove it to get the standard one")
+            return read_source(str(path)), False
         if starts := module_starts(self.root.text.source, name):
             if starts[1:] or _is_in_library_of_tlc(name) or name in _WITHOUT_OPERATORS:
                 message = f"the module `{name}` in `{self.root.text.source.name}` is not the only one of that name"
@@ -269,8 +266,8 @@ class Modules:
             return self.root.text.source, False
         if name in _WITHOUT_OPERATORS:
             return Source(name, f"---- MODULE {name} ----\nEXTENDS {_WITHOUT_OPERATORS[name]}\n===="), True
-        if (library_file := _library_file(name)).is_file():
-            return Source(f"{name}.tla", library_file.read_text(encoding="utf-8")), True
+        if (file := library_file(name)).is_file():
+            return Source(f"{name}.tla", file.read_text(encoding="utf-8")), True
         raise MissingModule(name, span)
 
 
@@ -308,16 +305,22 @@ def parse_reading(reading: Reading) -> Module:
     return whole
 
 
-def _library_file(name: str) -> Traversable:
+def library_file(name: str) -> Traversable:
     return files(__package__) / "library" / f"{name}.tla"
 
 
 def _is_in_library_of_tlc(name: str) -> bool:
-    return name not in OF_APALACHE and _library_file(name).is_file()
+    return name not in OF_APALACHE and library_file(name).is_file()
 
 
 def _extended_names(module: Module) -> list[Node]:
     return [name for clause in _nodes_outside_proofs(module.node, "extends") for name in clause.named_children]
+
+
+def imported_names(module: Module) -> list[Node]:
+    """Return the names of the modules that a module extends or instantiates."""
+    instances = _nodes_outside_proofs(module.node, "instance")
+    return _extended_names(module) + [instance.named_children[0] for instance in instances]
 
 
 def may_have_instance(node: Node) -> bool:

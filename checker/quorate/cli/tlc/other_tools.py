@@ -31,7 +31,7 @@ def run_other_tool(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
         return _translate(arguments.module, console, writes_config=arguments.writes_config)
     libraries = [*filter(os.path.isdir, [os.curdir, *arguments.libraries, *arguments.class_path])]
     for path in map(module_path, arguments.modules):
-        if errors := _find_errors(Request(path, libraries=libraries)):
+        if errors := _find_errors(Request(path, libraries=libraries, replaces_tlc=True)):
             console.print_result("\n".join(sany_error_lines(path, errors)))
             return TlcExit.OTHER
         console.print_result("\n".join(sany_success_lines([path])))

@@ -1,0 +1,39 @@
+"""The folders of the TLA+ Toolbox. Importing this file loads no parser.
+
+A model of `X.tla` is `X.toolbox/MODEL/MC.tla` with `MC.cfg`. The other modules there are copies from its last launch.
+A snapshot is a copy of a whole model.
+"""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+MODEL = "MC"
+_TRACES = ("TE", "SpecTE")
+"""The modules and configurations that only repeat a counterexample."""
+
+
+def spec_directory(file: str | Path) -> Path | None:
+    """Return the directory with the modules that the user edits, if a file is in the folder of a model."""
+    if (folder := _model_folder(file)) is None or is_in_snapshot(file):
+        return None
+    directory = folder.parent.parent
+    return directory if os.path.isabs(file) else Path(os.path.relpath(directory))
+
+
+def is_in_snapshot(file: str | Path) -> bool:
+    return (folder := _model_folder(file)) is not None and "_SnapShot_" in folder.name
+
+
+def is_left_by_launch(file: str | Path) -> bool:
+    """Return whether a module or a configuration is a copy, a part of a snapshot, or a repeated counterexample."""
+    if (directory := spec_directory(file)) is None:
+        return is_in_snapshot(file)
+    path = Path(file)
+    return path.stem in _TRACES or (path.stem != MODEL and path.suffix == ".tla" and (directory / path.name).exists())
+
+
+def _model_folder(file: str | Path) -> Path | None:
+    folders = (Path(resolve(Path(file).parent)) for resolve in (os.path.abspath, os.path.realpath))
+    return next((folder for folder in folders if folder.parent.suffix == ".toolbox"), None)
