@@ -191,8 +191,16 @@ def test_a_project_with_only_modules_needs_no_settings(quorate):
 def test_a_wrong_table_is_an_error(table, quorate):
     code, _, err = quorate("ci", f"[[module]]\n{table}")
     assert code == 2 and "Q0731" in err
-    code, _, err = quorate("check tla/Tank.tla --library lib --no-deadlock")
-    assert code == 0 and "the settings are ignored" in err
+    for command in ("check", "check -q", "lint", "prove", "infer", "hunt", "simulate", "explore", "generate", "import"):
+        code, _, err = quorate(f"{command} tla/Tank.tla --library lib")
+        assert code == 2 and "error[Q0731]" in err, command
+    with pytest.raises(api.SpecError, match=r"quorate\.toml"):
+        api.load("tla/Tank.tla", libraries=["lib"])
+
+
+def test_an_invalid_file_of_another_tool_has_no_settings(quorate):
+    write("tla/pyproject.toml", "name = {{ template }}")
+    assert outcomes(quorate, "check tla/Tank.tla", SAFE + BUG) == (1, {"model": "passed", "Tank_bug": "violated"})
 
 
 def test_the_hook_checks_the_models_that_read_a_file(quorate):

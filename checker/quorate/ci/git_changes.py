@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from quorate.source import SUFFIXES, Diagnostic, SpecError
+from quorate.support.cache_directory import is_tracked
 from quorate.support.processes import run
 
 
@@ -49,6 +50,15 @@ def main_branch(root: Path) -> str:
         usual = _run_git(root, "branch", "--list", "--format=%(refname:lstrip=2)", "main", "master").split()
         return current if current in usual else next(iter(usual), current or "main")
     return "main"
+
+
+def is_ignored(directory: Path) -> bool:
+    """Return whether git ignores a directory or its content, and tracks nothing in it. Its path must be absolute."""
+    try:
+        _run_git(directory.parent, "check-ignore", "--quiet", "--", f"./{directory.name}/")
+    except SpecError:
+        return False
+    return not is_tracked(directory)
 
 
 def is_affected(path: str | Path, changed: frozenset[Path]) -> bool:

@@ -11,7 +11,7 @@ from typing import Any
 
 from quorate.ci.settings import ModuleTable, ProjectSettings, find_settings
 from quorate.ci.spec_files import matching_paths, shown_path
-from quorate.files import UnreadableFile, may_be_file
+from quorate.files import may_be_file
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
 from quorate.tla.proofs.saved import extended_modules, is_proof_of, is_saved_proof, with_saved_options
@@ -69,7 +69,7 @@ def _module_config_pairs(settings: ProjectSettings, table: ModuleTable) -> list[
 
 def _matching_files(settings: ProjectSettings, pattern: str) -> list[str]:
     is_literal = may_be_file(settings.root / pattern)
-    names = [pattern] if is_literal else matching_paths(pattern, settings.root)
+    names = [pattern] if is_literal else matching_paths(pattern, settings)
     if not names:
         raise _settings_error(
             settings, f"there is no file `{pattern}`", "write its path from the directory of the settings"
@@ -124,20 +124,9 @@ def _is_same_file(first: str | Path, second: str | Path) -> bool:
 def chosen_requests(path: str, choice: ModuleOptions) -> tuple[list[Request], list[Diagnostic]]:
     """Return the requests for the chosen instances of a module, and warnings about its settings.
 
-    Raises SpecError (Q0501), and UnreadableFile if the listed instances are unknown for that reason.
+    Raises SpecError for an unknown instance (Q0501), and for invalid settings (Q0731).
     """
-    listed, warnings = list[ProjectModel](), list[Diagnostic]()
-    try:
-        listed = listed_models(find_settings(Path(os.path.abspath(path)).parent))
-    except UnreadableFile:
-        raise
-    except SpecError as error:
-        for diagnostic in error.diagnostics:
-            warnings.append(
-                replace(
-                    diagnostic, message=f"the settings are ignored: {diagnostic.message}", severity=Severity.WARNING
-                )
-            )
+    listed = listed_models(find_settings(Path(os.path.abspath(path)).parent))
     requests = [model.request for model in models_of(path, listed)]
     requests = _with_configs(requests, choice.configs) if choice.configs else requests
     chosen = [
@@ -151,8 +140,8 @@ def chosen_requests(path: str, choice: ModuleOptions) -> tuple[list[Request], li
         and default.exists()
     ):
         message, hint = f"`{default}` is not checked: the settings list others", f"add `--config {default}` to check it"
-        warnings.append(Diagnostic("Q0731", message, hint=hint, severity=Severity.WARNING))
-    return [*map(choice.apply_to, chosen or requests)], warnings
+        return [*map(choice.apply_to, requests)], [Diagnostic("Q0731", message, hint=hint, severity=Severity.WARNING)]
+    return [*map(choice.apply_to, chosen or requests)], []
 
 
 def _with_configs(listed: Sequence[Request], configs: Sequence[str]) -> list[Request]:

@@ -57,7 +57,7 @@ class JobPlan:
 
 def find_specs(settings: ProjectSettings, paths: Iterable[str]) -> tuple[str, ...]:
     """Return the specs at these paths, or else at those of the settings. See `specs_at`."""
-    return specs_at([Path(path) for path in paths] or [settings.root / path for path in settings.paths])
+    return specs_at([Path(path) for path in paths] or [settings.root / path for path in settings.paths], settings)
 
 
 # --- jobs -------------------------------------------------------------------------------------------
@@ -105,7 +105,8 @@ def plan_specs(
 def _is_used_by_another(settings: ProjectSettings, file: str, files: Sequence[str], cache: VerdictCache) -> bool:
     """Return whether a spec is a source of another, among these files or in the project."""
     own = os.path.realpath(file)
-    for other in (*files, *specs_at(filter(os.path.exists, (settings.root / path for path in settings.paths)))):
+    places = filter(os.path.exists, (settings.root / path for path in settings.paths))
+    for other in (*files, *specs_at(places, settings)):
         with suppress(SpecError):
             sources = {os.path.realpath(name) for name, _ in outline_of(other, cache).sources}
             if os.path.realpath(other) != own and own in sources:

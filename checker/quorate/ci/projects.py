@@ -10,7 +10,7 @@ import json
 import os
 import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 
 from quorate.ci.git_changes import is_affected
@@ -19,10 +19,12 @@ from quorate.ci.settings import FILES, ProjectSettings, find_settings, inner_set
 from quorate.ci.spec_files import (
     configurations_in,
     files_in,
+    is_derived,
     is_tla_file,
     modules_with_configuration,
     shown_path,
     specs_at,
+    unreadable_in,
 )
 from quorate.files import may_be_file
 from quorate.report.results import Result, invalid_result
@@ -123,7 +125,7 @@ class Projects:
 
     def _add_inner_projects(self, place: Path, outer: Project) -> None:
         self.project_around(place)
-        for file in files_in(place):
+        for file in files_in(place, self._home.settings):
             if file.name in FILES and (inner := self.project_around(file)) is not outer:
                 own = inner.settings.file
                 if own is not None and own.parent == file.parent.resolve():
@@ -152,7 +154,9 @@ class Projects:
     def specs(self) -> list[tuple[str, Project]]:
         """Raises SpecError (Q0701) for a missing path."""
         modules = {x for x, _ in self.places if is_tla_file(x) and (x in self._paths or x.exists())}
-        return self._assign(self.places, lambda place: () if place in modules else specs_at([place]))
+        return self._assign(
+            self.places, lambda place: () if place in modules else specs_at([place], self._home.settings)
+        )
 
     @cached_property
     def models(self) -> list[tuple[ProjectModel, Project]]:
@@ -176,7 +180,7 @@ class Projects:
         for config, project in self._configurations:
             request = Request(_module_of(config))
             is_default = request.config_path == Path(config) and may_be_file(request.path)
-            if project.settings.file is None and is_default and config not in used:
+            if project.settings.file is None and is_default and config not in used and not is_derived(config):
                 models.append((ProjectModel(request), project))
         return models
 
@@ -184,29 +188,37 @@ class Projects:
     def _configurations(self) -> list[tuple[str, Project]]:
         """The configurations in the places, and beside the models of whole projects."""
         beside = [(directory, project) for project in self.whole for directory in _model_directories(project)]
-        found = self._assign(dict.fromkeys((*self.places, *beside)), _configurations_at)
-        near = {x for directory, _ in beside for x in _configurations_at(directory) if Path(x).parent == directory}
+        find = partial(_configurations_at, settings=self._home.settings)
+        found = self._assign(dict.fromkeys((*self.places, *beside)), find)
+        near = {x for directory, _ in beside for x in find(directory) if Path(x).parent == directory}
         return [*found, *((x, self.project_around(Path(x))) for x in sorted(near - dict(found).keys()))]
 
     def find_unlisted_configurations(self, among: frozenset[Path] | None = None) -> Iterator[tuple[Result, Project]]:
-        """Yield an error for each configuration that belongs to no model, unless `skip` has it or its module.
+        """Yield an error for each configuration that belongs to no model, unless it is derived or skipped.
 
-        With `among`, only if one of the two is among these paths.
+        `skip` can have it or its module. With `among`, one of the two must be among these paths.
         """
         listed = (model for project in self.all for model in project.listed)
         used = _UsedConfigurations([*listed, *(model for model, _ in self.models)])
         for config, project in self._configurations:
             files = config, _module_of(config)
             is_wanted = among is None or any(is_within(file, among) for file in files)
-            if is_wanted and config not in used and not any(map(project.settings.skips, files)):
+            if (
+                is_wanted
+                and config not in used
+                and not any(map(project.settings.skips, files))
+                and not is_derived(config)
+            ):
                 yield invalid_result([_unlisted_error(config, project.settings)], config), project
 
     def skippable_files(self, project: Project) -> list[str]:
         """Return the files that the `skip` of a project can be meant for, even if they have no job."""
         specs = [file for file, owner in self.specs if owner is project]
         configs = [config for config, owner in self._configurations if owner is project]
-        inner = (file for place, owner in self.places if owner is project for file in files_in(place))
-        return [*specs, *configs, *map(_module_of, configs), *(str(file) for file in inner if file.name in FILES)]
+        places = [place for place, owner in self.places if owner is project]
+        inner = (str(file) for place in places for file in files_in(place, self._home.settings) if file.name in FILES)
+        unreadable = (str(path) for place in places for each in unreadable_in(place) for path in (each, each / "*"))
+        return [*specs, *configs, *map(_module_of, configs), *inner, *unreadable]
 
 
 def _model_directories(project: Project) -> list[Path]:
@@ -245,13 +257,13 @@ def _module_of(config: str) -> str:
     return config if is_module(config) else str(Path(config).with_suffix(".tla"))
 
 
-def _configurations_at(place: Path) -> list[str]:
+def _configurations_at(place: Path, settings: ProjectSettings) -> list[str]:
     """Return the configurations in a directory, or the one that has the name of a module."""
     if is_tla_file(place):
         default = Request(str(place)).config_path if is_module(place) else place
         return [shown_path(default)] if may_be_file(default) else []
-    within_modules = (file for file in modules_with_configuration([place]) if not is_recorded_run(Path(file)))
-    return [*configurations_in([place]), *within_modules]
+    within_modules = (x for x in modules_with_configuration([place], settings) if not is_recorded_run(Path(x)))
+    return [*configurations_in([place], settings), *within_modules]
 
 
 def _unlisted_error(config: str, settings: ProjectSettings) -> Diagnostic:

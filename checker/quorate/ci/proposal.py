@@ -8,26 +8,30 @@ from __future__ import annotations
 import json
 import os
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from itertools import takewhile
+from itertools import islice, takewhile
 from operator import eq
 from pathlib import Path
 
 from quorate.ci.digests import read_text_prefix
-from quorate.ci.scripts import scripted_modules
-from quorate.ci.spec_files import configurations_in, files_in, modules_with_configuration
+from quorate.ci.scripts import nearest_file, possible_pairs, scripted_modules
+from quorate.ci.spec_files import configurations_in, files_in, is_derived, modules_with_configuration
+from quorate.files import read_bytes
 from quorate.source import SpecError, is_module
 from quorate.tla.configuration import Configuration
 from quorate.tla.embedded import is_recorded_run
 from quorate.tla.errors import MissingModule
 from quorate.tla.loading import allow_deep_calls, read_configuration, read_model
-from quorate.tla.modules import OF_APALACHE
+from quorate.tla.modules import OF_APALACHE, Modules
+from quorate.tla.proofs.saved import is_saved_proof
 from quorate.tla.request import Request
 from quorate.tla.resolve.model import Model
+from quorate.tla.toolbox import MODEL, is_left_by_launch, spec_directory
 from quorate.tla.values import Order
 
-_SCRIPTS = (".sh", ".yml", ".yaml", ".mk", "makefile", "justfile")
+_SCRIPTS = (".sh", ".bash", ".yml", ".yaml", ".mk", "makefile", "justfile")
+_IMPORTS = re.compile(r"^(?:(?!\\\*|\(\*).)*?\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)", re.M)
 _NO_DEADLOCK = re.compile(r"(?<![\w-])-deadlock\b")
 _FAULTY = re.compile(r"bug|broken|wrong|unsafe|fail|violat|witness|counterexample", re.I)
 _EXPECTED = re.compile(r"violat|counterexample|expect\w* (?:to )?fail", re.I)
@@ -36,8 +40,8 @@ _EXPECTED = re.compile(r"violat|counterexample|expect\w* (?:to )?fail", re.I)
 class SettingsProposal:
     """The proposed settings for the modules in a directory.
 
-    `tables` has a text for each configuration. The `scripts` mention TLC. For the `strays`, no module fits, or not the
-    one that a script names.
+    `tables` has a text for each pair of a configuration and a module. The `scripts` mention TLC. For the `strays`, no
+    module fits, or none that a script names. The `others` fit too, but no script runs them.
     """
 
     def __init__(self, directory: Path, heading: str) -> None:
@@ -47,40 +51,69 @@ class SettingsProposal:
             *sorted(directory.glob(".github/workflows/*")),
             *directory.glob(".gitlab-ci.yml"),
         ]
-        self._modules = [file for file in files if is_module(file)]
-        scripts = (file for file in files if file.name.lower().endswith(_SCRIPTS) and self._modules)
-        self.scripts = {file: text for file in scripts if re.search(r"tlc|tla2tools", text := _text_of(file), re.I)}
+        self._modules = [file for file in files if is_module(file) and not is_left_by_launch(file)]
+        texts = {file: _text_of(file) for file in files if self._modules and _is_script(file)}
+        self.scripts = {file: text for file, text in texts.items() if re.search(r"tlc|tla2tools", text, re.I)}
         self.tables: list[str] = []
         self.strays: list[str] = []
+        self.others: list[str] = []
+        self._used = {base for module in self._modules if not is_saved_proof(module) for base in _imports_of(module)}
+        found = (*configurations_in([directory]), *modules_with_configuration([directory])) if self._modules else ()
+        configs = [Path(config) for config in found if not is_derived(config)]
         scripted = scripted_modules(self.scripts, self._modules, directory)
-        configs = (*configurations_in([directory]), *modules_with_configuration([directory])) if self._modules else ()
-        for config in map(Path, configs):
-            named = scripted.get(os.path.abspath(config), ())
-            requests = {f" with {self._relative(module)}": self._request_if_fits(module, config) for module in named}
-            for partner, request in (requests or {"": self._request_for(config)}).items():
-                if request:
-                    self.tables.append("\n".join(self._table_lines(request)) + "\n")
-                else:
-                    self.strays.append(self._relative(config) + partner)
+        possible = dict.fromkeys(possible_pairs(_with_callers(self.scripts, texts), self._modules, configs))
+        for config in configs:
+            named = scripted.get(os.path.abspath(config), [])
+            self._add_tables(config, named, [module for each, module in possible if each == config])
 
-    def _request_for(self, config: Path) -> Request | None:
-        """Return the request for a configuration, with a module that fits it.
+    def _add_tables(self, config: Path, named: Sequence[Path], possible: Sequence[Path]) -> None:
+        """Pair a configuration with the modules that a script has `named` with it, and the `possible` ones that fit.
 
-        That is the module of the same name. Without one, it is the nearby module whose name begins most like it.
+        If no script names one, it gets the module of the same name. Without any, it gets the likeliest that fits.
         """
-        if is_module(config) and is_recorded_run(config):
-            return None
-        if (namesake := config.with_suffix(".tla")).is_file():
-            return self._request_if_fits(namesake, config)
-        home = Path(os.path.abspath(config)).parent
+        if is_module(config) and is_recorded_run(config) and not named:
+            self.strays.append(self._relative(config))
+            return
+        near = self._modules_near(config)
+        namesake = [module for module in near[:1] if os.path.abspath(module) == _namesake_path(config)]
+        wanted = [*(named or namesake), *(module for module in possible if not is_saved_proof(module))]
+        requests = {module: self._request_if_fits(module, config) for module in dict.fromkeys(wanted)}
+        if not (named or namesake or any(requests.values())):
+            fitting = ((module, request) for module in near if (request := self._request_if_fits(module, config)))
+            requests |= islice(fitting, 1)
+        if any(requests.values()):  # `ci` is then content with the configuration, so it must see the broken pairs too
+            broken = (x for x in requests if not requests[x] and (x in named or (x in possible and self._is_broken(x))))
+            requests |= {module: Request(str(module), str(config)) for module in broken}
+        else:
+            self.strays += [self._describe_pair(config, module) for module in named] or [self._relative(config)]
+        self.tables += ("\n".join(self._table_lines(request)) + "\n" for request in requests.values() if request)
+        unused = (module for module in near if module not in requests and module.stem not in self._used)
+        self.others += (self._describe_pair(config, each) for each in unused if self._request_if_fits(each, config))
+
+    def _is_broken(self, module: Path) -> bool:
+        """Return whether a module cannot be read, so that it is not known which configurations it fits."""
+        try:
+            with allow_deep_calls(str(module)):
+                Modules(str(module))
+        except MissingModule as error:
+            return self._nearest_module_directory(error.name, module) is None
+        except SpecError:
+            return True
+        return False
+
+    def _describe_pair(self, config: Path, module: Path) -> str:
+        return f"{self._relative(config)} with {self._relative(module)}"
+
+    def _modules_near(self, config: Path) -> list[Path]:
+        """Return the modules beside and just above a configuration, first those whose names begin most like its own."""
+        home, namesake = Path(os.path.abspath(config)).parent, _namesake_path(config)
         near = (module for module in self._modules if Path(os.path.abspath(module)).parent in (home, home.parent))
 
-        def likeness(module: Path) -> tuple[int, int]:
-            return -_common_prefix_length(module.stem, config.stem), len(module.stem)
+        def likeness(module: Path) -> tuple[bool, int, int]:
+            is_other = os.path.abspath(module) != namesake
+            return is_other, -_common_prefix_length(module.stem, config.stem), len(module.stem)
 
-        return next(
-            filter(None, (self._request_if_fits(module, config) for module in sorted(near, key=likeness))), None
-        )
+        return sorted((x for x in near if os.path.abspath(x) == namesake or not is_saved_proof(x)), key=likeness)
 
     def _request_if_fits(self, module: Path, config: Path, libraries: Sequence[str] = ()) -> Request | None:
         """Return the request with the libraries that it needs, if the module has all that the configuration names."""
@@ -108,18 +141,17 @@ class SettingsProposal:
             )
         except SpecError:
             return None
-        for name in sorted(OF_APALACHE & modules.by_name.keys()):  # the project's copy can be of another version
-            if modules.by_name[name].in_library and (home := self._nearest_module_directory(name, module)) not in (
-                None,
-                *libraries,
-            ):
+        for name, used in sorted(modules.by_name.items()):  # the project's own module can be of another version
+            is_copy = name != MODEL and spec_directory(used.text.source.name) is not None
+            is_replaceable = name in OF_APALACHE if used.in_library else is_copy and used is not modules.root
+            if is_replaceable and (home := self._nearest_module_directory(name, module)) not in (None, *libraries):
                 return self._request_if_fits(module, config, (*libraries, str(home)))
         return request
 
     def _nearest_module_directory(self, name: str, user: Path) -> str | None:
         """Return the directory with a module of this name that is nearest to the module that uses it."""
-        homes = [str(each.parent) for each in self._modules if each.stem == name]
-        return max(homes, key=lambda each: _common_prefix_length(each, str(user)), default=None)
+        namesakes = [each for each in self._modules if each.stem == name and not spec_directory(each)]
+        return str(nearest_file(namesakes, user).parent) if namesakes else None
 
     def _table_lines(self, request: Request) -> Iterator[str]:
         yield from (f"[[{self._heading}]]", f"path = {_to_toml(self._relative(request.path))}")
@@ -148,6 +180,30 @@ class SettingsProposal:
 
     def _relative(self, path: str | Path) -> str:
         return Path(os.path.relpath(path, self._directory)).as_posix()
+
+
+def _namesake_path(config: Path) -> str:
+    return os.path.abspath(config.with_suffix(".tla"))
+
+
+def _is_script(file: Path) -> bool:
+    if file.name.lower().endswith(_SCRIPTS):
+        return True
+    with suppress(SpecError):
+        return not file.suffix and file.is_file() and read_bytes(str(file), 2).startswith(b"#!")
+    return False
+
+
+def _with_callers(scripts: Mapping[Path, str], texts: Mapping[Path, str]) -> list[str]:
+    """Return the texts of these scripts, and of those that may call one of them with the name of a module."""
+    names = {file.name if file.name.lower() != "makefile" else "make " for file in scripts}
+    names |= {"just "} if "justfile" in map(str.lower, names) else set()
+    return [text for file, text in texts.items() if file in scripts or any(name in text for name in names)]
+
+
+def _imports_of(module: Path) -> list[str]:
+    """Return the names after `EXTENDS` and `INSTANCE`. Parsing each module for them would take too long."""
+    return [name for names in _IMPORTS.findall(_text_of(module)) for name in re.findall(r"\w+", names)]
 
 
 def _common_prefix_length(first: str, second: str) -> int:

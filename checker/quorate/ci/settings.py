@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import posixpath
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import field, fields, replace
 from fnmatch import fnmatchcase
 from functools import partial
@@ -96,6 +97,10 @@ class ProjectSettings:
         """Return whether `skip` has a file as a whole."""
         return any(matches_pattern(pattern, self.relative(file), "") for pattern in self.skip)
 
+    def skips_directory(self, directory: Path) -> bool:
+        """Return whether `skip` has a directory, or all files in it."""
+        return self.skips(directory) or self.skips(directory / "*")
+
     def limits_of(self, path: str, name: str, module_limits: Mapping[str, Any] | None = None) -> JobLimits:
         """Return the limits of an instance. `path` is relative to the root.
 
@@ -144,7 +149,7 @@ def find_settings(start: Path, named: Path | None = None) -> ProjectSettings:
     for directory in (start, *start.parents):
         for name in FILES:
             path = directory / name
-            if may_be_file(path) and (table := _load_table(path)) is not None:
+            if may_be_file(path) and not _is_foreign(path) and (table := _load_table(path)) is not None:
                 return read_settings(path, table)
         if (directory / ".git").exists():
             break
@@ -152,17 +157,20 @@ def find_settings(start: Path, named: Path | None = None) -> ProjectSettings:
 
 
 def inner_settings(directory: Path, outer: ProjectSettings) -> ProjectSettings | None:
-    """Return the settings in a directory, unless the `outer` ones skip their file. Raises SpecError (Q0731).
-
-    A `pyproject.toml` that does not mention Quorate need not be valid, as in a template.
-    """
+    """Return the settings in a directory, unless the `outer` ones skip their file. Raises SpecError (Q0731)."""
     for path in (directory / name for name in FILES):
         if not (os.path.lexists(path) and may_be_file(path)) or outer.skips(path):
             continue
-        is_foreign = path.name == "pyproject.toml" and "quorate" not in read_text_prefix(path)
-        if not is_foreign and (table := _load_table(path)) is not None:
+        if not _is_foreign(path) and (table := _load_table(path)) is not None:
             return read_settings(path, table)
     return None
+
+
+def _is_foreign(path: Path) -> bool:
+    """A `pyproject.toml` that does not mention Quorate need not be valid, as in a template."""
+    with suppress(SpecError):  # reading its table reports this
+        return path.name == "pyproject.toml" and "quorate" not in read_text_prefix(path)
+    return False
 
 
 def has_settings(directory: Path) -> bool:

@@ -5,13 +5,18 @@ from __future__ import annotations
 import glob
 import os
 import re
-from collections.abc import Iterable, Iterator
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from pathlib import Path
 
 from quorate.ci.digests import read_text_prefix
+from quorate.ci.git_changes import is_ignored
+from quorate.ci.settings import ProjectSettings, find_settings
 from quorate.files import UnreadableFile, may_be_file, means_absent, unreadable_error
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
+from quorate.tla.toolbox import is_left_by_launch
 
 _HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
 _DECLARATION = re.compile(
@@ -25,7 +30,7 @@ def is_tla_file(path: str | Path) -> bool:
     return (is_module(path) or is_configuration(path)) and not os.path.isdir(path)
 
 
-def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
+def specs_at(paths: Iterable[Path], settings: ProjectSettings | None = None) -> tuple[str, ...]:
     """Return the specs at these paths and in these directories, as paths relative to the working directory.
 
     A file that is named directly is always included, so that its errors are reported. A file in a directory must look
@@ -34,7 +39,8 @@ def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
     specs: dict[str, None] = {}
     for path in paths:
         if path.is_dir():
-            specs |= dict.fromkeys(map(shown_path, filter(looks_like_spec, filter(has_spec_suffix, files_in(path)))))
+            candidates = filter(has_spec_suffix, files_in(path, settings))
+            specs |= dict.fromkeys(map(shown_path, filter(looks_like_spec, candidates)))
         elif path.exists() or may_be_file(path):
             specs[shown_path(path)] = None
         else:
@@ -42,15 +48,22 @@ def specs_at(paths: Iterable[Path]) -> tuple[str, ...]:
     return tuple(specs)
 
 
-def configurations_in(directories: Iterable[Path]) -> list[str]:
-    files = {shown_path(file): file for directory in directories for file in files_in(directory)}
+def configurations_in(directories: Iterable[Path], settings: ProjectSettings | None = None) -> list[str]:
+    files = {shown_path(file): file for directory in directories for file in files_in(directory, settings)}
     return [name for name, file in files.items() if is_configuration(file) and looks_like_configuration(file)]
 
 
-def modules_with_configuration(directories: Iterable[Path]) -> list[str]:
+def modules_with_configuration(directories: Iterable[Path], settings: ProjectSettings | None = None) -> list[str]:
     """Return the modules whose file also has a configuration, which TLC reads with `-config M.tla`."""
-    files = {shown_path(file) for directory in directories for file in files_in(directory) if is_module(file)}
+    files = {shown_path(file) for each in directories for file in files_in(each, settings) if is_module(file)}
     return [file for file in sorted(files) if may_be_file(file) and _may_have_configuration(file)]
+
+
+def is_derived(file: str | Path) -> bool:
+    """Return whether a module or a configuration only repeats another file, which is the one that the user edits."""
+    from quorate.export.marks import is_unedited_export
+
+    return is_left_by_launch(file) or is_unedited_export(Path(file))
 
 
 def _may_have_configuration(module: str) -> bool:
@@ -81,9 +94,20 @@ def looks_like_configuration(path: Path) -> bool:
         return True
 
 
-def files_in(directory: Path) -> Iterator[Path]:
-    """Raises SpecError (Q0705) for a directory that cannot be listed, because it can hide a spec."""
-    for here, directories, files in os.walk(directory, onerror=_refuse_unreadable):
+def files_in(directory: Path, settings: ProjectSettings | None = None) -> Iterator[Path]:
+    """Raises SpecError (Q0705) for a directory that cannot be listed; see `_refuse_unreadable`."""
+    return _walk(directory, partial(_refuse_unreadable, settings=settings))
+
+
+def unreadable_in(directory: Path) -> list[Path]:
+    """Return the directories that `files_in` cannot list."""
+    errors = list[OSError]()
+    deque(_walk(directory, errors.append), maxlen=0)
+    return [Path(error.filename) for error in errors if not means_absent(error)]
+
+
+def _walk(directory: Path, on_error: Callable[[OSError], None]) -> Iterator[Path]:
+    for here, directories, files in os.walk(directory, onerror=on_error):
         place = Path(here)
         directories[:] = sorted(
             d for d in directories if not d.startswith(".") and d not in _SKIPPED and not _is_virtualenv(place / d)
@@ -91,22 +115,31 @@ def files_in(directory: Path) -> Iterator[Path]:
         yield from (place / name for name in sorted(files))
 
 
-def _refuse_unreadable(error: OSError) -> None:
-    if not means_absent(error):
-        hint = "it can hide a spec, so make it readable, or move it out of the searched directories"
-        raise unreadable_error(shown_path(Path(error.filename)), error, hint)
+def _refuse_unreadable(error: OSError, settings: ProjectSettings | None) -> None:
+    """A directory can hide a spec, unless git ignores it, or these settings or the nearest ones skip it."""
+    directory = Path(os.path.abspath(error.filename))
+    if means_absent(error) or is_ignored(directory) or (settings and settings.skips_directory(directory)):
+        return
+    if not find_settings(directory.parent).skips_directory(directory):
+        hint = "it can hide a spec, so make it readable, or put it into `.gitignore` or into `skip` of the settings"
+        raise unreadable_error(shown_path(directory), error, hint)
 
 
-def matching_paths(pattern: str, root: Path) -> list[str]:
-    """Like `glob`, but raises SpecError (Q0705) for a directory on the way that cannot be listed."""
+def matching_paths(pattern: str, settings: ProjectSettings) -> list[str]:
+    """Like `glob` in the root, but without what launches of the Toolbox have left.
+
+    Raises SpecError (Q0705) for a directory on the way that cannot be listed.
+    """
+    root = settings.root
     parts = Path(pattern).parts
     for depth in range(1, len(parts)):
         for directory in glob.glob(os.path.join(*parts[:depth], ""), root_dir=root, recursive=True):
             try:
                 os.scandir(os.path.join(root, directory, os.curdir)).close()
             except OSError as error:
-                _refuse_unreadable(error)
-    return sorted(glob.glob(pattern, root_dir=root, recursive=True))
+                _refuse_unreadable(error, settings)
+    names = glob.glob(pattern, root_dir=root, recursive=True)
+    return sorted(name for name in names if not is_left_by_launch(root / name))
 
 
 def _is_virtualenv(directory: Path) -> bool:

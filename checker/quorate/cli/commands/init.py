@@ -123,6 +123,11 @@ def _propose_tables(directory: Path, heading: str, console: Console) -> tuple[st
             + ", ".join(proposal.strays),
             "warn",
         )
+    if proposal.others:
+        console.note(
+            "these modules fit too, but `quorate ci` checks them only if you list them: " + ", ".join(proposal.others),
+            "warn",
+        )
     return "".join(f"\n{each}" for each in proposal.tables), bool(proposal.scripts)
 
 
