@@ -31,7 +31,7 @@ from quorate.tla.toolbox import MODEL, is_left_by_launch, spec_directory
 from quorate.tla.values import Order
 
 _SCRIPTS = (".sh", ".bash", ".yml", ".yaml", ".mk", "makefile", "justfile")
-_IMPORTS = re.compile(r"^(?:(?!\\\*|\(\*).)*?\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)", re.M)
+_IMPORTS = re.compile(r"^(?:(?!\\\*|\(\*).)*?\b(EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)", re.M)
 _NO_DEADLOCK = re.compile(r"(?<![\w-])-deadlock\b")
 _FAULTY = re.compile(r"bug|broken|wrong|unsafe|fail|violat|witness|counterexample", re.I)
 _EXPECTED = re.compile(r"violat|counterexample|expect\w* (?:to )?fail", re.I)
@@ -41,7 +41,7 @@ class SettingsProposal:
     """The proposed settings for the modules in a directory.
 
     `tables` has a text for each pair of a configuration and a module. The `scripts` mention TLC. For the `strays`, no
-    module fits, or none that a script names. The `others` fit too, but no script runs them.
+    module fits, or none that a script names. The `others` fit too, but nothing checks them.
     """
 
     def __init__(self, directory: Path, heading: str) -> None:
@@ -51,32 +51,37 @@ class SettingsProposal:
             *sorted(directory.glob(".github/workflows/*")),
             *directory.glob(".gitlab-ci.yml"),
         ]
-        self._modules = [file for file in files if is_module(file) and not is_left_by_launch(file)]
+        self._modules = [file for file in files if is_module(file) and not _is_copy(file)]
         texts = {file: _text_of(file) for file in files if self._modules and _is_script(file)}
         self.scripts = {file: text for file, text in texts.items() if re.search(r"tlc|tla2tools", text, re.I)}
         self.tables: list[str] = []
         self.strays: list[str] = []
-        self.others: list[str] = []
-        self._used = {base for module in self._modules if not is_saved_proof(module) for base in _imports_of(module)}
+        self._imports = {module: _imports_of(module) for module in self._modules if not is_saved_proof(module)}
+        self._by_directory = dict[Path, list[Path]]()
+        for module in self._modules:
+            self._by_directory.setdefault(Path(os.path.abspath(module)).parent, []).append(module)
         found = (*configurations_in([directory]), *modules_with_configuration([directory])) if self._modules else ()
         configs = [Path(config) for config in found if not is_derived(config)]
         scripted = scripted_modules(self.scripts, self._modules, directory)
         possible = dict.fromkeys(possible_pairs(_with_callers(self.scripts, texts), self._modules, configs))
+        listed = dict[Path, list[Path]]()
         for config in configs:
             named = scripted.get(os.path.abspath(config), [])
-            self._add_tables(config, named, [module for each, module in possible if each == config])
+            listed[config] = self._add_tables(config, named, [module for each, module in possible if each == config])
+        self.others = [*self._find_others(listed)]
 
-    def _add_tables(self, config: Path, named: Sequence[Path], possible: Sequence[Path]) -> None:
+    def _add_tables(self, config: Path, named: Sequence[Path], possible: Sequence[Path]) -> list[Path]:
         """Pair a configuration with the modules that a script has `named` with it, and the `possible` ones that fit.
 
         If no script names one, it gets the module of the same name. Without any, it gets the likeliest that fits.
+        Return the modules that have got a table.
         """
         if is_module(config) and is_recorded_run(config) and not named:
             self.strays.append(self._relative(config))
-            return
+            return []
         near = self._modules_near(config)
         namesake = [module for module in near[:1] if os.path.abspath(module) == _namesake_path(config)]
-        wanted = [*(named or namesake), *(module for module in possible if not is_saved_proof(module))]
+        wanted = [*(named or namesake), *(module for module in possible if module in self._imports)]
         requests = {module: self._request_if_fits(module, config) for module in dict.fromkeys(wanted)}
         if not (named or namesake or any(requests.values())):
             fitting = ((module, request) for module in near if (request := self._request_if_fits(module, config)))
@@ -87,8 +92,18 @@ class SettingsProposal:
         else:
             self.strays += [self._describe_pair(config, module) for module in named] or [self._relative(config)]
         self.tables += ("\n".join(self._table_lines(request)) + "\n" for request in requests.values() if request)
-        unused = (module for module in near if module not in requests and module.stem not in self._used)
-        self.others += (self._describe_pair(config, each) for each in unused if self._request_if_fits(each, config))
+        return [module for module in requests if requests[module]]
+
+    def _find_others(self, listed: Mapping[Path, Sequence[Path]]) -> Iterator[str]:
+        """Yield each module that is neither listed nor used by another, with the first configuration that fits it."""
+        used = {name for imports in self._imports.values() for name in imports}
+        unchecked = {module for module in self._imports if module.stem not in used}.difference(*listed.values())
+        for config, partners in listed.items():
+            for module in filter(unchecked.__contains__, self._modules_near(config)):
+                is_same_model = any(self._imports[module].get(each.stem) == "EXTENDS" for each in partners)
+                if not is_same_model and self._request_if_fits(module, config):
+                    unchecked.remove(module)
+                    yield self._describe_pair(config, module)
 
     def _is_broken(self, module: Path) -> bool:
         """Return whether a module cannot be read, so that it is not known which configurations it fits."""
@@ -107,13 +122,13 @@ class SettingsProposal:
     def _modules_near(self, config: Path) -> list[Path]:
         """Return the modules beside and just above a configuration, first those whose names begin most like its own."""
         home, namesake = Path(os.path.abspath(config)).parent, _namesake_path(config)
-        near = (module for module in self._modules if Path(os.path.abspath(module)).parent in (home, home.parent))
+        near = (module for each in (home, home.parent) for module in self._by_directory.get(each, ()))
 
         def likeness(module: Path) -> tuple[bool, int, int]:
             is_other = os.path.abspath(module) != namesake
             return is_other, -_common_prefix_length(module.stem, config.stem), len(module.stem)
 
-        return sorted((x for x in near if os.path.abspath(x) == namesake or not is_saved_proof(x)), key=likeness)
+        return sorted((x for x in near if os.path.abspath(x) == namesake or x in self._imports), key=likeness)
 
     def _request_if_fits(self, module: Path, config: Path, libraries: Sequence[str] = ()) -> Request | None:
         """Return the request with the libraries that it needs, if the module has all that the configuration names."""
@@ -145,7 +160,7 @@ class SettingsProposal:
             is_copy = name != MODEL and spec_directory(used.text.source.name) is not None
             is_replaceable = name in OF_APALACHE if used.in_library else is_copy and used is not modules.root
             if is_replaceable and (home := self._nearest_module_directory(name, module)) not in (None, *libraries):
-                return self._request_if_fits(module, config, (*libraries, str(home)))
+                return self._request_if_fits(module, config, (*libraries, str(home))) or (request if is_copy else None)
         return request
 
     def _nearest_module_directory(self, name: str, user: Path) -> str | None:
@@ -182,6 +197,11 @@ class SettingsProposal:
         return Path(os.path.relpath(path, self._directory)).as_posix()
 
 
+def _is_copy(module: Path) -> bool:
+    """TLAPS also keeps old versions of modules."""
+    return is_left_by_launch(module) or "fingerprints.history" in module.parts
+
+
 def _namesake_path(config: Path) -> str:
     return os.path.abspath(config.with_suffix(".tla"))
 
@@ -201,9 +221,9 @@ def _with_callers(scripts: Mapping[Path, str], texts: Mapping[Path, str]) -> lis
     return [text for file, text in texts.items() if file in scripts or any(name in text for name in names)]
 
 
-def _imports_of(module: Path) -> list[str]:
-    """Return the names after `EXTENDS` and `INSTANCE`. Parsing each module for them would take too long."""
-    return [name for names in _IMPORTS.findall(_text_of(module)) for name in re.findall(r"\w+", names)]
+def _imports_of(module: Path) -> dict[str, str]:
+    """Return the names after `EXTENDS` and `INSTANCE`, with that word. Parsing each module would take too long."""
+    return {name: word for word, names in _IMPORTS.findall(_text_of(module)) for name in re.findall(r"\w+", names)}
 
 
 def _common_prefix_length(first: str, second: str) -> int:
