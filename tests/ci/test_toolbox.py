@@ -113,6 +113,7 @@ def test_snapshots_and_repeated_counterexamples_are_ignored(settings, capfd):
     break_module("Dial.tla", snapshot)
     Path(FOLDER, "TE.tla").write_text(module("TE", "EXTENDS Dial\nStuck == FALSE /\\ x' = x"))
     Path(FOLDER, "TE.cfg").write_text("INIT Init NEXT Stuck")
+    Path(FOLDER, "Dial.cfg").write_text("INIT Init NEXT Next")
     if settings:
         Path("quorate.toml").write_text(settings)
     assert run(["ci"]) == 0 and "1 instance" in capfd.readouterr().out

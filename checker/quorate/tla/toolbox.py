@@ -27,11 +27,11 @@ def is_in_snapshot(file: str | Path) -> bool:
 
 
 def is_left_by_launch(file: str | Path) -> bool:
-    """Return whether a module or a configuration is a copy, a part of a snapshot, or a repeated counterexample."""
+    """Return whether a module or a configuration belongs to a copy, a snapshot or a repeated counterexample."""
     if (directory := spec_directory(file)) is None:
         return is_in_snapshot(file)
-    path = Path(file)
-    return path.stem in _TRACES or (path.stem != MODEL and path.suffix == ".tla" and (directory / path.name).exists())
+    name = Path(file).stem
+    return name in _TRACES or (name != MODEL and (directory / f"{name}.tla").exists())
 
 
 def _model_folder(file: str | Path) -> Path | None:
