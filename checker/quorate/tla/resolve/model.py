@@ -21,6 +21,7 @@ from quorate.tla.errors import (
     UntranslatedEffect,
     UntranslatedLevel,
 )
+from quorate.tla.java_overrides import overridden_definitions, overrides_in_any_model
 from quorate.tla.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, walk_reachable
@@ -78,7 +79,8 @@ class Model(Reader):
         self.assumptions: list[Definition] = []
         self.settings: list[Definition] = []
         self.originals: dict[Definition, tuple[Setting, Meaning]] = {}
-        self.library_overrides = dict.fromkeys(modules.java_override_spans)
+        self.library_overrides = dict.fromkeys(overrides_in_any_model(modules))
+        self._overridden = overridden_definitions(modules)
         self._given: dict[Span | str, tuple[Value | None, str | None]] = {}
         self._constants: dict[str, Definition] = {}
         self._replaced: dict[Span | str, Definition] = {}
@@ -203,8 +205,9 @@ class Model(Reader):
         original = scope.find(name) or name
         if isinstance(original, Alias):
             return self.resolve(original.name, original.scope)
-        if isinstance(original, Definition) and original.span and name in scope.declaring_scope(name).contested:
-            self.library_overrides[original.span] = None
+        if isinstance(original, Definition) and (span := original.span):
+            is_contested = name in scope.declaring_scope(name).contested
+            self.library_overrides |= {span: None} if is_contested or span in self._overridden else {}
         replaced = (
             self._replaced.get(definition_key(original, name)) if isinstance(original, Definition | str) else None
         )
