@@ -8,6 +8,7 @@ from quorate.language.load import load
 from quorate.language.passes.widening import counters
 from quorate.search.check import check
 from quorate.search.liveness import graphs
+from quorate.search.liveness.disproving.unbounded import confirm
 from quorate.search.liveness.proving.abstraction.check import Failure
 from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.options import Options
@@ -197,12 +198,37 @@ def test_messages_with_different_tokens_do_not_share_their_strong_fairness():
     assert answer(text) == VIOLATED
 
 
+def result_in_file(path, name):
+    spec = load(ROOT / path).spec
+    return result(check(spec, first(spec), Options(threads=1), engine=engine_named("evaluator")), name)
+
+
 @pytest.mark.slow
 @pytest.mark.every_commit
 def test_a_step_that_is_not_fair_can_keep_a_lease_from_ending():
-    spec = load(ROOT / "bench" / "live_designs" / "seen" / "lease_cache_recall_broken.spec").spec
-    verdict = check(spec, first(spec), Options(threads=1), engine=engine_named("evaluator"))
-    assert result(verdict, "WriteHappens").status is Status.VIOLATED
+    found = result_in_file("bench/live_designs/seen/lease_cache_recall_broken.spec", "WriteHappens")
+    assert found.status is Status.VIOLATED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("path", "name"),
+    [("specs/chubby_liveness.spec", "LocksAreReleased"), ("bench/live_designs/seen/retry_attempts.spec", "GetsAnswer")],
+)
+def test_some_designs_hold_on_all_runs_only_by_the_over_approximation(path, name):
+    found = result_in_file(path, name)
+    assert found.status is Status.HOLDS and not found.only_within_bounds
+    with patch.object(OverApproximation, "satisfies", return_value=False):
+        assert result_in_file(path, name).only_within_bounds
+
+
+@pytest.mark.slow
+def test_a_livelock_with_a_capped_delay_is_confirmed_only_by_a_recurrent_set():
+    design = "bench/live_designs/seen/retry_circuit_breaker_broken.spec", "RequestSucceeds"
+    assert result_in_file(*design).status is Status.VIOLATED
+    with patch.object(confirm, "recurrent_start", return_value=None):
+        found = result_in_file(*design)
+    assert found.status is Status.UNKNOWN and found.trace is not None
 
 
 def test_a_message_that_is_sent_twice_arrives_only_twice():

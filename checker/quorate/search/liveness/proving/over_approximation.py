@@ -6,6 +6,10 @@ violation in it is only a suspected run.
 
 For example, a client numbers its attempts, and the server ignores the number. In the over-approximation, the number
 stays at 0, and timeouts have no limit. If each fair run is answered there, the same is true of the real system.
+
+Only this argument shows that `specs/chubby_liveness.spec` and `bench/live_designs/seen/retry_attempts.spec` hold on all
+fair runs. The `abstraction` does not handle the parameter `m in sent Write` of the first, and is too coarse for the
+second.
 """
 
 from __future__ import annotations

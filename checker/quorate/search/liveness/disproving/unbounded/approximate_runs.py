@@ -3,6 +3,9 @@
 The two systems differ in their counters and in their messages in transit. So a real step stands for a step of the
 approximate run if it has the same name, and gives all other variables the same values. A step that changes none of
 these, such as the receipt of a duplicate, needs no counterpart.
+
+Only this replay finds some bugs beyond the limits, such as that of a client which gives up after 25 attempts, in an
+instance with `timeouts <= 2`. Without it, that check passes within the bounds.
 """
 
 from __future__ import annotations

@@ -8,6 +8,9 @@ unknown t, and gets `16 + 16t`, which is in the set again. A guard `delay > 5` i
 is not, and then nothing is shown.
 
 Each round must increase each unknown. So a fairness group with a growing parameter is enabled only finitely often.
+
+Only this argument confirms the livelock of `bench/live_designs/seen/retry_circuit_breaker_broken.spec`, whose delay is
+`min(retries, MaxDelay)`. Without it, the result is `may be violated`.
 """
 
 from __future__ import annotations
