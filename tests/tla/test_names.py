@@ -160,6 +160,34 @@ def test_a_setting_of_the_library_needs_its_module_if_an_instance_is_local(
     check(tmp_path, f"{text}[{library}] Other\n", 2)
 
 
+@pytest.mark.parametrize(
+    ("local", "result"),
+    [
+        ("LOCAL INSTANCE Naturals\nW == 1 + 1", 2),
+        ("LOCAL INSTANCE Integers\nW == 1 + 1 \\* not Int", 2),
+        ("LOCAL INSTANCE Integers\nW == IF 7 \\in Int THEN 1 ELSE 2", "with this `LOCAL INSTANCE`"),
+        ("LOCAL INSTANCE Integers\nW == IF 7 \\in ℤ THEN 1 ELSE 2", "with this `LOCAL INSTANCE`"),  # noqa: RUF001
+        ("LOCAL INSTANCE B\nW == U\n++ B\nEXTENDS Integers\nU == IF 7 \\in Int THEN 1 ELSE 2", "`LOCAL INSTANCE`"),
+    ],
+)
+def test_a_local_instance_matters_only_where_the_replaced_operator_is_mentioned(local, result, tmp_path: Path) -> None:
+    text = f"EXTENDS Integers, A\nSmall == 0..2\nV == IF 7 \\in Int THEN 1 ELSE W\n++ A\n{local}\n"
+    check(tmp_path, f"{text}-- CONSTANT Int <- Small\n", result)
+
+
+@pytest.mark.parametrize(
+    ("settings", "result"),
+    [
+        ("Nil = Nil Nil <- [A]Other Other = Nil", 2),
+        ("Other = Nil Nil <- [A]Other Nil = Nil", 2),
+        ("Nil = Nil Nil <- [A]Other Other = Other", "`Nil` has two settings"),
+    ],
+)
+def test_two_settings_may_give_one_value_as_in_a_model_of_the_toolbox(settings, result, tmp_path: Path) -> None:
+    text = "EXTENDS Integers, A\nCONSTANT Other\nI == INSTANCE A\nV == IF I!Get = Nil /\\ I!Nil = Other THEN 2 ELSE 1\n"
+    check(tmp_path, f"{text}++ A\nNil == CHOOSE e : e \\notin {{}}\nGet == Nil\n-- CONSTANT {settings}\n", result)
+
+
 @pytest.mark.parametrize(("library", "name", "other", "test"), REPLACED)
 def test_an_operator_of_the_library_with_a_setting_is_refused_in_a_named_instance(
     library: str, name: str, other: str, test: str, tmp_path: Path

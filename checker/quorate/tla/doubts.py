@@ -9,6 +9,7 @@ from quorate.search.reporting.view_claims import without_claims
 from quorate.source import Diagnostic
 from quorate.tla.effects.operators import Effect
 from quorate.tla.loading import CompatibilityWarning
+from quorate.tla.resolve.termination import UNCHECKED_TERMINATION
 from quorate.verdict import Assurance, Status, Verdict
 
 NO_BEHAVIOUR = "vacuous: the specification has no behaviour"
@@ -42,3 +43,5 @@ def _describe_doubts(warnings: Iterable[Diagnostic]) -> Iterator[str]:
             yield f"the result at {span.place} depends on an order of values that is not known, and one was tried"
         elif code == CompatibilityWarning.UNCHECKED.value[0] and f'{Effect.GET.value}("' not in span.text:
             yield f"the assumption at {span.place} cannot be evaluated; to take it on trust, write `AXIOM`"
+        elif code == UNCHECKED_TERMINATION:
+            yield f"the option `termination` at {span.place} is not checked"

@@ -131,6 +131,66 @@ def test_the_option_applies_to_each_model_of_the_algorithm(use, is_written, quor
     assert code == 0 and "Q1133" in output
 
 
+def write_model(text, config="SPECIFICATION Spec"):
+    Path("MC.tla").write_text(f"---- MODULE MC ----\nVARIABLES pc, level\n{text}\n====")
+    Path("MC.cfg").write_text(config)
+    Path("Mid.tla").write_text("---- MODULE Mid ----\nVARIABLES pc, level\nT == INSTANCE Tank\n====")
+
+
+@pytest.mark.parametrize("is_written", [False, True])
+@pytest.mark.parametrize(
+    ("use", "name"),
+    [
+        ("T == INSTANCE Tank\nSpec == T!Spec", "T!Termination"),
+        (
+            "T == INSTANCE Tank\nSpec == T!Init /\\ [][T!Next]_<<pc, level>> /\\ WF_<<pc, level>>(T!Next)",
+            "T!Termination",
+        ),
+        ("Unused == INSTANCE Tank\nM == INSTANCE Mid\nSpec == M!T!Spec", "M!T!Termination"),
+        ("LOCAL INSTANCE Tank", "Termination"),
+    ],
+)
+def test_termination_is_checked_through_an_instance(use, name, is_written, quorate):
+    write_model(use)
+    for change, expected in ((OPTION, 0), (("fill: level := level + 1;", ENDLESS), 1)):
+        edit(change)
+        assert not is_written or quorate("pluscal Tank.tla")[0] == 0
+        code, output = quorate("check MC.tla")
+        assert code == expected and f" {name} liveness " in output
+    assert [quorate(f"check MC.tla --without {each}")[0] for each in (name, "Termination")] == [0, 0]
+    assert quorate("hunt MC.tla --time-limit 4s")[0] == 1
+    code, output = quorate("tlc MC.tla")
+    assert code == 0 and "Q1133" in output
+
+
+@pytest.mark.parametrize(
+    ("use", "config", "listed"),
+    [
+        ("T(n) == INSTANCE Tank\nSpec == T(1)!Spec", "SPECIFICATION Spec", "T(1)!Termination"),
+        ("Spec == LET T == INSTANCE Tank IN T!Spec", "SPECIFICATION Spec", "LET T == INSTANCE Tank IN T!Termination"),
+        ("T == INSTANCE Tank\nSpec == T!Spec\nInit == T!Init\nNext == T!Next", "INIT Init NEXT Next", "T!Termination"),
+    ],
+)
+def test_termination_that_cannot_be_added_is_unknown_until_it_is_listed(use, config, listed, quorate):
+    edit(OPTION, ("fill: level := level + 1;", ENDLESS))
+    assert quorate("pluscal Tank.tla")[0] == 0
+    write_model(use, config)
+    code, output = quorate("check MC.tla")
+    assert code == 4 and "Q1141" in output
+    assert quorate("check MC.tla --without Termination")[0] == 0
+    write_model(f"{use}\nEnds == {listed}", "SPECIFICATION Spec PROPERTY Ends")
+    code, output = quorate("check MC.tla")
+    assert code == 1 and "Q1141" not in output and "violated: Ends if" in output
+
+
+def test_an_algorithm_that_is_only_refined_need_not_terminate(quorate):
+    edit(OPTION)
+    text = "T == INSTANCE Tank\nSpec == T!Init /\\ [][UNCHANGED <<pc, level>>]_<<pc, level>>\n"
+    write_model(f"{text}Refines == T!Init /\\ [][T!Next]_<<pc, level>>", "SPECIFICATION Spec PROPERTY Refines")
+    code, output = quorate("check MC.tla")
+    assert code == 0 and "Termination" not in output
+
+
 def test_termination_holds_in_a_check_and_is_open_in_a_proof(quorate):
     edit(OPTION)
     code, output = quorate("check Tank.tla")

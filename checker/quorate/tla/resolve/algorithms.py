@@ -19,8 +19,6 @@ from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.scope_check import find_scope_mistakes
 from quorate.tla.values import ModelValue, Order
 
-_TERMINATION = "Termination"
-
 
 class _MissingName(NamedTuple):
     """A name that is not defined in the `module`, if that is known."""
@@ -75,13 +73,11 @@ def _missing_in_definitions(modules: Modules) -> Iterator[_MissingName]:
 def _missing_in_model(modules: Modules, config: Configuration, left_out: Container[str]) -> Iterator[_MissingName]:
     """Yield the names that the configuration has, or that its definitions use, and that nothing defines."""
     words = [config.specification, config.init, config.next, config.view, config.symmetry, config.alias]
-    words += (word for word in (*config.invariants, *config.properties) if word.text not in left_out)
+    words += (word for word in (*config.invariants, *config.properties, *config.possible) if word.text not in left_out)
     words += (*config.constraints, *config.action_constraints, *config.postcondition)
     words += (setting.replacement for setting in config.settings)
-    settings = [setting for setting in config.settings if setting.name.text not in ("Nat", "Int")]  # as in a proof
-    _set_default_value(modules, config := replace(config, settings=settings))
     try:
-        model = Model(modules, config, Order([]))
+        model = resolve_names(modules, config)
     except Refusal as error:
         yield from _missing_in_error(modules, error)
         return
@@ -94,6 +90,13 @@ def _missing_in_model(modules: Modules, config: Configuration, left_out: Contain
                 used.append(meaning if meaning.parameters else model.formula_named(word).expr)
     for refusal in _reachable_errors(used):
         yield from _missing_in_error(modules, refusal)
+
+
+def resolve_names(modules: Modules, config: Configuration) -> Model:
+    """Return a model that only shows which definitions use which others. Raises a Refusal."""
+    settings = [setting for setting in config.settings if setting.name.text not in ("Nat", "Int")]  # as in a proof
+    _set_default_value(modules, config := replace(config, settings=settings))
+    return Model(modules, config, Order([]))
 
 
 def _reachable_errors(todo: list[Expr | Definition]) -> Iterator[Refusal]:
@@ -131,17 +134,6 @@ def _set_default_value(modules: Modules, config: Configuration) -> None:
             name = Word(DEFAULT_VALUE, module.origins.header)
             config.settings.append(Setting(name, None, ModelValue(DEFAULT_VALUE), None))
             return
-
-
-def termination_property(modules: Modules, config: Configuration) -> Word | None:
-    """Return `Termination` if the model's algorithm has that option, and the configuration lacks the property.
-
-    This is the algorithm of the root, of a module that it extends, or of one that it instantiates without a name.
-    """
-    if not (config.specification or config.init) or any(word.text == _TERMINATION for word in config.properties):
-        return None
-    places = (module.termination for module in modules.exporters(modules.root))
-    return next((Word(_TERMINATION, place) for place in places if place), None)
 
 
 def relevant_mismatches(modules: Modules, config: Configuration) -> list[Mismatch]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
@@ -48,6 +49,7 @@ _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
 
 _REPLACEABLE = ("Nat", "Int", "Real", "Seq", "IOEnv", "TLCGet", "TLCSet")
 """The operators of the library that can have a setting. For others, TLC's result depends on its own Java code."""
+_SYMBOLS = {"Nat": "ℕ", "Int": "ℤ", "Real": "ℝ"}  # noqa: RUF001
 _ARITHMETIC = "plus minus mul pow div mod negative lt gt leq geq dots_2"
 _BUILT_IN_NAMES = {
     "Integers": ("Nat", "Int", *(f"\\{name}" for name in _ARITHMETIC.split())),
@@ -153,12 +155,24 @@ class Model(Reader):
     def formula_named(self, word: Word) -> Closure:
         """Return a formula that the configuration names."""
         name = word.text
+        if "!" in name and word.span.source is not self.config.source:  # as in TLC, the user cannot write this
+            return self._formula_in_instance(*name.split("!"))
         if not isinstance(meaning := self._resolve_config_name(word), Definition | Expr):
             hint = did_you_mean(name, self.root.names) or "define it there, or delete it here"
             raise BadConfiguration(f"`{name}` is not defined in `{self.root.module.name}`", word.span, hint)
         if isinstance(meaning, Definition) and meaning.parameters:
             raise BadConfiguration(f"`{name}` has parameters", word.span, "name a definition without parameters")
         return Closure(self.read_use(name, (), self.root, meaning.span), {})
+
+    def _formula_in_instance(self, *path: str) -> Closure:
+        scope = self.root
+        for name in path[:-1]:
+            instance = scope.find(name)
+            assert isinstance(instance, Instance)
+            scope = instance.scope_without_arguments
+        definition = scope.find(path[-1])
+        assert isinstance(definition, Definition)
+        return Closure(self.read_use(path[-1], (), scope, definition.span, is_copy=True), {})
 
     def behaviour(self) -> Behaviour:
         config = self.config
@@ -263,7 +277,7 @@ class Model(Reader):
         if setting.module and not is_of_library(old) and home.copies.get(name):
             message = f"`{setting.module}` has `{name}` from an instance, where it cannot be replaced"
             raise BadConfiguration(message, setting.name.span, "name the module that defines it")
-        given = setting.value, setting.replacement.text if setting.replacement else None
+        given = self._final_meaning(setting)
         if not is_same(self._given.setdefault(definition_key(old, name), given), given):
             raise BadConfiguration(f"`{name}` has two settings", setting.name.span, "delete one of them")
         if setting.replacement is None:
@@ -287,10 +301,20 @@ class Model(Reader):
                 return self.read_use(body.data.name, body.args, self.root, span)
             return body
 
-        self._replaced[definition_key(old, name)] = definition = Definition(name, parameters, read, span, setting=True)
+        definition = Definition(name, parameters, read, span, setting=True)
+        if self._replaced.get(key := definition_key(old, name)) not in self._module_settings:  # that one reaches copies
+            self._replaced[key] = definition
         self._module_settings |= {definition} if setting.module else set()
         self.settings.append(definition)
         self.originals[definition] = setting, old
+
+    def _final_meaning(self, setting: Setting) -> tuple[Value | None, str | None]:
+        """Return the value that a setting gives, also by naming a constant with a value, or else its replacement."""
+        if setting.replacement is None:
+            return setting.value, None
+        name = setting.replacement.text
+        values = (x.value for x in self.config.settings if x.name.text == name and not (x.module or x.replacement))
+        return next(((value, None) for value in values), (None, name))
 
     def _check_library_setting(self, setting: Setting, home: Scope) -> None:
         name, span = setting.name.text, setting.name.span
@@ -302,10 +326,22 @@ class Model(Reader):
             raise BadConfiguration(f"TLC can ignore a value for `{name}` of the library", span, hint)
         if setting.module and not home.find(name):
             raise BadConfiguration(f"`{setting.module}` has no `{name}`", span, "name its module")
-        if not setting.module and (instances := self.modules.local_instances):
+        instances = [span for span in self.modules.local_instances if self._may_hide_setting(span, name)]
+        if not setting.module and instances:
             message = f"with this `LOCAL INSTANCE`, TLC may not apply the setting of `{name}` in every module"
             hint = f"remove `LOCAL`, or name the library module that defines `{name}`: `{name} <- [Module] Other`"
             raise Unsupported(message, instances[0], hint)
+
+    def _may_hide_setting(self, instance: Span, name: str) -> bool:
+        """Whether a `LOCAL INSTANCE` is in the root, or its module or one that it brings mentions an operator."""
+        users = {each.name: each for each in self.modules.by_name.values() if not each.in_library}
+        holder = next(each for each in users.values() if each.contains(instance))
+        words, todo = set[str](), re.findall(r"\w+", instance.text)
+        for word in todo:  # the list grows
+            todo += re.findall(r"\w+", users[word].text.code) if word in users and word not in words else ()
+            words.add(word)
+        words.update(re.findall(r"\w+", holder.text.code))
+        return holder is self.modules.root or not words.isdisjoint((name, _SYMBOLS.get(name)))
 
     # --- modules ------------------------------------------------------------------------------------
 
