@@ -47,11 +47,6 @@ class TranslatedCheck:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return self._import.warnings
 
-    @property
-    def initial_predicates(self) -> set[str]:
-        runs = self._import.runs
-        return {runs.property_names.get(name, name) for name, own in runs.written.properties.items() if own.is_initial}
-
     def undecided_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:
         spec = self._import.loaded.spec
         results = open_results(spec, spec.instances[0], deadlock=options.deadlock)

@@ -23,7 +23,7 @@ from quorate.verdict import Outcome, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED
 
 _WITHOUT_ADVICE = (Exit.OK, Exit.INTERRUPTED, Exit.INTERNAL)
-_PROVABLE = ("invariant", "lemma", "step", "liveness")
+_PROVABLE = ("invariant", "initial", "lemma", "step", "liveness")
 
 
 class NextCommand(NamedTuple):

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from quorate.source import Diagnostic, Severity
 
-_HARMLESS = frozenset({"Q1112", "Q1131", "Q1132", "Q1133"})
-"""A subscript that lacks a variable, and the doubts about PlusCal. TLC checks the same model."""
+_HARMLESS = frozenset({"Q1112", "Q1131", "Q1132", "Q1133", "Q1140"})
+"""The likely mistakes of the author, and the doubts about PlusCal. TLC checks the same model."""
 _REFUSED_BY_SANY = "Q1120"
 
 

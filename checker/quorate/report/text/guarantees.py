@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.report.text.style import Cell, Style, printable, table
 from quorate.verdict import Status, Verdict
 
-_LABELS = {"invariant": "invariants", "step": "steps"}
+_LABELS = {"invariant": "invariants", "initial": "initially", "step": "steps"}
 _LABEL_WIDTH = len("invariants")  # aligns both tables
 
 

@@ -24,6 +24,7 @@ from quorate.tla.proofs.scope import describe_size_limit, module_scope
 from quorate.tla.request import Request
 from quorate.tla.shown import from_shown
 from quorate.tla.watching import ModuleWatcher
+from quorate.tla.weak_claims import with_weak_claims
 from quorate.verdict import (
     Assurance,
     Diagnosis,
@@ -161,6 +162,9 @@ class ModuleVerdicts:
 
     def add_unproved_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
         """Add the liveness properties to a verdict: as undecided if they are `is_open`, or else as left out."""
+        return with_weak_claims(self._with_liveness(verdict, is_open=is_open), self._module)
+
+    def _with_liveness(self, verdict: Verdict, *, is_open: bool) -> Verdict:
         places = {name: span_place(span) if span else None for name, span in self._runs.translation.unproved.items()}
         items = tuple(Item(Topic.PROPERTY, name, at) for name, at in places.items())
         if not (items and is_open and verdict.assurance is not Assurance.SELECTED):

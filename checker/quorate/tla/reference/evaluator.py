@@ -27,6 +27,7 @@ from quorate.tla.reference import calls, effects, expressions, operators, reads,
 from quorate.tla.reference.machine import Machine, with_place
 from quorate.tla.reference.named_steps import NamedSteps
 from quorate.tla.reference.obstacles import Choice, DisabledChoice, find_disabled_choices, split_actions
+from quorate.tla.reference.premises import InitialPremises
 from quorate.tla.reference.reasons import Reason, reason_for
 from quorate.tla.reference.scopes import Constant, Definition, Names, Scope, Variable
 from quorate.tla.reference.temporal import Form
@@ -278,6 +279,32 @@ class Evaluator:
                     return reason_for(m, t, frame, witnesses)
         return None
 
+    def find_unmet_premises(self, name: str) -> tuple[list[Span], bool]:
+        """Return a premise for each temporal conjunct of a property that the initial states alone make true.
+
+        The flag says that these are all of its temporal conjuncts.
+        """
+        with self._machine_in_state(whole := self._term_for_name(name), {}) as m:
+            by_place = dict[Span, list[temporal.Conjunct]]()  # the cases of an `\\A` count as one
+            for part in (each for each in temporal.conjuncts(m, whole, self._frame) if each.is_liveness):
+                by_place.setdefault(part.term.span, []).append(part)
+        premises = {place: InitialPremises(m) for place in by_place}
+
+        def drop_if_demanding(place: Span, state: State) -> None:
+            with self._machine_in_state(whole, dict(state)):
+                if any(premises[place].may_demand(part.term, part.frame) for part in by_place[place]):
+                    del premises[place]
+
+        for place in by_place:  # most conjuncts have no premise, and `Init` can be slow
+            with suppress(Refusal):
+                drop_if_demanding(place, {})
+        for state in self.initial_states() if premises else ():
+            for place in [*premises]:
+                drop_if_demanding(place, state)
+            if not premises:
+                break
+        return [next(iter(each.unmet)) for each in premises.values() if each.unmet], len(premises) == len(by_place)
+
     def _conjuncts_of(self, name: str, first: State) -> list[temporal.Conjunct]:
         if (key := (name, *first.values())) not in self._conjuncts:
             with self._machine_in_state(whole := self._term_for_name(name), dict(first)) as m:
@@ -354,7 +381,9 @@ class Evaluator:
     def _term_for_name(self, name: str) -> Term:
         if name not in self._terms:
             with self._machine_in_state(Term("module", self._root.module.node.named_children[1], self._root), {}):
-                t = resolve_name([(name, ())], self._root.module.node.named_children[1], self._root)
+                t = resolve_name(
+                    [(part, ()) for part in name.split("!")], self._root.module.node.named_children[1], self._root
+                )
                 if t.detail is None:
                     raise BadConfiguration(f"`{name}` is not defined", None, "define it, or correct the configuration")
             if isinstance(t.detail, Definition):

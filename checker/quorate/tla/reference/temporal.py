@@ -50,30 +50,30 @@ def is_temporal(m: Machine, t: Term, seen: set[Term]) -> bool:
     return any(is_temporal(m, each, seen) for each in (*used_parts(m, t), *bodies))
 
 
-def _is_temporal_in(m: Machine, t: Term, frame: Frame) -> bool:
+def is_temporal_in(m: Machine, t: Term, frame: Frame) -> bool:
     if t not in m.temporal_terms:
         m.temporal_terms[t] = is_temporal(m, t, set())
     cells = argument_cells(m, t, frame, set()) if len(frame) > 1 else ()  # the frame of a module has no arguments
-    return m.temporal_terms[t] or any(_is_temporal_in(m, each.term, each.frame) for each in cells)
+    return m.temporal_terms[t] or any(is_temporal_in(m, each.term, each.frame) for each in cells)
 
 
-def _bare_formula(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
+def bare_formula(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame]:
     t, frame = unfold(m, t, frame)
-    return _bare_formula(m, t.parts[0], frame) if t.kind == "\\lor" and len(t.parts) == 1 else (t, frame)
+    return bare_formula(m, t.parts[0], frame) if t.kind == "\\lor" and len(t.parts) == 1 else (t, frame)
 
 
 def form_of(m: Machine, t: Term, frame: Frame) -> Form:
-    whole, inner = _bare_formula(m, t, frame)
-    if not _is_temporal_in(m, whole, inner):
+    whole, inner = bare_formula(m, t, frame)
+    if not is_temporal_in(m, whole, inner):
         return Form.NOW
-    return Form.LIVENESS if whole.kind != "\\always" or _is_temporal_in(m, whole.parts[0], inner) else Form.ALWAYS
+    return Form.LIVENESS if whole.kind != "\\always" or is_temporal_in(m, whole.parts[0], inner) else Form.ALWAYS
 
 
 def is_false_for_step(m: Machine, t: Term, frame: Frame) -> bool:
     """Whether a term is `[]A`, where A reads the next state and is false at the machine's position."""
     if form_of(m, t, frame) is not Form.ALWAYS:
         return False
-    always, inner = _bare_formula(m, t, frame)
+    always, inner = bare_formula(m, t, frame)
     m.reads = 0
     return not m.compile_test(always.parts[0])(inner) and bool(m.reads & AFTER)
 
@@ -87,7 +87,7 @@ def bound_values(body: Term, frame: Frame) -> Witnesses:
 
 
 def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> list[Conjunct]:
-    whole, inner = _bare_formula(m, t, frame)
+    whole, inner = bare_formula(m, t, frame)
     if (form := form_of(m, t, frame)) is Form.LIVENESS and whole.kind == "\\land":
         return [part for each in whole.parts for part in conjuncts(m, each, inner, witnesses)]
     if form is Form.LIVENESS and whole.kind == "forall":
@@ -100,7 +100,7 @@ def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> l
 def evaluate_parts(m: Machine, t: Term, frame: Frame) -> None:
     """Evaluate each formula without time within a term, except those that a constant condition leaves out."""
     t, frame = unfold(m, t, frame)
-    if not _is_temporal_in(m, t, frame):
+    if not is_temporal_in(m, t, frame):
         m.compile_test(t)(frame)
     elif t.kind == "fairness":
         for part in _fairness_terms(t):
