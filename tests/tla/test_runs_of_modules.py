@@ -383,10 +383,10 @@ Early == [][Shallow]_x
 """
     code, out, _ = quorate("check", f"INVARIANT Inv {config}", module=module)
     if config == "CONSTRAINT Late":
-        assert code == 0 and "holds, assuming that `VIEW <<x>>` hides nothing" in out
+        assert code == 4 and "VIEW <<" not in out
         assert "count the steps in a variable" in " ".join(out.split())
     else:
-        assert code == 1 and "`VIEW <<x>>` hides behaviour" in out
+        assert code == 1 and '`TLCGet("level")` hides behaviour' in " ".join(out.split())
 
 
 def test_until_does_not_continue_a_run_whose_last_step_is_cut(quorate):

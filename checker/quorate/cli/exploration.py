@@ -169,6 +169,7 @@ class Exploration:
     def _check_witnesses(self, found: LoadedSpecs) -> None:
         """Raises SpecError (Q0716) if `--witness` names something that is not a `reachable` property of any file."""
         names = [p.name for _, loaded in found.loaded for p in loaded.spec.properties if p.kind == "reachable"]
+        names += (word.text for instance in found.modules for word in instance.module.model.config.possible)
         for name in self.witness:
             if name not in names:
                 known = f"use one of {', '.join(f'`{each}`' for each in names)}" if names else "these specs have none"

@@ -16,6 +16,7 @@ from quorate.source import SpecError
 from quorate.support.plurals import count
 from quorate.tla.loading import read_configuration
 from quorate.tla.proofs.fixed_constants import has_search_sections
+from quorate.tla.resolve.initial_claims import STATE_PROPERTY
 from quorate.tla.values import ModelValue
 from quorate.verdict import Assurance, Outcome, ProofGraph, ProofScope, Status, Verdict
 from quorate.verdict.agenda import WHOLE_PROOF, Item, Topic
@@ -32,7 +33,9 @@ def prove_by_search(
     asks_for_solver = request.lemmas or request.is_saved or options.only or options.smt2 or options.recheck
     if asks_for_solver or proof.module.dropped or not _names_only_model_values(proof):
         return None
-    if has_search_sections(read_configuration(request)) or proof.is_evidently_inductive(options, observer):
+    config = read_configuration(request)
+    request = replace(request, without=(*request.without, *(word.text for word in config.possible)))
+    if has_search_sections(config) or proof.is_evidently_inductive(options, observer):
         return None  # the prover is quick, and needs no compiler
     budget = options.total.sub_budget(min(_MAX_SECONDS, (options.total.seconds_left or inf) / 2))
     limits = Options(_MAX_DEPTH, budget, deadlock=False, threads=options.jobs, symmetry=False, states=_MAX_STATES)
@@ -45,8 +48,9 @@ def prove_by_search(
         if searched.cut == "interrupted":
             raise KeyboardInterrupt
         skipped = {x.name for x in instance.undecided_results(limits) if x.kind == "liveness"}
-        if _is_complete(searched) and skipped <= proof.runs.translation.unproved.keys() and not instance.warnings:
-            verdict = _as_proof(searched, instance)
+        is_in_doubt = any(warning.code != STATE_PROPERTY for warning in instance.warnings)
+        if _is_complete(searched) and skipped <= proof.runs.translation.unproved.keys() and not is_in_doubt:
+            verdict = _as_proof(searched, instance, proof)
             return proof.verdict_translator().add_unproved_liveness(verdict, is_open=proof.has_liveness)
     return None
 
@@ -65,7 +69,7 @@ def _is_complete(searched: Verdict) -> bool:
     return is_exhaustive and holds and not is_limited and searched.census.states > 0
 
 
-def _as_proof(searched: Verdict, instance: ModuleInstance) -> Verdict:
+def _as_proof(searched: Verdict, instance: ModuleInstance, proof: ModuleTranslation) -> Verdict:
     module, states = instance.module, count(searched.census.states, "state")
     config = module.model.config
     names = ", ".join(setting.name.text for setting in config.settings)
@@ -74,7 +78,7 @@ def _as_proof(searched: Verdict, instance: ModuleInstance) -> Verdict:
         (),
         (),
         (*[f"{names}: different from all other values"] * bool(names), "CHOOSE and CASE decide as in TLC"),
-        (*["deadlocks"] * config.check_deadlock, *sorted(module.checked_names.intersection(instance.request.without))),
+        (*proof.module.dropped_checks, *sorted(module.checked_names.intersection(instance.request.without))),
     )
     return Verdict(
         searched.spec,

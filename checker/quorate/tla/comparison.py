@@ -204,7 +204,8 @@ class Comparison:
         """Compare the invariants, steps, constraints and view in a state. Return whether a search would go on."""
         on_wait.get()("comparing the translation with the module")
         state, samples, holds = self._states[row], self._samples, self._interpreter.holds
-        for name in (word.text for word in self._config.invariants):
+        is_within = not self._config.possible or samples.satisfies_constraints(row, None)
+        for name in (word.text for word in (*self._config.invariants, *self._config.possible * is_within)):
             clauses = [
                 clause
                 for part in self._parts_of_property(name)

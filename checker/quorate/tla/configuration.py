@@ -60,9 +60,15 @@ class Configuration:
     postcondition: list[Word] = field(default_factory=list)
     invariants: list[Word] = field(default_factory=list)
     properties: list[Word] = field(default_factory=list)
+    possible: list[Word] = field(default_factory=list)
     constraints: list[Word] = field(default_factory=list)
     action_constraints: list[Word] = field(default_factory=list)
     check_deadlock: bool = True
+
+    @property
+    def checked(self) -> list[Word]:
+        """The names that get a result of their own, and that `--without` can leave out."""
+        return [*self.invariants, *self.properties, *self.postcondition, *self.possible]
 
     def model_values(self, order: Order) -> list[ModelValue]:
         """Return all model values that the settings introduce, sorted."""
@@ -77,9 +83,9 @@ _LIST_SECTIONS = {
     "INVARIANT": "invariants", "INVARIANTS": "invariants", "PROPERTY": "properties", "PROPERTIES": "properties",
     "CONSTRAINT": "constraints", "CONSTRAINTS": "constraints",
     "ACTION_CONSTRAINT": "action_constraints", "ACTION_CONSTRAINTS": "action_constraints",
-    "POSTCONDITION": "postcondition", "POSTCONDITIONS": "postcondition",
+    "POSTCONDITION": "postcondition", "POSTCONDITIONS": "postcondition", "_POSSIBLE": "possible",
 }  # fmt: skip
-_SECTIONS = frozenset({*_SINGLE_SECTIONS, *_LIST_SECTIONS, "CONSTANT", "CONSTANTS", "CHECK_DEADLOCK", "_POSSIBLE"})
+_SECTIONS = frozenset({*_SINGLE_SECTIONS, *_LIST_SECTIONS, "CONSTANT", "CONSTANTS", "CHECK_DEADLOCK"})
 _TOKEN = re.compile(r'"(?:[^"\\\n]|\\.)*"|<-|ACTION-CONSTRAINTS?|-?\w+(?:!\w+)*|\S')
 _INFIX = r"\\[a-z]+|(?:(?!<-)[-+*/\\<>=|&%#$?!^@:~.])+"
 _SYNONYMS = ("<=", "=<", ">=", "\\circ")
@@ -144,6 +150,9 @@ def parse_configuration(source: Source, overrides: Mapping[str, str]) -> Configu
         raise BadConfiguration("`SPECIFICATION` excludes `INIT` and `NEXT`", other.span, "delete one of them")
     if (one := config.init or config.next) and not (config.init and config.next):
         raise BadConfiguration("`INIT` and `NEXT` are both needed", one.span, "add the other one")
+    for word in config.possible:
+        if sum(word.text == other.text for other in config.checked) > 1:
+            raise BadConfiguration(f"`{word.text}` is in two sections", word.span, "delete one of them")
     return config
 
 
@@ -189,9 +198,6 @@ class _Reader:
                 config.settings.append(self.read_setting())
         elif keyword == "CHECK_DEADLOCK":
             config.check_deadlock = self._expect("TRUE|FALSE", "`TRUE` or `FALSE`").text == "TRUE"
-        elif keyword == "_POSSIBLE":
-            hint = "delete it; to see a state with `P`, check the invariant `~P`"
-            raise Unsupported("the section `_POSSIBLE` is not supported", head.span, hint)
         else:
             hint = did_you_mean(keyword.upper(), _SECTIONS) or "begin a section, such as `CONSTANT` or `INVARIANT`"
             raise BadConfiguration(f"`{head.text}` is not a keyword of a configuration", head.span, hint)

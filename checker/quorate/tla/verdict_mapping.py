@@ -15,6 +15,7 @@ from quorate.source import Source, Span
 from quorate.tla.comparison import TranslationMismatch
 from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Difference, PerhapsUndefined, Refusal, Undefined
+from quorate.tla.resolve.initial_claims import INITIAL_KIND
 from quorate.tla.samples import Row, Samples
 from quorate.tla.shown import to_shown
 from quorate.tla.translate.behaviour.properties import Kind
@@ -61,6 +62,8 @@ class VerdictMapper:
 
         A run that the module does not confirm for a known reason decides nothing.
         """
+        for result in (each for each in verdict.properties if each.status is Status.REACHED):
+            self._confirm_witness(result)
         try:
             results = tuple(
                 self.confirm_violation(result)
@@ -79,6 +82,12 @@ class VerdictMapper:
         if unconfirmed and not verdict.violations:
             return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=unconfirmed[0])
         return verdict
+
+    def _confirm_witness(self, result: PropertyResult) -> None:
+        assert result.trace is not None
+        self._require_module_run(run := self._decode_states(result.trace))
+        if not self._samples.holds(self.written.properties[result.name].origin, run[-1]):
+            raise Difference(f"a witness of the translation does not satisfy `{result.name}` in the module")
 
     def _clear_fairness_vacuity(self, result: PropertyResult) -> PropertyResult:
         """Return the result without a wrong mark of vacuity.
@@ -196,7 +205,7 @@ class VerdictMapper:
             if is_explored := samples.satisfies_constraints(run[-1], run[-2] if len(run) > 1 else None):
                 for after in samples.successors(run[-1]):  # a constraint is part of its step
                     samples.satisfies_constraints(after, run[-1])
-            for word in (*config.invariants, *filter(None, [config.view if is_explored else None])):
+            for word in filter(None, (*config.invariants, *[*config.possible, config.view] * is_explored)):
                 word.text in left_out or self._reference.value(word.text, states[-1])
             liveness = {part.origin for part in self.translation.properties if part.kind is Kind.LIVENESS}
             for name in (word.text for word in config.properties if word.text not in left_out):
@@ -253,7 +262,12 @@ class VerdictMapper:
         return re.sub(r"\w+", lambda word: actions[word[0]].word if word[0] in actions else word[0], text)
 
     def with_module_name[Named: (PropertyResult, Item)](self, named: Named) -> Named:
-        return replace(named, name=self.property_names.get(named.name, named.name))
+        """Return it with the module's name. The invariant for a claim about initial states gets that kind."""
+        changes: dict[str, Any] = {"name": self.property_names.get(named.name, named.name)}
+        part = self.written.properties.get(named.name)
+        if part and part.is_initial and isinstance(named, PropertyResult) and not named.is_error:
+            changes["kind"] = INITIAL_KIND
+        return replace(named, **changes)
 
     def rename_part(self, part: Any) -> Any:
         """Return any part of a verdict with the module's places, values and names."""

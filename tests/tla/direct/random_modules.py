@@ -96,6 +96,15 @@ def random_module(seed):
     return f"{_DEFINITIONS}{steps}Next == A0 \\/ A1 \\/ A2\nInv == {terms.term('B', 4)}\n-- INVARIANT Inv"
 
 
+def random_possible_module(seed):
+    """A `random_module` with a constraint `Within`, and the conditions `State` and `Step` under `_POSSIBLE`."""
+    terms = RandomTerms(Random(f"possible {seed}"), _FORMS)
+    terms.count = 1000  # the names differ from those of the module
+    state, before, after, within = (terms.term("B", 2) for _ in range(4))
+    text = f"\nState == n = {seed % 3} /\\ {state}\nStep == {before} /\\ n' = {seed % 2} /\\ ({after})'\n"
+    return f"{random_module(seed)}{text}Within == n = 0 \\/ {within}\n-- CONSTRAINT Within _POSSIBLE State Step"
+
+
 _COMPARISONS = {
     "V": ["x", "x", "2", "TRUE", '"a"', "<<>>", "<<$V>>", "<<$V, $V>>", "{$V}", "{$V, $V}", "[a |-> $V]",
           "[a |-> $V, b |-> $V]", "(0 :> $V)"],

@@ -11,7 +11,7 @@ from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
 
 from tests.catalogue import THOROUGH
-from tests.tla.direct.random_modules import random_module, random_temporal_module
+from tests.tla.direct.random_modules import random_module, random_possible_module, random_temporal_module
 from tests.tla.importing import direct_verdict_of, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
@@ -51,6 +51,41 @@ def test_states_and_violations_are_those_of_the_reference(timing, seeds, tmp_pat
         assert depth is not None or verdict.census.states == sum(map(len, levels)), seed
         depths.add(depth is None)
     assert depths == {True, False}
+
+
+def shortest_witnesses(reference):
+    """The numbers of steps to `State` and to `Step`, within the constraint."""
+    lengths, seen = {}, set()
+    queue = [(each, 0) for each in reference.initial_states()]
+    for state, depth in queue:  # the list grows
+        if (row := (*state.values(),)) in seen or not reference.holds("Within", state):
+            continue
+        seen.add(row)
+        if reference.holds("State", state):
+            lengths.setdefault("State", depth)
+        for after in reference.successors(state):
+            queue.append((after, depth + 1))
+            if reference.holds("Within", after) and reference.holds("Step", state, after):
+                lengths.setdefault("Step", depth + 1)
+    return lengths, len(seen)
+
+
+@pytest.mark.parametrize(("timing", "seeds"), batches(30, 240, generated=6))
+def test_witnesses_are_those_of_the_reference(timing, seeds, tmp_path, monkeypatch):
+    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
+    statuses = set()
+    for seed in seeds:
+        path = written(tmp_path, random_possible_module(seed))
+        with allow_deep_calls(path):
+            lengths, states = shortest_witnesses(LoadedModule(Request(path)).reference)
+        if not states:
+            continue
+        verdict = direct_verdict_of(path, _ALL)
+        results = [each for each in verdict.properties if each.kind == "reachable"]
+        assert {each.name: len(each.trace.steps) for each in results if each.trace} == lengths, seed
+        assert verdict.census.states == states, seed
+        statuses.update(each.status for each in results)
+    assert statuses == {Status.REACHED, Status.UNREACHED}
 
 
 def lassos_of(reference, longest):

@@ -206,7 +206,7 @@ def test_registers_start_in_each_search_from_the_assumptions():
     text += 'Post == Sum = 13 /\\ TLCGet("all") = <<<<13>>>>\n-- CONSTRAINT Add POSTCONDITION Post'
     check = DirectCheck(Request(written(Path(), text)))
     for verdict in (check.check(Options()), check.check(Options())):
-        assert statuses(verdict) == {"Post": Status.HOLDS} and verdict.assumes_view
+        assert statuses(verdict) == {"Post": Status.HOLDS} and not verdict.assumes_view
 
 
 @pytest.mark.every_commit

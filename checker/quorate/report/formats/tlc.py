@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from datetime import datetime
 from enum import IntEnum
 
@@ -44,17 +44,16 @@ def tlc_error(code: TlcExit, text: str, kind: Code = Code.GENERAL) -> TlcResult:
     return TlcResult(code, (Message(kind, text, Level.ERROR),))
 
 
-def tlc_result(
-    verdict: Verdict, warnings: Sequence[Diagnostic] = (), predicates: Collection[str] = (), *, continues: bool = False
-) -> TlcResult:
+def tlc_result(verdict: Verdict, warnings: Sequence[Diagnostic] = (), *, continues: bool = False) -> TlcResult:
     """Return the first violation with its run and its code, or else a success, or else an error.
 
     If the search `continues` after a violation, the messages have the others too.
     `warnings` are warnings that TLC's result may differ. With one of them, there is no success, and a violation counts
-    only if it is real in any case. `predicates` names the results that are about only the initial states.
+    only if it is real in any case.
     """
     if real := [each for each in verdict.failures if all(_is_real_despite(each, doubt) for doubt in warnings)]:
-        failures = [_describe_failure(each, predicates) for each in (real if continues else real[:1])]
+        real.sort(key=lambda each: each.status is Status.UNREACHED)  # TLC tests `_POSSIBLE` last
+        failures = [_describe_failure(each) for each in (real if continues else real[:1])]
         return TlcResult(failures[0].code, tuple(message for failure in failures for message in failure.messages))
     if verdict.cut == "interrupted":  # scripts accept a `timeout` unless there is an error
         return TlcResult(TlcExit.INTERRUPTED, ())
@@ -69,9 +68,13 @@ def tlc_result(
         return TlcResult(TlcExit.SUCCESS, (Message(Code.SUCCESS, SUCCESS),))
     if not _has_ended(verdict, Assurance.SAMPLED):
         return tlc_error(TlcExit.OTHER, "The result is unknown.")
-    if skipped := [each.name for each in verdict.properties if each.kind == "postcondition"]:
+    if skipped := [each.name for each in verdict.properties if _needs_all_states(each)]:
         return tlc_error(TlcExit.OTHER, f"The result is unknown: `-simulate` does not check {', '.join(skipped)}.")
     return TlcResult(TlcExit.SUCCESS, ())
+
+
+def _needs_all_states(result: PropertyResult) -> bool:
+    return result.kind in ("postcondition", "reachable") and result.status is not Status.REACHED
 
 
 def _is_real_despite(failure: PropertyResult, doubt: Diagnostic) -> bool:
@@ -98,16 +101,16 @@ def _is_complete_search(verdict: Verdict) -> bool:
     has_exited = bool(verdict.depth_limit) and _has_ended(verdict, Assurance.BOUNDED)
     return (
         (has_exited or _has_ended(verdict, Assurance.EXHAUSTIVE))
-        and all(each.status is Status.HOLDS for each in verdict.properties)
+        and all(each.status in (Status.HOLDS, Status.REACHED) for each in verdict.properties)
         and (verdict.assumes_view or not verdict.unchecked)
     )
 
 
-def _describe_failure(result: PropertyResult, predicates: Collection[str]) -> TlcResult:
+def _describe_failure(result: PropertyResult) -> TlcResult:
     name, trace = result.name, result.trace
-    if result.kind == "invariant" and trace and not trace.steps:
+    if result.kind in ("invariant", "initial") and trace and not trace.steps:
         text = f"{name} is violated by the initial state:\n{state_text(trace, 0)}"
-        if name in predicates:
+        if result.kind == "initial":
             return tlc_error(TlcExit.PROPERTY, f"Property {text}", Code.INITIAL_PROPERTY)
         return tlc_error(TlcExit.INVARIANT, f"Invariant {text}", Code.INITIAL_INVARIANT)
     error = _name_failure(result)
@@ -118,7 +121,10 @@ def _name_failure(result: PropertyResult) -> TlcResult:
     match result.kind:
         case "deadlock":
             return tlc_error(TlcExit.DEADLOCK, "Deadlock reached.", Code.DEADLOCK)
-        case "invariant":
+        case "reachable":
+            text = f"The _POSSIBLE predicate {result.name}{_place_suffix(result)} was never witnessed."
+            return tlc_error(TlcExit.ASSUMPTION, text, Code.UNWITNESSED)
+        case "invariant" | "initial":
             return tlc_error(TlcExit.INVARIANT, f"Invariant {result.name} is violated.", Code.INVARIANT)
         case "postcondition":
             return tlc_error(TlcExit.ASSUMPTION, f"Postcondition {result.name}{_place_suffix(result)} is false.")

@@ -50,6 +50,7 @@ class Code(IntEnum):
     VERSION = 2262
     LOOP_FOLLOWS = 2264
     ACTION_COVERAGE = 2772
+    UNWITNESSED = 2780
     BAD_MODULE = 3002
 
 

@@ -66,6 +66,7 @@ class OrderedSearch:
         self._visits: list[Visit] = []
         self._views: set[str] = set()  # as texts, because Python takes 1 and TRUE to be equal
         self._results: dict[str, PropertyResult] = {}
+        self._witnesses: dict[str, PropertyResult] = {}
         self._taken, self._discovered, self._cuts = Counter[str](), Counter[str](), Counter[str]()
         self._expanded, self._clock = 0, Stopwatch()
         self._current: Visit | None = None
@@ -86,7 +87,7 @@ class OrderedSearch:
             if self._current is None:
                 raise
             end, errors = End.FOUND, [error_result(error, self._trace_to(self._current))]
-        results = [*self._results.values(), *errors]
+        results = [*self._results.values(), *self._witnesses.values(), *errors]
         answer = self._current_answer(end)
         has_exited = end is End.DEPTH and self._host.has_exited
         reach = extent_after_errors(self._extent_of(answer), results)
@@ -163,6 +164,10 @@ class OrderedSearch:
             is_open = is_due[claim.level] and claim.name not in self._results
             if is_open and (result := self._claims.violation_at_end(claim, run)):
                 self._results[claim.name] = replace(result, trace=self._trace_to(visit))
+        for condition in self._system.possible:
+            if self._claims.ends_in_witness(condition, run) and condition.name not in self._witnesses:
+                reached = replace(condition.undecided_result, status=Status.REACHED, trace=self._trace_to(visit))
+                self._witnesses[condition.name] = reached
 
     def _store_if_new(self, visit: Visit) -> bool:
         values = visit.row[: len(self._system.model.variables)]

@@ -24,6 +24,7 @@ def drop_search_sections(config: Configuration) -> list[str]:
     """Removes all that only a search needs. Returns the words for the checks among it."""
     checks = ["deadlocks"] if config.check_deadlock else []
     checks += (f"the postcondition {each.text}" for each in config.postcondition)
+    checks += (f"that {each.text} is reachable" for each in config.possible)
     if evaluated := [*config.constraints, *config.action_constraints, *filter(None, [config.view])]:
         checks.append(f"errors in {' and '.join(each.text for each in evaluated)}")
     config.constraints, config.action_constraints, config.postcondition = [], [], []

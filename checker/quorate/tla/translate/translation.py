@@ -107,7 +107,7 @@ class Translation:
         model = self.model
         config = self.model.config
         behaviour = self.model.behaviour()
-        words = (*config.invariants, *config.properties, *config.constraints, *config.action_constraints)
+        words = (*config.checked, *config.constraints, *config.action_constraints)
         named = [model.formula_named(word) for word in words if word.text not in self.left_out]
         assumed = behaviour.others if self.fairness or self.has_temporal_assumptions else []
         return [*behaviour.inits, behaviour.next, *assumed, *named]
@@ -199,6 +199,14 @@ class _Pass:
         for word in self._skip_left_out(config.properties):
             with _suggest_leaving_out(word.text, word.span):
                 result.properties += self._temporal_property(word.text, named(word))
+        if self._choices.for_proof:  # only a search finds witnesses
+            result.left_out.update(word.text for word in config.possible)
+        for word in () if self._choices.for_proof else self._skip_left_out(config.possible):
+            with _suggest_leaving_out(word.text, word.span):
+                if config.action_constraints and not self._choices.for_import:
+                    message = "TLC also counts a state to which an `ACTION_CONSTRAINT` cuts the step"
+                    raise Unsupported(message, word.span, "remove the `ACTION_CONSTRAINT`")
+                result.properties.append(properties.translate_possible(formulas, word.text, named(word)))
         for word in self._skip_left_out(config.postcondition):
             with _suggest_leaving_out(word.text, word.span):
                 raise Unsupported("`POSTCONDITION` is not supported", word.span, "delete it")

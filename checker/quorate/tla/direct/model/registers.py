@@ -154,7 +154,8 @@ class RegisterRules:
         updates, reads = self._classify(formulas)
         for read in reads:
             if _updates_of(read.number, updates):
-                message = "this `TLCGet` is not supported, because the search changes its register"
+                register = "its register" if read.number is None else f"its register {read.number}"
+                message = f"this `TLCGet` is not supported, because the search changes {register}"
                 raise Unsupported(message, read.span, _HINT)
         return RegisterUpdates(updates)
 

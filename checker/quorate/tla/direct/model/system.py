@@ -15,6 +15,7 @@ from quorate.tla.direct.model.effects import EffectLowering, EffectUse, refuse_u
 from quorate.tla.direct.model.graph import PRIMES, Code, Data, Node, flatten_tuples, walk_nodes
 from quorate.tla.direct.model.level_bounds import LevelBounds
 from quorate.tla.direct.model.lowering import Lowering
+from quorate.tla.direct.model.possible import Possible
 from quorate.tla.direct.model.registers import RegisterRules, RegisterUpdates
 from quorate.tla.direct.model.statements import Mode
 from quorate.tla.direct.model.temporal import constant_set, stuttering_value
@@ -22,6 +23,7 @@ from quorate.tla.effects.operators import RANDOM
 from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level
+from quorate.tla.resolve.initial_claims import INITIAL_KIND
 from quorate.tla.resolve.model import Model
 from quorate.tla.values import LEVEL, State
 
@@ -31,7 +33,7 @@ _MAX_CONSTRAINTS = 64  # as in model.h
 class ClaimLevel(Enum):
     """When a claim is checked. Each value has the kind of its result, and its suffix if a property has several."""
 
-    INITIALLY = "invariant", "_initially"
+    INITIALLY = INITIAL_KIND, "_initially"
     IN_STATES = "invariant", "_invariant"
     IN_STEPS = "step", "_step"
     IN_RUNS = "liveness", ""
@@ -103,6 +105,7 @@ class System:
         self.claims += (
             claim for each in config.properties if each.text not in left_out for claim in self._property_claims(each)
         )
+        self.possible = [self._possible_condition(each) for each in config.possible if each.text not in left_out]
         self.constraints = [
             Constraint(each.text, self._lower_named(each, Level.STATE), False) for each in config.constraints
         ]
@@ -118,7 +121,7 @@ class System:
         )
         self.symmetry = self._lower_named(config.symmetry, Level.CONSTANT) if config.symmetry else None
         self.assumed = [*map(lowering.lower_closure, behaviour.others)] if self.liveness_claims else []
-        is_of_whole_runs = self.liveness_claims and not self.safety_claims and not config.check_deadlock
+        is_of_whole_runs = self.liveness_claims and not (self.safety_claims or self.possible or config.check_deadlock)
         for each in behaviour.others:
             if not is_of_whole_runs and not is_liveness(each):
                 message = "this conjunct of the specification is not supported"
@@ -173,7 +176,11 @@ class System:
         return system
 
     def _tests_of_search(self) -> list[Node]:
-        return [*self.view, *(each.formula for each in self.claims), *(each.formula for each in self.constraints)]
+        return [*self._observers(), *(each.formula for each in self.constraints)]
+
+    def _observers(self) -> list[Node]:
+        """Return the formulas that a search evaluates, and that cut no step."""
+        return [*self.view, *(each.formula for each in self.claims), *(each.formula for each in self.possible)]
 
     def _find_unrepeatable_calls(self, formulas: Sequence[Node], *, with_steps: bool) -> dict[Node, EffectUse]:
         """Return the random values and writes in some formulas."""
@@ -188,6 +195,7 @@ class System:
         steps = [*map(self.lowering.lower_closure, (*behaviour.inits, behaviour.next))]
         names = {word.text for word in model.config.properties}
         properties = [each.formula for each in self.claims if each.origin in names]
+        properties += (each.formula for each in self.possible)
         after = [
             model.formula_named(word).expr for word in model.config.postcondition if word.text not in self._left_out
         ]
@@ -198,7 +206,7 @@ class System:
         self.register_updates = rules.check([*steps, *self._tests_of_search()], properties)
         self.register_updates.refuse_reads(after)
         words = [config.specification, config.init, config.next, config.view]
-        words += (*config.invariants, *config.constraints, *config.action_constraints)
+        words += (*config.invariants, *config.possible, *config.constraints, *config.action_constraints)
         written = [model.formula_named(word).expr for word in words if word and word.text not in self._left_out]
         if not self.register_updates.can_be_recorded(written, self.effects.register_calls):
             self.ordered += self.effects.registers.values()
@@ -249,7 +257,7 @@ class System:
             return None
         bounds = LevelBounds(self.graph, self.variables[-1])
         config = self.model.config
-        observers = [*(each.formula for each in self.claims), *self.view]
+        observers = self._observers()
         limits = [(each.name, each.formula) for each in self.constraints]
         if has_deadlock:
             observers.append(self.actions.statement)
@@ -268,6 +276,12 @@ class System:
         of_steps = [each.formula if each.is_of_steps else g.primed(each.formula) for each in self.constraints]
         step = self._with_level_increment(self.actions.statement)
         return Roots(self.lowering.statements.sequence(initial), step, g.literal(0), of_states, of_steps)
+
+    def witness_test(self, condition: Possible) -> Node:
+        """Return the test for a state or a step that satisfies a condition, within the constraints."""
+        roots = self.roots()
+        within = roots.step_constraints if condition.is_of_steps else roots.constraints
+        return self.graph.conjunction([*within, condition.formula])
 
     def steps_by_label(self, *, is_simulation: bool) -> list[Node]:
         steps = self.actions.statements_by_label()
@@ -336,6 +350,13 @@ class System:
             message = f"`{word.text}` is not about one state"
             raise BadConfiguration(message, formula.expr.span, "list it under `PROPERTY`")
         return Claim(word.text, word.text, ClaimLevel.IN_STATES, node, formula.expr.span)
+
+    def _possible_condition(self, word: Word) -> Possible:
+        formula = self.model.formula_named(word)
+        if (level := _level_of(node := self.lowering.lower_closure(formula), formula)) > Level.ACTION:
+            message = f"`{word.text}` is a temporal formula, but `_POSSIBLE` needs a state formula or an action"
+            raise BadConfiguration(message, word.span, "remove its temporal operators, or list it under `PROPERTY`")
+        return Possible(word.text, node, level is Level.ACTION, formula.expr.span)
 
     def _property_claims(self, word: Word) -> Iterator[Claim]:
         formula = self.model.formula_named(word)

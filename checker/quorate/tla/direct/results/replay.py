@@ -9,6 +9,7 @@ from itertools import pairwise
 from quorate.interpret.spans import span_place
 from quorate.source import Span
 from quorate.tla.direct.evaluator.interface import NoValue, Row
+from quorate.tla.direct.model.possible import Possible
 from quorate.tla.direct.model.system import Claim, ClaimLevel, System
 from quorate.tla.direct.results.traces import TraceBuilder, TraceFormatter
 from quorate.tla.direct.search.liveness import Lasso
@@ -79,6 +80,14 @@ class ClaimEvaluator:
         clause = self._wording.clause(reason, is_of_step=is_of_step)
         return replace(undecided_result(claim), status=Status.VIOLATED, clauses=(clause,))
 
+    def ends_in_witness(self, condition: Possible, run: Sequence[Row]) -> bool:
+        """Whether the last state or step of a run satisfies a condition, within the constraints."""
+        rows = run[-2 if condition.is_of_steps else -1 :]
+        if condition.is_of_steps and len(rows) < 2:
+            return False
+        is_within = self.is_within_constraints(rows[-1], rows[0] if condition.is_of_steps else None)
+        return is_within and self._reference.holds(condition.name, *map(self.state_of, rows))
+
 
 class Replay(ClaimEvaluator):
     """Confirms the runs of a search with the reference evaluator, and makes results of them.
@@ -106,6 +115,15 @@ class Replay(ClaimEvaluator):
         if result is None:
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
         return self._add_slice(replace(result, trace=self.traces.trace(run)), run, claim.origin)
+
+    def confirm_witness(self, condition: Possible, run: Sequence[Row]) -> PropertyResult:
+        try:
+            self.check_run(run)
+            if not self.ends_in_witness(condition, run):
+                raise Difference(f"a witness of the search does not satisfy `{condition.name}` in the module")
+        except Undefined:
+            return self.confirm_error(run)
+        return replace(condition.undecided_result, status=Status.REACHED, trace=self.traces.trace(run))
 
     def confirm_deadlock(self, run: Sequence[Row]) -> PropertyResult:
         try:
@@ -189,6 +207,8 @@ class Replay(ClaimEvaluator):
         for claim in system.safety_claims:
             if claim.level is not ClaimLevel.INITIALLY or before is None:
                 self.violation_at_end(claim, run)
+        for condition in system.possible:
+            self.ends_in_witness(condition, run)
         if not self.is_within_constraints(last, before):
             return None
         for word in filter(None, [self._config.view]):

@@ -9,6 +9,7 @@ from contextlib import contextmanager, suppress
 from itertools import islice
 
 from quorate.tla.direct.evaluator.interface import Row, Runtime
+from quorate.tla.direct.model.possible import Possible
 from quorate.tla.direct.model.system import Claim, ClaimLevel, System
 from quorate.tla.direct.results.replay import Replay
 from quorate.tla.direct.search.liveness import Lasso
@@ -51,11 +52,19 @@ class Sampler:
             if not self._met_incomparable:
                 raise
 
-    def check_search(self, runtime: Runtime, search: FinishedSearch, claims: Sequence[Claim]) -> None:
+    def check_search(
+        self, runtime: Runtime, search: FinishedSearch, claims: Sequence[Claim], unreached: Sequence[Possible]
+    ) -> None:
         """Compares some initial states, and a state of each level that the search has expanded. The claims hold."""
+
+        def check(run: Sequence[Row]) -> None:
+            self._check_last_state(runtime, search, claims, run)
+            for condition in (each for each in unreached if self._replay.ends_in_witness(each, run)):
+                raise Difference(f"the search has missed a witness of `{condition.name}`")
+
         with self._limited_work():
             for state in islice(self._reference.initial_states(), _MAX_INITIAL):
-                self._check_last_state(runtime, search, claims, [(*state.values(), *[1] * self._system.has_level)])
+                check([(*state.values(), *[1] * self._system.has_level)])
         samples = sorted(search.results.samples(), key=lambda each: each.depth)
         runtime.accelerator.install_cached_code()  # after a search on disk
         with self._limited_work():
@@ -66,7 +75,7 @@ class Sampler:
                     raise Difference(f"the search has other steps than the module in a state at depth {each.depth}")
                 runtime.compare_generated_steps(runtime.variable_words(runtime.pack(row)))
                 for after in self._chance.sample(successors, min(len(successors), _MAX_STEPS)):
-                    self._check_last_state(runtime, search, claims, [row, after])
+                    check([row, after])
 
     def _check_last_state(
         self, runtime: Runtime, search: FinishedSearch, claims: Sequence[Claim], run: Sequence[Row]

@@ -6,15 +6,17 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.search.extent import Extent
+from quorate.tla.direct.model.possible import REACHABLE_KIND
 from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT
 from quorate.tla.doubts import NO_BEHAVIOUR
-from quorate.tla.effects.operators import Effect
 from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict
 
 COVERED = Assurance.EXHAUSTIVE, Assurance.BOUNDED
 EXIT = 'TLCSet("exit", TRUE)'
 """The `depth_limit` of a verdict whose search the module has ended."""
+WITHOUT_LEVEL = 'states without TLCGet("level")'
+"""The `view` of a search that merges the states that differ only in their level, as TLC does."""
 _DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration"
 
 
@@ -43,6 +45,9 @@ def with_safety_results(verdict: Verdict, results: Sequence[PropertyResult], rea
 
 
 def _result_without_finding(result: PropertyResult, reach: Extent) -> PropertyResult:
+    if result.kind == REACHABLE_KIND:
+        is_whole = reach.assurance is Assurance.EXHAUSTIVE
+        return replace(result, status=Status.UNREACHED) if is_whole else replace(result, message="not reached so far")
     return (
         replace(result, status=Status.HOLDS)
         if reach.assurance in COVERED
@@ -58,28 +63,29 @@ def with_results(verdict: Verdict, results: Sequence[PropertyResult]) -> Verdict
 
 
 def with_violations_of(verdict: Verdict, earlier: Verdict) -> Verdict:
-    """Return the verdict with the violations that only an earlier search has found."""
-    found = {(each.name, each.kind) for each in verdict.violations}
-    missed = [each for each in earlier.violations if (each.name, each.kind) not in found]
+    """Return the verdict with the violations and the witnesses that only an earlier search has found."""
+    found = results_with_runs(verdict)
+    missed = [each for key, each in results_with_runs(earlier).items() if key not in found]
     return mark_if_violated(with_results(verdict, missed))
 
 
+def results_with_runs(verdict: Verdict) -> dict[tuple[str, str], PropertyResult]:
+    """Return the results that a run has decided, by their names and kinds."""
+    decided = (each for each in verdict.properties if each.status in (Status.VIOLATED, Status.REACHED))
+    return {(each.name, each.kind): each for each in decided}
+
+
 def with_view(verdict: Verdict, system: System) -> Verdict:
-    """Return the verdict with the view that it assumes, or with its limit on the depth."""
-    config, notes = system.model.config, list[str]()
+    """Return the verdict with the view that it assumes, or with its limit on the depth.
+
+    Registers need no view: `RegisterRules` refuses each read by which a search could observe a change.
+    """
     has_deadlock = any(each.kind == DEADLOCK_RESULT.kind for each in verdict.properties)
     if limit := system.depth_limit(has_deadlock=has_deadlock):
         verdict = replace(verdict, depth_limit=limit)
-    elif system.has_level and not config.view:
-        notes.append(
-            'as in TLC, states that differ only in `TLCGet("level")` are merged; '
-            "to check them all, count the steps in a variable"
-        )
-    if any(use.effect is Effect.GET for use in system.effects.registers.values()) and not config.view:
-        notes.append("as in TLC, states that differ only in registers are merged; to check them all, use a variable")
-    whole = f"<<{', '.join(system.model.variables)}>>"
-    view = f"VIEW {config.view.text if config.view else whole}" if config.view or notes else ""
-    return replace(verdict, view=view, assumes_view=bool(view), notes=(*verdict.notes, *notes))
+    declared = system.model.config.view
+    view = f"VIEW {declared.text}" if declared else WITHOUT_LEVEL if system.has_level and not limit else ""
+    return replace(verdict, view=view, assumes_view=bool(view))
 
 
 def with_exit(verdict: Verdict) -> Verdict:
@@ -99,15 +105,16 @@ def as_timed_sample(verdict: Verdict) -> Verdict:
 
 
 def _as_sample(verdict: Verdict, values: str, note: str) -> Verdict:
-    is_decided = all(each.status is not Status.UNKNOWN for each in verdict.properties)
+    is_decided = all(each.status not in (Status.UNKNOWN, Status.UNREACHED) for each in verdict.properties)
+    unseen = {Status.HOLDS: "violated", Status.UNREACHED: "reached"}
     results = (
-        replace(each, status=Status.UNKNOWN, message=f"not violated with these {values}")
-        if each.status is Status.HOLDS and each.message != NO_BEHAVIOUR  # a doubt, which `with_doubts` must see
+        replace(each, status=Status.UNKNOWN, message=f"not {unseen[each.status]} with these {values}")
+        if each.status in unseen and each.message != NO_BEHAVIOUR  # a doubt, which `with_doubts` must see
         else each
         for each in verdict.properties
     )
     verdict = replace(verdict, properties=(*results,), error_free=None, notes=(*verdict.notes, note))
-    if verdict.assurance not in COVERED:
+    if verdict.violations or verdict.assurance not in (*COVERED, Assurance.VIOLATED):
         return verdict
     if is_decided:
         return replace(verdict, assurance=Assurance.SAMPLED, agenda=())

@@ -16,7 +16,7 @@ from quorate.support.budget import STOPS, cause_of
 from quorate.support.plurals import count
 from quorate.tla.direct.evaluator.interface import NoValue
 from quorate.tla.direct.model.system import ClaimLevel, System
-from quorate.tla.direct.results.verdicts import COVERED, with_results, with_violations_of
+from quorate.tla.direct.results.verdicts import EXIT, results_with_runs, with_results, with_violations_of
 from quorate.tla.effects.printing import format_line, on_print
 from quorate.tla.errors import Refusal
 from quorate.tla.reference import Evaluator
@@ -27,19 +27,34 @@ _MAX_STATES = 100_000
 _MAX_ORDERED_STATES = 2_000
 _MAX_REFERENCE_WORK = 50_000
 _STEP_WORK = 20
+_MERGED_LEVELS = 'states that differ only in `TLCGet("level")` were merged, as in TLC'
+_LEVEL_ADVICE = "count the steps in a variable, bound the level in a `CONSTRAINT`, or declare the `VIEW`"
 
 
 def with_tested_view(
     verdict: Verdict, system: System, reference: Evaluator, options: Options, search: Callable[[Options], Verdict]
 ) -> Verdict:
-    """Return the verdict with what a short `search` for safety, which merges no states, shows about its view."""
+    """Return the verdict with what a short `search` for safety, which merges no states, shows about its view.
+
+    Only a view that the configuration declares can stay an assumption.
+    """
     has_claims = verdict.error_free or any(each.status is Status.HOLDS for each in verdict.properties)
-    if not (verdict.assumes_view and has_claims) or verdict.cut:
+    if verdict.assumes_view and has_claims and not verdict.cut:
+        verdict = _test_view(verdict, system, reference, options, search)
+    if not (verdict.assumes_view and system.has_level) or system.model.config.view:
         return verdict
-    if system.effects.volatile and not (system.model.config.view or system.has_level):
-        return verdict  # only registers are hidden, and each search shares them among its runs
-    depth = MAX_DEPTH if options.depth is None else options.depth
-    states = _MAX_ORDERED_STATES if system.effects.volatile else _MAX_STATES
+    verdict = replace(verdict, notes=(*verdict.notes, f"{_MERGED_LEVELS}; {_LEVEL_ADVICE}"))
+    return without_claims(verdict, verdict.reason or _MERGED_LEVELS)
+
+
+def _test_view(
+    verdict: Verdict, system: System, reference: Evaluator, options: Options, search: Callable[[Options], Verdict]
+) -> Verdict:
+    is_declared = system.model.config.view is not None
+    depth, states = MAX_DEPTH, _MAX_ORDERED_STATES if system.effects.volatile else _MAX_STATES
+    if not is_declared:  # without a loop, this search decides the results, however large the first one was
+        depth, states = depth + verdict.census.depth, states + 2 * verdict.census.states
+    depth = depth if options.depth is None else options.depth
     printer = on_print.set(None)
     try:
         further = search(replace(options, depth=depth, states=states, threads=1, symmetry=False, coverage=False))
@@ -50,16 +65,18 @@ def with_tested_view(
         further, differing = replace(verdict, cut=cause_of(stop)), None
     finally:
         on_print.reset(printer)
-    found = {(each.name, each.kind) for each in verdict.violations}
+    found = results_with_runs(verdict)
     if any(each.trace and (each.name, each.kind) not in found for each in further.properties):
-        note = f"`{verdict.view}` hides behaviour: a search without it has found this run"
+        merging = f"`{verdict.view}`" if is_declared else 'the merging of states that differ in `TLCGet("level")`'
+        note = f"{merging} hides behaviour: a search without it has found this run"
         further = replace(further, notes=(*further.notes, note), cut="" if further.cut == "states" else further.cut)
         of_runs = [each for each in verdict.properties if each.kind == ClaimLevel.IN_RUNS.kind]  # they use no view
         return with_violations_of(with_results(further, of_runs), verdict)
     if further.cut not in ("", "states"):
         return without_claims(replace(verdict, cut=further.cut), f"{cut_text(further.cut)} in the test of the view")
-    is_whole = further.assurance is Assurance.EXHAUSTIVE or (further.assurance in COVERED and options.depth is not None)
-    if is_whole and not system.effects.volatile:
+    is_bounded = options.depth is not None or (not is_declared and further.depth_limit == EXIT)
+    is_whole = further.error_free is Assurance.EXHAUSTIVE or (further.error_free and is_bounded)
+    if is_whole and not (system.effects.volatile and is_declared):
         note = "the results do not assume the view: a search without it has decided them"
         return replace(verdict, assumes_view=False, notes=(*verdict.notes, note))
     if differing is not None:

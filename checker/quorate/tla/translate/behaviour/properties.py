@@ -36,6 +36,7 @@ class Kind(Enum):
     LEMMA = "lemma"
     STEP = "step"
     LIVENESS = "liveness"
+    REACHABLE = "reachable"
 
 
 @frozen
@@ -83,6 +84,15 @@ def translate_invariant(formulas: Formulas, name: str, formula: Closure, kind: K
         clauses = [*_split_conjuncts(formulas, body)]
     goals = [Goal(Literal(Mode.ALWAYS, clause), span) for clause, span in clauses]
     return Property(kind, name, name, formula.expr.span, goals)
+
+
+def translate_possible(formulas: Formulas, name: str, formula: Closure) -> Property:
+    if formula.level is Level.TEMPORAL:
+        raise BadConfiguration(f"`{name}` is a temporal formula", formula.expr.span, "list it under `PROPERTY`")
+    if (condition := formulas.formula(formula)).next:
+        raise Unsupported("a `reachable` of a spec cannot be about a step", formula.expr.span, "describe a state")
+    goal = Goal(Literal(Mode.ALWAYS, condition), formula.expr.span)
+    return Property(Kind.REACHABLE, name, name, formula.expr.span, [goal])
 
 
 def _split_conjuncts(formulas: Formulas, formula: Closure) -> Iterator[tuple[Term, Span | None]]:
