@@ -250,9 +250,9 @@ class Verdict:
 
     @property
     def qualified(self) -> tuple[PropertyResult, ...]:
-        """Liveness properties that hold, and proved properties, with a `message` that limits what this means."""
+        """Liveness and initial properties that hold, and proved ones, with a `message` that limits what this means."""
         limited = (p for p in self.properties if p.status is Status.HOLDS and p.message)
-        return tuple(p for p in limited if p.kind == "liveness" or self.engine == "prover")
+        return tuple(p for p in limited if p.kind in ("liveness", "initial") or self.engine == "prover")
 
     @property
     def failures(self) -> tuple[PropertyResult, ...]:

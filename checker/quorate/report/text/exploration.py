@@ -540,6 +540,8 @@ def _property_details(word: Word, result: PropertyResult, verdict: Verdict) -> C
         case _ if result.kind == "liveness" and result.message:
             is_scope = result.only_within_bounds and not result.vacuous
             return f" {result.message}" if is_scope else f" ({result.message})", "warn"
+        case _ if result in verdict.qualified and result.kind == "initial":
+            return f", but {result.message}", "warn"
         case _ if verdict.assumes_view:
             return f"{_property_scope_text(result, verdict)}, if the view hides nothing", "warn"
         case _:
@@ -553,6 +555,8 @@ def _property_scope_text(result: PropertyResult, verdict: Verdict) -> str:
     match scope, result.kind:
         case Assurance.PROVED | Assurance.INDUCTIVE, _:
             return PROOF_SCOPES[scope]
+        case _, "initial":
+            return " in the initial states"
         case _, "postcondition":
             return " after the search"
         case Assurance.BOUNDED, "deadlock":  # the steps from the last states were not tried

@@ -425,6 +425,8 @@ def status_cell(p: PropertyResult, verdict: Verdict) -> Cell:
     match word := word_of_property(p, verdict):
         case Word.PROVED if p in verdict.qualified:
             return f"{word}, but {p.message}", "warn"
+        case Word.PROVED if p.kind == "initial":
+            return f"{word} for the initial states", "good"
         case Word.PROVED if verdict.size_limit:
             return f"{word} for the sizes that the assumptions allow", "good"
         case Word.PROVED | Word.HOLDS if scope := PROOF_SCOPES.get(scope_of_property(p, verdict)):
@@ -445,7 +447,7 @@ def _dependency_trees(verdict: Verdict) -> str:
     lines = ["  Proof dependencies:"]
     shown: set[str] = set()
     for name, _ in verdict.graph.needs:
-        if kinds.get(name) in ("invariant", "step", "liveness") and name not in shown:
+        if kinds.get(name) in ("invariant", "initial", "step", "liveness") and name not in shown:
             lines += ["    " + line for line in dependency_tree(verdict.graph, name, shown)]
     return "\n".join(lines) if len(lines) > 1 else ""
 

@@ -23,7 +23,7 @@ from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
 from quorate.tla.direct.evaluator.interface import FlaggedPlaces, Kernel, NodeFlag, NoValue, open_runtime
 from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
 from quorate.tla.direct.model.registers import refuse_updates_in_several_modules, refuse_updates_in_values
-from quorate.tla.direct.model.system import ClaimLevel, System
+from quorate.tla.direct.model.system import System
 from quorate.tla.direct.ordered import OrderedSearch
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, no_initial_state_error, undecided_result
@@ -65,7 +65,7 @@ class DirectCheck:
         with allow_deep_calls(request.path):
             self.module = LoadedModule(request, is_exact=True, work=BRIEF_WORK)
             self._model, config = self.module.model, self.module.model.config
-            named = {each.text for each in (*config.invariants, *config.properties, *config.postcondition)}
+            named = {each.text for each in config.checked}
             if not {*request.without} <= named:
                 raise Unavailable("`--without` leaves out a part of the specification")
             assert self.module.host is not None
@@ -113,18 +113,15 @@ class DirectCheck:
             return f"`{use.effect.value}`"
         return "a `POSTCONDITION`" if self._postconditions.results else "a random value" * self._host.has_drawn
 
-    @property
-    def initial_predicates(self) -> set[str]:
-        claims = self._system.safety_claims if self._system else ()
-        return {each.name for each in claims if each.level is ClaimLevel.INITIALLY}
-
     def undecided_results(self, options: Options, *, liveness: bool = True) -> list[PropertyResult]:
         """Return an undecided result for each property on the agenda."""
         if self._system is None:
             return []
         deadlock = [DEADLOCK_RESULT] * (options.deadlock and self._model.config.check_deadlock)
         of_runs = map(undecided_result, self._system.liveness_claims * liveness)
-        return [*map(undecided_result, self._system.safety_claims), *deadlock, *of_runs, *self._postconditions.results]
+        of_safety = map(undecided_result, self._system.safety_claims)
+        witnesses = (each.undecided_result for each in self._system.possible)
+        return [*of_safety, *witnesses, *deadlock, *of_runs, *self._postconditions.results]
 
     def agenda(self) -> tuple[Item, ...]:
         return self._agenda_for(Options(), liveness=True)

@@ -126,7 +126,7 @@ def _is_readable(expr: Expr) -> bool:
 
 def _used_formulas(model: Model, left_out: Container[str]) -> Iterator[Expr]:
     config = model.config
-    words = [word for word in (*config.invariants, *config.properties) if word.text not in left_out]
+    words = [word for word in (*config.invariants, *config.properties, *config.possible) if word.text not in left_out]
     words += (*config.constraints, *config.action_constraints, *config.postcondition)
     words += filter(None, (config.specification, config.init, config.next))
     for word in words:
