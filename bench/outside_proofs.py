@@ -23,7 +23,7 @@ _FIRST_ANSWER = """
 import sys
 from quorate.language.load import load
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.support.processes import collect_garbage_rarely
 
 collect_garbage_rarely()  # as the command does

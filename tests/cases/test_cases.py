@@ -58,8 +58,8 @@ def searched(source: Source, name: str, expected: Expected | None) -> Verdict:
 
 def proved(source: Source, timeout: float) -> Verdict:
     """The prover does not explore the instances, so only its obligations can stop a false proof."""
+    from quorate.prove.options import ProofOptions
     from quorate.prove.prove import prove  # the quick tier does not load Z3 for this module
-    from quorate.prove.solver.discharge import ProofOptions
 
     options = ProofOptions(timeout=timeout, explore=0.0, cache=False, jobs=1)
     return prove(load_source(source).spec, options)

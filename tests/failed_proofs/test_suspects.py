@@ -12,9 +12,9 @@ import pytest
 import quorate
 from quorate.failed_proofs import growing, suspects
 from quorate.infer.hunting import seconds_at_end, seconds_due
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget as ProofBudget
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.findings import PLAIN
 from quorate.report.text.proof import report
 from quorate.support.budget import UNLIMITED, Budget

@@ -17,9 +17,9 @@ from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.passes.fair_loss import needs_losses
 from quorate.language.syntax.parser import read_source
+from quorate.prove.options import Audit, ProofOptions
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
 from quorate.search.interpreted.reference import interpreter_up_to
 from quorate.search.options import Options
@@ -203,7 +203,7 @@ class Case:
     @cached_property
     def proof(self) -> Proof:
         with TemporaryDirectory() as directory:
-            found = prove(self.spec, replace(PROVING, smt2=Path(directory)))
+            found = prove(self.spec, replace(PROVING, audit=Audit(Path(directory))))
             return Proof(
                 found, "".join(path.read_text(encoding="utf-8") for path in sorted(Path(directory).rglob("*.smt2")))
             )

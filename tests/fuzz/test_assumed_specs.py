@@ -2,9 +2,9 @@
 
 import pytest
 from quorate.language.load import load_source
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.witness.start import InitialStateSearch
 from quorate.source import Source
 from quorate.verdict import Assurance

@@ -14,9 +14,10 @@ from quorate.ci.settings import find_settings
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.traverse import walk_parts
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.second_solver import recheck_with_cvc5
 from quorate.report.formats.cache import VerdictCache
 from quorate.search.check import check

@@ -5,7 +5,7 @@ from quorate.infer.clauses.conjectures import Exclusions
 from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 
 from tests.edits import replaced
 from tests.prove.proving import spec

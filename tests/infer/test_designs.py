@@ -4,9 +4,9 @@ import pytest
 import quorate
 from quorate.infer.repair import repair
 from quorate.language.load import load
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Outcome, Status
 
 from bench.inference import DESIGNS, files

@@ -16,8 +16,8 @@ from quorate.infer.answers import find_lemmas
 from quorate.infer.checkpoints import Checkpoints
 from quorate.infer.verifier import Verifier
 from quorate.prove.failures.inductive_part import retry_without_failed_properties
+from quorate.prove.options import EXPLAINING, ProofOptions
 from quorate.prove.prove import build_full_plan, prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.results import DischargeResult
 from quorate.support.budget import Budget, Stopwatch
 from quorate.verdict import Status
@@ -84,7 +84,7 @@ def holding(verdict):
 
 @pytest.mark.every_commit
 def test_the_inductive_part_has_no_property_that_needs_a_failed_one():
-    assert holding(prove(spec(CHAIN), replace(OPTIONS, finds_inductive_part=True))) == {"C"}
+    assert holding(prove(spec(CHAIN), replace(OPTIONS, effort=EXPLAINING))) == {"C"}
 
 
 def test_a_needless_premise_is_given_up():

@@ -13,8 +13,8 @@ from quorate.infer.results import Repair, RepairOptions
 from quorate.infer.search import attempts
 from quorate.infer.search.strengthening import AttemptLimits
 from quorate.language.load import load_source
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.source import Source
 from quorate.verdict import Assurance, Status
 

@@ -10,7 +10,7 @@ from quorate.infer import liveness
 from quorate.infer.answers import find_lemmas
 from quorate.infer.rankings.proposals import ProofProposer, Proposal
 from quorate.language.load import load, with_total_maps
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.verdict import Status
 from quorate.verdict.repair import ProofRepair
 

@@ -9,8 +9,8 @@ from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.sizes import ScopeSizes
 from quorate.language.analyses.sizes import all_sizes, with_sizes
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import build_full_plan
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.support.budget import UNLIMITED
 
 from tests.prove.proving import spec

@@ -7,8 +7,8 @@ from quorate.infer import verifier
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
 from quorate.language.load import load
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.verdict import Assurance, Status
 
 pytestmark = [pytest.mark.slow, pytest.mark.compiler]

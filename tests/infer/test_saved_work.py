@@ -12,9 +12,9 @@ from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.verifier import Verifier
 from quorate.interpret.metered import instantiate_metered
 from quorate.language import types as ty
+from quorate.prove.options import Effort, ProofOptions, Recall
 from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.queries import QuerySession
 from quorate.verdict import Assurance, Status
 
@@ -23,7 +23,10 @@ from tests.infer.test_lemma_search import OPTIONS
 from tests.infer.test_strengthening import search_for
 from tests.prove.proving import spec
 
-PLAIN = ProofOptions(explore=0.0, cache=False, jobs=1, portfolio=False, budget=Budget(shrink=0.0, explore=0.0))
+FAIL_FAST = Effort(portfolio=False, fail_fast=True)
+PLAIN = ProofOptions(
+    explore=0.0, cache=False, jobs=1, effort=Effort(portfolio=False), budget=Budget(shrink=0.0, explore=0.0)
+)
 CALLS = """
 spec Calls
 order Peer
@@ -82,7 +85,7 @@ def test_turns_on_a_link_need_no_spurious_run_and_no_search_in_the_grammar(monke
     found = repair(spec(replaced(CALLS, ("order Peer", "sort Peer"))), OPTIONS)
     assert found.proved and "not ahead(" in found.patch.text
     mutant = replaced(found.patch.text, ("        require p not in awaited\n", ""))
-    assert prove(spec(mutant), replace(PLAIN, hasty=True)).assurance is not Assurance.PROVED
+    assert prove(spec(mutant), replace(PLAIN, effort=FAIL_FAST)).assurance is not Assurance.PROVED
 
 
 def test_ordered_nodes_and_other_orders_grow_separately_and_queues_stay_short():
@@ -98,19 +101,19 @@ def test_sums_are_first_compared_term_by_term():
 
 
 @pytest.mark.parametrize(("more", "status"), [("", Status.HOLDS), (FALSE, Status.UNKNOWN)], ids=["true", "false"])
-def test_a_hasty_proof_leaves_hard_obligations_only_after_a_failure(more, status):
+def test_a_trial_proof_leaves_hard_obligations_only_after_a_failure(more, status):
     only = ("Counted by use", *["Unused by use"] * bool(more))
-    assert obligations(WITH_COUNTER + more, hasty=True, only=only)["Counted by use"].status is status
+    assert obligations(WITH_COUNTER + more, effort=FAIL_FAST, only=only)["Counted by use"].status is status
 
 
-def test_a_hasty_proof_finds_a_failure_of_a_later_step_before_it_proves_hard_obligations():
+def test_a_trial_proof_finds_a_failure_of_a_later_step_before_it_proves_hard_obligations():
     text = replaced(WITH_COUNTER, ("action bill\n", "action bill\n    units := 0\n"))
-    found = obligations(text, hasty=True, only=("Counted by use", "Counted by bill"))
+    found = obligations(text, effort=FAIL_FAST, only=("Counted by use", "Counted by bill"))
     assert (found["Counted by use"].status, found["Counted by bill"].status) == (Status.UNKNOWN, Status.VIOLATED)
 
 
 def test_a_failed_query_is_not_repeated_but_a_proof_is():
-    options = {"only": ("Counted by use",), "in_vain": {}}
+    options = {"only": ("Counted by use",), "recall": Recall(failed_queries={})}
     obligations(WITH_COUNTER, **options)
     with mock.patch.object(QuerySession, "ask_solver", autospec=True, side_effect=QuerySession.ask_solver) as ask:
         obligations(WITH_COUNTER, **options)

@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 import pytest
 from quorate.check.engines import engine
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event_text
 from quorate.search.check import check
 from quorate.source import SpecError

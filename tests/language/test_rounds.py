@@ -8,8 +8,8 @@ from quorate.check.engines import engine
 from quorate.interpret.instance import default_instance
 from quorate.language.passes.lies import with_delayed_lies
 from quorate.language.types import show
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
 from quorate.search.options import Options
 from quorate.verdict import Assurance, Status

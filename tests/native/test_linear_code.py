@@ -11,7 +11,8 @@ from quorate.language.ir import Spec
 from quorate.language.load import load
 from quorate.native.compiler.errors import UnsupportedError
 from quorate.native.compiler.program import generate
-from quorate.prove.prove import ProofOptions, prove
+from quorate.prove.options import ProofOptions
+from quorate.prove.prove import prove
 from quorate.reduction.engine import explore as reduced
 from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options

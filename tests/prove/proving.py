@@ -11,10 +11,11 @@ from pathlib import Path
 from quorate.language.ir import Spec
 from quorate.language.load import load, load_source
 from quorate.prove.logic import terms as t
+from quorate.prove.options import ProofOptions
 from quorate.prove.planning.obligations import Obligation, ProofPlan, plan_obligations
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteModel, uniform_scope
 from quorate.source import Source
 from quorate.verdict import InductionFailure, Status, Verdict

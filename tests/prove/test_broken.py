@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 from quorate.language.load import load, load_source
+from quorate.prove.options import ProofOptions
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.prove.planning.selection import select_obligations
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.discharge import ProofOptions
 
 from tests.catalogue import by_spec, is_quick, sample
 from tests.mutants import MUTANTS, is_proved, load_mutant

@@ -4,9 +4,9 @@ from dataclasses import replace
 from random import Random
 
 import pytest
+from quorate.prove.options import Effort, ProofOptions
 from quorate.prove.planning.constraints import classify_constraints
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
 from quorate.search.options import Options
 from quorate.verdict import Assurance, Status
@@ -118,7 +118,7 @@ def test_a_proved_property_holds_beyond_the_constraint(seed):
     claims = "".join(f"invariant P{i}\n    {' or '.join(random.sample(tests, 2))}\n" for i in range(2))
     text = replaced(DOOR, ("require gone < entered", f"require gone < entered and {random.choice(tests)}")) + claims
     with without_cross_check():
-        found = verdict(text, portfolio=False)
+        found = verdict(text, effort=Effort(portfolio=False))
     proved = {p.name for p in found.properties if p.status is Status.HOLDS and p not in found.qualified}
     wide = spec(replaced(text, ("0..most+1", "0..9"), ("constraint entered <= most", "constraint entered <= 8")))
     explored = check(wide, wide.instances[0], Options(stop_at_first=False))

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 import z3
+from quorate.prove.options import Audit
 from quorate.prove.prove import build_full_plan
 from quorate.source import SpecError
 from quorate.verdict import Assurance
@@ -126,7 +127,9 @@ def test_a_count_of_options_is_reported_as_a_count_of_their_sort() -> None:
 
 
 def test_the_facts_that_were_used_are_reported_and_written(tmp_path: Path) -> None:
-    found = verdict(claiming("strong(a) and strong(b) => (a intersect b) minus faulty != {}", BYZANTINE), smt2=tmp_path)
+    found = verdict(
+        claiming("strong(a) and strong(b) => (a intersect b) minus faulty != {}", BYZANTINE), audit=Audit(tmp_path)
+    )
     fact = "size(A) + f >= size(Node) and size(B) + f >= size(Node) => size(A intersect B minus faulty) > 0"
     assert [note for note in found.notes if "count" in note] == [
         f"by counting: {fact}",

@@ -6,8 +6,9 @@ from dataclasses import replace
 
 import pytest
 from quorate.prove import prove as prover
+from quorate.prove.options import ProofOptions
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.finite_scope import FiniteCheck, FiniteUnknown
 from quorate.report.formats.cache import is_final
 from quorate.verdict import Assurance, Status

@@ -3,7 +3,7 @@
 import pytest
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.verdict import Assurance
 
 from tests.fuzz.solvers import solving_here

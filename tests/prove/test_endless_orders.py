@@ -10,8 +10,8 @@ import z3
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.prove.liveness.orders import finite_only_properties
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import build_full_plan, prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.solver.smtlib import ScriptWriter, Style
 from quorate.verdict import Assurance, Status, Verdict, show
 

@@ -11,9 +11,9 @@ import pytest
 from quorate.language.ir import Spec
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
+from quorate.prove.options import ProofOptions
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.prove.prove import ProofProgress, prove, spec_with_proof_network
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.exploration import answer
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style

@@ -10,6 +10,7 @@ from quorate.prove import prove as prover
 from quorate.prove.kernel import AcceptedProof, InvalidProof, MissingWitness, accept_proof
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import LogicVariable
+from quorate.prove.options import Audit
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.cache import HintCache
@@ -274,7 +275,7 @@ def test_headline_rows_and_outcome_come_from_the_kernel(monkeypatch):
 
 def test_no_row_is_proved_that_a_second_solver_contradicts(monkeypatch):
     monkeypatch.setattr("quorate.prove.solver.second_solver._ask_cvc5", lambda *_: "sat")
-    found = proof(STORE + EACH_HAS_ONE, options=replace(OPTIONS, recheck=True))
+    found = proof(STORE + EACH_HAS_ONE, options=replace(OPTIONS, audit=Audit(recheck=True)))
     assert found.assurance is Assurance.INCONCLUSIVE and not proved(found)
     assert any(note.startswith("cvc5 contradicts: EachHasOne") for note in found.notes)
 

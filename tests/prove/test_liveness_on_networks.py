@@ -13,6 +13,7 @@ from quorate.language.load import reload
 from quorate.prove.kernel import InvalidProof, accept_proof
 from quorate.prove.liveness.conditions import find_proof_obstacle
 from quorate.prove.liveness.plan import add_liveness_obligations
+from quorate.prove.options import Effort
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.prove.prove import build_full_plan
 from quorate.prove.validation.validate import validate_plan
@@ -235,7 +236,7 @@ def test_one_file_is_checked_and_proved(text: str) -> None:
 @pytest.mark.parametrize("text", BROKEN.values(), ids=BROKEN)
 def test_a_broken_twin_is_not_proved(text: str) -> None:
     assert checked(text) is Status.VIOLATED
-    assert goal_of(verdict(text, timeout=0.5, portfolio=False)).status is Status.UNKNOWN
+    assert goal_of(verdict(text, timeout=0.5, effort=Effort(portfolio=False))).status is Status.UNKNOWN
 
 
 REFUSED = {

@@ -10,10 +10,10 @@ from unittest import mock
 import pytest
 from quorate.cli import run
 from quorate.language.load import load
+from quorate.prove.options import Effort, ProofOptions
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.reporting import size_limits
 from quorate.prove.reporting.scope import describe_proof_scope
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.proof import answer
 from quorate.support.budget import Stopped
 from quorate.verdict import Assurance
@@ -139,7 +139,9 @@ def test_an_incomplete_proof_also_names_an_image_that_never_changes(portfolio: b
 
     unproved = "lemma Eager\n    seated subset served\n"
     Path("seats.spec").write_text(SEATS % "refinement Grows of growing\n    known = {}" + unproved)
-    verdict = prove(load("seats.spec").spec, ProofOptions(jobs=1, cache=False, portfolio=portfolio), stop)
+    verdict = prove(
+        load("seats.spec").spec, ProofOptions(jobs=1, cache=False, effort=Effort(portfolio=portfolio)), stop
+    )
     assert bool(verdict.cut) == portfolio
     remark = "it was not decided whether any step" if verdict.cut else "no step changes its image in any small state"
     assert {p.name: p.message for p in verdict.properties}["Grows"].startswith(remark)
@@ -171,13 +173,15 @@ def test_a_proof_that_is_cut_short_in_its_remarks_keeps_its_limits(monkeypatch: 
 
 
 @pytest.mark.parametrize(
-    ("is_hasty", "claim", "has_remark"),
+    ("fail_fast", "claim", "has_remark"),
     [(False, "not lit", True), (True, "not lit", False), (True, "lit or not lit", True)],
 )
-def test_only_a_proof_that_another_one_follows_lacks_the_remarks(is_hasty: bool, claim: str, has_remark: bool) -> None:
+def test_only_a_proof_that_another_one_follows_lacks_the_remarks(fail_fast: bool, claim: str, has_remark: bool) -> None:
     steps = "action flip\n    lit := true\naction never\n    require lit and not lit\n    lit := false\n"
     Path("flag.spec").write_text(f"spec Flag\nstate lit: Bool = false\n{steps}invariant Claim\n    {claim}\n")
-    verdict = prove(load("flag.spec").spec, ProofOptions(jobs=1, cache=False, explore=0.0, hasty=is_hasty))
+    verdict = prove(
+        load("flag.spec").spec, ProofOptions(jobs=1, cache=False, explore=0.0, effort=Effort(fail_fast=fail_fast))
+    )
     assert any(note.startswith("never is not enabled") for note in verdict.notes) == has_remark
 
 

@@ -16,10 +16,11 @@ import z3
 from quorate.explain import page
 from quorate.infer.suggest import with_suggestions
 from quorate.language.load import load
+from quorate.prove.options import Audit, ProofOptions
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.prove.prove import prove, spec_with_proof_network
 from quorate.prove.solver.cache import Hint, HintCache
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.process.worker_pool import SolverProcess, SolverStartError, end_idle_solvers
 from quorate.prove.solver.queries import QuerySession
 from quorate.prove.solver.results import DischargeResult
@@ -310,7 +311,7 @@ def test_examples_on_error_pages_raise_their_error(code: str) -> None:
 
 
 def test_smt2_files_are_unsatisfiable(tmp_path: Path) -> None:
-    found = verdict((SPECS / "lock_epochs.spec").read_text(encoding="utf-8"), smt2=tmp_path)
+    found = verdict((SPECS / "lock_epochs.spec").read_text(encoding="utf-8"), audit=Audit(tmp_path))
     solved = [o for o in found.obligations if o.how not in ("frame", "form")]
     files = sorted(tmp_path.glob("*.smt2"))
     assert len(files) == len(solved) > 10

@@ -7,9 +7,10 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.cli.output import progress
+from quorate.prove.options import Effort, ProofOptions, Recall
 from quorate.prove.prove import prove
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.report.formats.cache import VerdictCache
 from quorate.verdict import Assurance, Status
 
@@ -46,7 +47,7 @@ def failure(tmp_path):
     """The one failed obligation of a proof. All calls share a store."""
 
     def of(text, **options):
-        found = verdict(text, failures=VerdictCache(tmp_path), **options)
+        found = verdict(text, recall=Recall(VerdictCache(tmp_path)), **options)
         (failed,) = (o for o in found.obligations if o.status is not Status.HOLDS)
         assert found.assurance is Assurance.INCONCLUSIVE
         return failed
@@ -87,7 +88,12 @@ def test_what_was_cut_short_is_not_kept(tmp_path, monkeypatch, cut):
 
     monkeypatch.setattr(Discharger, "diagnose_undecided", disturbed)
     options = ProofOptions(
-        0.1, 0, jobs=1, cache=False, portfolio=cut != "no portfolio", failures=VerdictCache(tmp_path)
+        0.1,
+        0,
+        jobs=1,
+        cache=False,
+        effort=Effort(portfolio=cut != "no portfolio"),
+        recall=Recall(VerdictCache(tmp_path)),
     )
     assert prove(spec(HARD), options).assurance is Assurance.INCONCLUSIVE
     assert not list(tmp_path.iterdir())

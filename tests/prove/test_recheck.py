@@ -7,10 +7,11 @@ from dataclasses import replace
 import pytest
 import z3
 from quorate.cli import run
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver import phases, second_solver
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.instantiation.ground import GroundSolver
 from quorate.prove.solver.process.worker import run_cvc5
 from quorate.prove.solver.process.worker_pool import SolverProcess

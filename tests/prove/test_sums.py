@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 from quorate.prove.counting import sums
 from quorate.prove.logic import terms as t
+from quorate.prove.options import Effort
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.budget import hang_timeout_seconds, seconds_to_steps
 from quorate.prove.solver.process.worker_pool import SolverProcess
@@ -93,7 +94,7 @@ FLAG = "spec Flag\nstate up: Bool = false\naction hoist\n    up := true\ninvaria
     ],
 )
 def test_a_sum_beyond_the_finite_scopes_does_not_hide_a_contradiction(impossible):
-    found = verdict(f"{FLAG}{impossible}\n", portfolio=False)
+    found = verdict(f"{FLAG}{impossible}\n", effort=Effort(portfolio=False))
     assert found.assurance is Assurance.INCONCLUSIVE and "vacuous" in found.reason
 
 

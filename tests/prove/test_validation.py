@@ -12,9 +12,9 @@ from unittest.mock import patch
 import pytest
 from quorate.language.load import load
 from quorate.prove import prove as prover
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.validation.cross_check import FalseProof
 from quorate.prove.validation.validate import default_work_units, validate_plan
 from quorate.report.text.proof import report

@@ -2,10 +2,10 @@
 
 import pytest
 from quorate.prove.liveness.order_ends import OrderEndAnalysis
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
 from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.solver.cache import Hint, HintCache
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.prove.witness import start
 from quorate.verdict import Assurance
 

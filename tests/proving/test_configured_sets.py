@@ -8,7 +8,7 @@ import pytest
 import quorate as api
 from quorate.cli import run
 from quorate.cli.output import progress
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.report.formats.cache import is_final

@@ -9,9 +9,9 @@ from textwrap import dedent
 import pytest
 from quorate.ci.plan import plan_specs
 from quorate.ci.settings import ProjectSettings
+from quorate.prove.options import Audit, ProofOptions
 from quorate.prove.prove import prove, prove_abstract_specs
 from quorate.prove.solver.budget import Budget
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.text.proof import report
 from quorate.report.text.style import Style
@@ -124,7 +124,7 @@ def test_inherited_liveness_needs_a_ranking() -> None:
 
 
 def test_the_files_for_other_solvers_include_the_abstract_proof(tmp_path: Path) -> None:
-    proof(FLAG, options=replace(OPTIONS, smt2=tmp_path))
+    proof(FLAG, options=replace(OPTIONS, audit=Audit(tmp_path)))
     assert list(tmp_path.glob("*.smt2")) and list(tmp_path.glob("Abstract/*.smt2"))
 
 

@@ -8,7 +8,7 @@ from quorate.infer.answers import find_lemmas
 from quorate.infer.results import RepairProgress
 from quorate.infer.text.patch import Patch, Premises, make_patch
 from quorate.language.load import load_source, make_expression_reader
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.report.text import proof, repair
 from quorate.report.text.style import Style
 from quorate.source import Source

@@ -16,8 +16,8 @@ from quorate.interpret.replay import NotARun
 from quorate.language.load import load_source
 from quorate.language.passes import links
 from quorate.language.passes.pipelines import prepare_for_fair_runs
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.report.text.trace import event_text
 from quorate.search.check import check
 from quorate.search.liveness import graphs

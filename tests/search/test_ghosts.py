@@ -8,8 +8,8 @@ import pytest
 from quorate.language.ir import Spec
 from quorate.prove.instance.bounded_check import ENGINE
 from quorate.prove.instance.induction import prove_instance
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.check import check
 from quorate.search.options import Options
 from quorate.verdict import Assurance, Status, Verdict

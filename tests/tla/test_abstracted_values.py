@@ -10,7 +10,7 @@ from quorate.cli import run
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.passes.pipelines import prepare_for_stepping
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import Effort, ProofOptions
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
@@ -33,7 +33,9 @@ from tests.tla.random_proofs import random_module_to_abstract
 pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
 
 OPTIONS = ProofOptions(timeout=5.0, explore=0.0, cache=False, jobs=1)
-BRIEF = replace(OPTIONS, hasty=True, portfolio=False, budget=replace(OPTIONS.budget, shrink=0.0, explore=0.0))
+BRIEF = replace(
+    OPTIONS, effort=Effort(portfolio=False, fail_fast=True), budget=replace(OPTIONS.budget, shrink=0.0, explore=0.0)
+)
 
 HEAD = r"""CONSTANT Node
 VARIABLES on, off, n

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import quorate as api
 from quorate.cli import run
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving import by_search
 from quorate.proving.by_search import prove_by_search
 from quorate.proving.scopes import prove_with_algorithm

@@ -1,7 +1,7 @@
 """A proof gets the lemma that a function keeps its domain, but only if no step can change that domain."""
 
 import pytest
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.tla.request import Request

@@ -5,7 +5,7 @@ import re
 import pytest
 from quorate.check.instance import check_instance
 from quorate.language.load import reload
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import quorate as api
 from quorate.cli import run
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.report.text.proof import answer

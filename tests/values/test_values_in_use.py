@@ -14,8 +14,8 @@ from quorate.language import types as ty
 from quorate.language.load import load_source
 from quorate.native.engine import explore as compiled
 from quorate.prove.instance.induction import prove_instance
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.interpreted.reference import explore
 from quorate.search.options import Options
 from quorate.source import Source, SpecError

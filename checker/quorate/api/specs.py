@@ -218,7 +218,7 @@ class Spec:
         the spec uses constructs that proofs do not support.
         """
         from quorate.check.engines import engine
-        from quorate.prove.solver.discharge import ProofOptions
+        from quorate.prove.options import ProofOptions
 
         patterns = (only,) if isinstance(only, str) else tuple(only)
         options = ProofOptions(
@@ -249,7 +249,7 @@ class Spec:
         was cut short, pass its `candidates`. `progress` can end the search by raising KeyboardInterrupt. `guesses`
         is a text with lemmas that may be false or useless. `hunt` and SpecError are as in `prove`.
         """
-        from quorate.prove.solver.discharge import ProofOptions
+        from quorate.prove.options import ProofOptions
 
         known = (candidates,) if isinstance(candidates, str) else candidates
         search = InferOptions(total, known, hunt, None if guesses is None else Source("guesses", guesses))

@@ -98,11 +98,11 @@ def _check_instance(job: Job, threads: int | None, progress: Callable[[Progress]
 
 def _prove(job: Job, threads: int | None) -> JobVerdict:
     """Prove the file of a job. Its instances are other jobs, so the proof neither searches them nor hunts."""
-    from quorate.prove.solver.discharge import ProofOptions
+    from quorate.prove.options import ProofOptions, Variant
 
     prover = _open_prover(job)
-    budget = Budget(job.limits.timeout)
-    verdict = prover.prove(ProofOptions(explore=0.0, total=budget, jobs=threads or cores(), left_out=job.left_out))
+    budget, variant = Budget(job.limits.timeout), Variant(job.left_out)
+    verdict = prover.prove(ProofOptions(explore=0.0, total=budget, jobs=threads or cores(), variant=variant))
     _require_unchanged(job, prover.sources)
     return JobVerdict(verdict, prover.warnings)
 

@@ -27,7 +27,7 @@ from quorate.verdict import Assurance, Outcome, Verdict
 
 if TYPE_CHECKING:
     from quorate.interpret.watching import Watcher
-    from quorate.prove.solver.discharge import ProofOptions
+    from quorate.prove.options import ProofOptions
 
 
 _CACHED_NOTE = "this result is from the cache: `--no-cache` proves the spec again"
@@ -90,7 +90,7 @@ def _run_proof(prover: Prover, request: ProofRequest, console: Console, *, is_wa
     options = solver.for_proof(Budget(request.time_limit, solver.memory))
     options.profile.add("start and front end", time.process_time())
     if is_watched:
-        options = replace(options, failures=None)  # a stored run lacks its `Origin`
+        options = options.without_stored_failures()  # a stored run lacks its `Origin`
     observer = ProofObserver(console, prover.spec.name, options.timeout)
     if request.instance is None:
         suggests = solver.hunt and not solver.only and request.printed and not console.quiet

@@ -14,7 +14,7 @@ from quorate.support.frozen import frozen
 from quorate.support.machine import cores
 
 if TYPE_CHECKING:
-    from quorate.prove.solver.discharge import ProofOptions
+    from quorate.prove.options import ProofOptions
 
 solver_options = combine_options(
     click.option(
@@ -64,7 +64,7 @@ class SolverOptions:
     def for_proof(self, total: Budget = UNLIMITED) -> ProofOptions:
         """Return the options of one proof with this budget."""
         from quorate.check.engines import engine
-        from quorate.prove.solver.discharge import ProofOptions
+        from quorate.prove.options import Audit, ProofOptions, Recall
         from quorate.report.formats.cache import VerdictCache
 
         return ProofOptions(
@@ -74,8 +74,7 @@ class SolverOptions:
             jobs=self.jobs or cores(),
             cache=self.cache,
             only=self.only,
-            smt2=Path(self.smt2) if self.smt2 else None,
-            recheck=self.recheck,
-            failures=VerdictCache.default() if self.cache and not self.profile else None,
+            audit=Audit(Path(self.smt2) if self.smt2 else None, self.recheck),
+            recall=Recall(VerdictCache.default() if self.cache and not self.profile else None),
             engine=engine("auto"),
         )

@@ -50,7 +50,7 @@ class ShortSearches:
     progress: OnProgress = None
     listing_work: int = LISTING_WORK
     """As in `AllowedSizes`."""
-    _searched_in_vain: list[tuple[ir.InstanceDecl, int]] = field(default_factory=list)
+    _fruitless_searches: list[tuple[ir.InstanceDecl, int]] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self._sizes = AllowedSizes(self.spec, self.listing_work)
@@ -84,7 +84,7 @@ class ShortSearches:
 
         Without rounds, only the interpreter searches. Raises KeyboardInterrupt.
         """
-        if budget.is_late or any(decl == other and rounds <= done for other, done in self._searched_in_vain):
+        if budget.is_late or any(decl == other and rounds <= done for other, done in self._fruitless_searches):
             return None
         options = Options(budget=budget, deadlock=False, threads=self.threads)
         verdict = try_search(lambda: check(self.spec, decl, replace(options, states=_FEW_STATES), self.progress))
@@ -95,7 +95,7 @@ class ShortSearches:
         if verdict.violations:
             return verdict
         if verdict.cut != "time":
-            self._searched_in_vain.append((decl, rounds))
+            self._fruitless_searches.append((decl, rounds))
         return None
 
 

@@ -19,8 +19,8 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.transit import transit_variables
 from quorate.language.load import make_expression_reader, reload
 from quorate.prove.missing_intersections import add_intersection_advice
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import spec_for_every_size
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.agenda import proof_agenda
 from quorate.source import Source, SpecError
 from quorate.support.budget import Budget
@@ -53,7 +53,7 @@ def find_lemmas(
         whole, clauses = file.clauses(file.screen_guesses(options.seed, budget.sub_budget(_SCREENING_SECONDS), tick))
         known, left_out = (*known, *_clauses_without_new_state(spec, whole, clauses)), file.found
         in_transit |= bool(transit_variables(whole))
-    search = RepairOptions(replace(options, in_transit=in_transit), budget.seconds_left, known, hunt)
+    search = RepairOptions(options.with_network(in_transit=in_transit), budget.seconds_left, known, hunt)
 
     def to_answer(found: Repair) -> ProofRepair:
         return replace(_repair_as_text(spec, found), seconds=budget.clock.seconds, guesses=left_out)

@@ -117,7 +117,7 @@ class _PropertySearch:
         self._budget.check_time()
 
     def _find_lemmas(self, ranked: ir.Spec, options: RepairOptions) -> Repair:
-        proof = replace(options.proof, in_transit=ranked.has_transit)
+        proof = options.proof.with_network(in_transit=ranked.has_transit)
         trial = Trial(self._name, tuple(each.helpers for each in self._unproved))
         return repair(ranked, RepairOptions(proof, self._budget.seconds_left, trial=trial), self._progress)
 

@@ -166,7 +166,7 @@ class _Session:
             self.verifier.hunt()
 
     def proof_spec(self) -> ir.Spec:
-        return spec_for_every_size(self.spec, in_transit=self.verifier.options.in_transit)[0]
+        return spec_for_every_size(self.spec, in_transit=self.verifier.options.variant.in_transit)[0]
 
     def clause_source(self) -> ClauseSource:
         """The source of clauses. It is made on demand, because a `proof` often lacks only a premise of the spec."""

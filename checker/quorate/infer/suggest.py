@@ -18,9 +18,9 @@ from quorate.infer.search.sizes import ScopeSizes
 from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearch
 from quorate.infer.text.formulas import clause_texts
 from quorate.language import ir
+from quorate.prove.options import ProofOptions
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.prove import ProofProgress, build_full_plan
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.search.capabilities import Unavailable
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, cause_of

@@ -20,12 +20,12 @@ from quorate.infer.violations import RunFinder
 from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language.load import requested_invariants
+from quorate.prove.options import EXPLAINING, PARTIAL, TRIAL, ProofOptions, Recall
 from quorate.prove.planning.known_start import needs_declared_network
 from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.prove import build_full_plan, prove, prove_abstract_specs, spec_with_proof_network
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.support import budget as limits
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict
@@ -60,11 +60,12 @@ class Verifier:
         self.spec, self.waiting, self._is_trial = spec, waiting, options.trial is not None
         self.on_tick: Callable[[], None] = lambda: None
         """Further work for each `tick`. No proof is running then."""
-        in_transit = options.proof.in_transit or (
+        in_transit = options.proof.variant.in_transit or (
             spec.has_transit and needs_declared_network(spec_with_proof_network(spec))
         )
-        self.options = replace(options.proof, total=limits.Budget(options.total), in_transit=in_transit, in_vain={})
-        self._plain = replace(self.options, explore=0.0, budget=Budget(shrink=0.0, explore=0.0), failures=None)
+        proof, recall = options.proof.with_network(in_transit=in_transit), Recall(options.proof.recall.failures, {})
+        self.options = replace(proof, total=limits.Budget(options.total), recall=recall)
+        self._plain = replace(self.options, explore=0.0).without_explanations().without_stored_failures()
         """The options for a proof whose failures are not shown."""
         self.opened: set[str] = set()
         """The properties that have had an open obligation."""
@@ -106,13 +107,13 @@ class Verifier:
         return build_full_plan(
             spec,
             prove_abstract_specs(spec, self._plain, lambda _: self.waiting()).proved,
-            in_transit=self.options.in_transit,
+            in_transit=self.options.variant.in_transit,
         )
 
     def failing_obligations(self, patch: Patch | None, effort: ProofEffort) -> list[ObligationResult]:
         """The obligations to work on next: those of safety, or else those of liveness."""
         verdict = self._run_prover(
-            patch.spec if patch else self.spec, replace(self._plain, hasty=True), effort, self.hints
+            patch.spec if patch else self.spec, replace(self._plain, effort=TRIAL), effort, self.hints
         )
         failing = self.ranges.remaining_obligations(_open_obligations(verdict))
         self.opened.update(o.property for o in failing)
@@ -150,7 +151,7 @@ class Verifier:
 
     def prove_inductive_part(self, patch: Patch | None, budget: limits.Budget) -> Verdict | None:
         """A brief proof that shows as many properties as it can, although others fail; None if the budget ends."""
-        options = replace(self._plain, hasty=True, finds_inductive_part=True, total=budget)
+        options = replace(self._plain, effort=PARTIAL, total=budget)
         verdict = self._try_prover(patch, options, ProofEffort.BRIEF, self.hints)
         if verdict is not None and patch is None:
             self._note_proved_as_it_is(verdict)
@@ -165,7 +166,7 @@ class Verifier:
 
     def explain_failures(self, patch: Patch | None) -> Verdict:
         """The verdict for the report of a failed search, with counterexamples that are small and classified."""
-        options = replace(self.options, finds_inductive_part=True)
+        options = replace(self.options, effort=EXPLAINING)
         return self._run_prover(patch.spec if patch else self.spec, options, ProofEffort.BRIEF, self.hints)
 
     def look_for_violations(self, failing: Sequence[ObligationResult], states: int) -> None:
@@ -211,7 +212,7 @@ class Verifier:
 
     def change_network(self, failing: Sequence[ObligationResult], rounds: int) -> bool:
         """Go on with the declared network if a property is false only on the abstract one. True if it does."""
-        if self.options.in_transit:
+        if self.options.variant.in_transit:
             return False
         real, spurious = search_both_networks(
             self.abstract, failing, self.options.total.sub_budget(_SPURIOUS_SECONDS), rounds
@@ -223,7 +224,7 @@ class Verifier:
         return bool(spurious)
 
     def use_declared_network(self) -> None:
-        self.options, self._plain = (replace(each, in_transit=True) for each in (self.options, self._plain))
+        self.options, self._plain = (each.with_network(in_transit=True) for each in (self.options, self._plain))
 
     def check_liveness(self) -> None:
         """Check liveness on the instances if it is not proved, and the options ask for a hunt. Only once."""
@@ -262,7 +263,8 @@ class Verifier:
 
     def _run_prover(self, spec: ir.Spec, options: ProofOptions, effort: ProofEffort, hints: HintCache) -> Verdict:
         timeout = options.timeout if effort is ProofEffort.FULL else min(options.timeout, _BRIEF_SECONDS)
-        options = replace(options, timeout=timeout, portfolio=effort is not ProofEffort.QUICK)
+        solver_effort = replace(options.effort, portfolio=effort is not ProofEffort.QUICK)
+        options = replace(options, timeout=timeout, effort=solver_effort)
         found = prove(spec, options, lambda _: self.waiting(), hints)
         if found.cut:
             raise limits.stop_for(cast(limits.Cause, found.cut))  # a proof has no limit on states or disk

@@ -138,7 +138,7 @@ class _ProofObserver(Observer):
 
 def _prove(spec: ir.Spec, notify: Notify) -> Verdict:
     """Prove a spec. No hunt follows a failure, because that needs a C compiler."""
-    from quorate.prove.solver.discharge import ProofOptions
+    from quorate.prove.options import ProofOptions
     from quorate.proving.specs import SpecProver
 
     return SpecProver(spec).prove(ProofOptions(explore=_EXPLORE, jobs=1), observer=_ProofObserver(notify))

@@ -12,13 +12,14 @@ from contextlib import closing
 from quorate.language import ir
 from quorate.language.control_paths import Path
 from quorate.prove.logic import terms as t
+from quorate.prove.options import ProofOptions
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation, plan_obligations
 from quorate.prove.planning.transitions import Transition
 from quorate.prove.prove import spec_with_proof_network
 from quorate.prove.solver.budget import seconds_to_steps as solver_steps
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.finite_scope import FiniteModel, UnsatCore
 from quorate.prove.solver.phases import CORE, CORE_WITH_MORE_WORK, NAMED_PREMISES
 from quorate.prove.solver.queries import ObligationWork, QuerySession

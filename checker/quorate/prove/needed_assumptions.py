@@ -7,11 +7,12 @@ from dataclasses import replace
 from typing import cast
 
 from quorate.language import ir
+from quorate.prove.options import SHORT_QUERIES, ProofOptions
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import clause_name
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.support.budget import Cause, stop_for
 
 _MAX_RETRIES = 600  # of obligations, after which all further assumptions remain
@@ -29,7 +30,7 @@ class AssumptionTrials:
         self, spec: ir.Spec, spare: Collection[int], options: ProofOptions, hints: HintCache, tick: Callable[[], None]
     ) -> None:
         self._plan = plan = build_full_plan(spec)
-        self._options, self._hints, self._tick = replace(options, uses_scopes=False), hints, tick
+        self._options, self._hints, self._tick = replace(options, effort=SHORT_QUERIES), hints, tick
         assumptions = (p for p in plan.spec.properties if p.kind == "assume")
         lines = [(clause_name(p, i), clause.span.line) for p in assumptions for i, clause in enumerate(p.clauses)]
         facts = (fact for fact in plan.axioms if fact.name in dict(lines))  # several can have one name

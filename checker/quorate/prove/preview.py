@@ -7,12 +7,13 @@ from dataclasses import replace
 from typing import cast
 
 from quorate.language import ir
+from quorate.prove.options import SHORT_QUERIES, ProofOptions
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import range_subject
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.results import DischargeResult
 from quorate.support.budget import Cause, stop_for
 
@@ -28,14 +29,13 @@ class ProofPreview:
     def __init__(self, spec: ir.Spec, options: ProofOptions, tick: Callable[[], None]) -> None:
         self._plan = build_full_plan(spec, wanted=lambda _: False)
         self._tick = tick
-        brief = replace(options.budget, shrink=0.0, explore=0.0)
         timeout = min(options.timeout, _SECONDS_PER_OBLIGATION)
-        self._options = replace(options, timeout=timeout, budget=brief, failures=None, only=())
+        self._options = replace(options, timeout=timeout, only=()).without_explanations().without_stored_failures()
 
     def find_unproved_ranges(self) -> list[str]:
         """Return the variables that are not evidently within their ranges."""
         ranges = (o for o in self._plan.obligations if o.kind == "range")
-        results = self._discharge(ranges, replace(self._options, uses_scopes=False))
+        results = self._discharge(ranges, replace(self._options, effort=SHORT_QUERIES))
         unproved = {result.obligation.about for result in results if result.status != "proved"}
         return [variable.name for variable in self._plan.spec.variables if range_subject(variable.name) in unproved]
 

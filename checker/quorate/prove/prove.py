@@ -32,6 +32,7 @@ from quorate.prove.liveness.plan import add_liveness_obligations
 from quorate.prove.liveness.unsupported import unsupported_reason
 from quorate.prove.logic.values import RangeEnds
 from quorate.prove.open_ranges import retry_with_open_ranges
+from quorate.prove.options import SHORT_QUERIES, ProofOptions, Variant
 from quorate.prove.planning.constraints import Constraints, classify_constraints
 from quorate.prove.planning.known_start import needs_declared_network
 from quorate.prove.planning.obligations import Obligation, ProofPlan, number_repeated_labels, plan_obligations
@@ -43,7 +44,7 @@ from quorate.prove.reporting.proof_warnings import ProofWarnings, add_vacuity_wa
 from quorate.prove.reporting.scope import describe_proof_scope
 from quorate.prove.reporting.verdicts import build_verdict
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import Discharger, ProofOptions
+from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.results import DischargeResult, to_obligation_result
 from quorate.prove.solver.second_solver import recheck_with_cvc5, smtlib_files
 from quorate.prove.validation.cross_check import cross_check
@@ -100,8 +101,8 @@ def prove(
     InvalidProof or FalseProof if the kernel or the interpreter rejects the proof. `hints` replaces the cache of proofs
     on disk.
     """
-    left_out = property_items(p for p in spec.liveness if p.name in options.left_out)
-    spec = spec.without_liveness_properties(options.left_out)
+    left_out = property_items(p for p in spec.liveness if p.name in options.variant.left_out)
+    spec = spec.without_liveness_properties(options.variant.left_out)
     outcome = replace(_run_proof(spec, options, progress, hints)[0], left_out=tuple(left_out))
     return (
         outcome
@@ -121,9 +122,9 @@ def _run_proof(
             spec,
             inherited_proofs.proved,
             options.only,
-            unbounded=options.endless,
-            in_transit=options.in_transit,
-            left_out=options.left_out,
+            unbounded=options.variant.has_unbounded_orders,
+            in_transit=options.variant.in_transit,
+            left_out=options.variant.left_out,
         )
     if refused := _refused_results(proof_plan):
         progress(ProofProgress(0, len(proof_plan.obligations) - len(refused), refused=refused))
@@ -149,7 +150,7 @@ def _run_proof(
         cache.save()
     outcome = build_verdict(proof_plan, warnings, results, accepted)
     outcome = _mark_cut_short(replace(outcome, seconds=clock.seconds, seed=options.seed), discharger.cut)
-    if (not options.portfolio and not accepted.complete) or (options.is_abstract and not accepted.safe):
+    if (not options.effort.portfolio and not accepted.complete) or (options.variant.is_abstract and not accepted.safe):
         return outcome, accepted
     if not (accepted.complete or outcome.cut):
         prove_relaxed = partial(
@@ -186,9 +187,10 @@ def _find_warnings(discharger: Discharger, starts: InitialStateSearch, accepted:
     is_safe = accepted.safe and all(
         p.name in accepted.proved for p in plan.spec.provable_claims if p.kind != "liveness"
     )
-    is_trial = options.hasty and (not is_safe or plan.spec.source.is_for_proof)  # a module is proved again as text
+    # A module is proved again as text.
+    is_trial = options.effort.fail_fast and (not is_safe or plan.spec.source.is_for_proof)
     if discharger.cut or is_trial:
-        may_relax_ranges = options.portfolio and not discharger.cut
+        may_relax_ranges = options.effort.portfolio and not discharger.cut
         may_hold = accepted.proved or accepted.until_undefined or may_relax_ranges
         return find_scope_warnings(plan, starts) if may_hold else ProofWarnings()
     warnings = find_scope_warnings(plan, starts)
@@ -221,21 +223,21 @@ def _prove_with_relaxed_ranges(
     plan = build_full_plan(
         spec,
         inherited_proofs.proved,
-        unbounded=options.endless,
-        in_transit=options.in_transit,
-        left_out=options.left_out,
+        unbounded=options.variant.has_unbounded_orders,
+        in_transit=options.variant.in_transit,
+        left_out=options.variant.left_out,
         kept_ends=kept_ends,
     )
     liveness = {p.name for p in plan.spec.liveness}
-    unexplained = replace(options.budget, shrink=0.0, explore=0.0)
-    options = replace(options, timeout=min(options.timeout, _RETRY_SECONDS), budget=unexplained, failures=None)
+    options = replace(options, timeout=min(options.timeout, _RETRY_SECONDS))
+    options = options.without_explanations().without_stored_failures()
     discharger = Discharger(plan, options, cache)
     of_safety = replace(plan, obligations=tuple(o for o in plan.obligations if o.about not in liveness))
     results = _discharge_plan(discharger, of_safety, lambda now: progress(replace(now, latest=None)), lambda: None)
     cache.save()
     if discharger.cut:
         raise stop_for(cast(Cause, discharger.cut))
-    if options.recheck:
+    if options.audit.recheck:
         results, _ = recheck_with_cvc5(results, discharger.writer, options.timeout, options.jobs)
     accepted = accept_proof(plan, results, inherited_proofs.proofs, witnesses)
     if accepted.proved:
@@ -292,11 +294,11 @@ def _export_and_recheck(
     Return the results and the notes of that check.
     """
     options = discharger.options
-    if options.smt2 is not None:
-        _write_smtlib_files(options.smt2, results)
+    if options.audit.smt2 is not None:
+        _write_smtlib_files(options.audit.smt2, results)
     return (
         recheck_with_cvc5(results, discharger.writer, options.timeout, options.jobs)
-        if options.recheck
+        if options.audit.recheck
         else (results, ())
     )
 
@@ -305,17 +307,19 @@ def prove_abstract_specs(
     spec: ir.Spec, options: ProofOptions, progress: Callable[[ProofProgress], None]
 ) -> Inheritance:
     """Prove the abstract specs, and return the properties that the spec inherits from them."""
-    unbounded = options.endless or bool(spec.rankings and unbounded_orders(spec))
-    return inherit_invariants(spec, partial(_prove_abstract_spec, replace(options, endless=unbounded), progress))
+    unbounded = options.variant.has_unbounded_orders or bool(spec.rankings and unbounded_orders(spec))
+    variant = Variant(has_unbounded_orders=unbounded, is_abstract=True)
+    return inherit_invariants(spec, partial(_prove_abstract_spec, replace(options, variant=variant), progress))
 
 
 def _prove_abstract_spec(
     options: ProofOptions, progress: Callable[[ProofProgress], None], abstract: ir.Spec
 ) -> tuple[Verdict, AcceptedProof]:
     """Prove an abstract spec. Return its verdict, and the properties that the kernel accepts."""
-    smt2 = None if options.smt2 is None else options.smt2 / abstract.name
-    options = replace(options, smt2=smt2, only=(), portfolio=True, in_transit=False, left_out=(), hasty=False)
-    outcome, accepted = _run_proof(abstract, replace(options, is_abstract=True), progress, None)
+    smt2 = None if options.audit.smt2 is None else options.audit.smt2 / abstract.name
+    effort = replace(options.effort, portfolio=True, fail_fast=False)
+    options = replace(options, only=(), effort=effort, audit=replace(options.audit, smt2=smt2))
+    outcome, accepted = _run_proof(abstract, options, progress, None)
     if outcome.cut == "interrupted" or outcome.cut == "memory":  # the rest of the proof sees if the time is up
         raise stop_for(outcome.cut)
     return outcome, accepted
@@ -460,9 +464,9 @@ def _discharge_plan(
         return retried
 
     results = discharger.run(stated, report, report, on_suspected_failure)
-    if discharger.options.portfolio and not discharger.cut:
+    if discharger.options.effort.portfolio and not discharger.cut:
         results = retry_with_all_properties(plan, results, retry)
-    if discharger.options.finds_inductive_part and not discharger.cut:
+    if discharger.options.effort.finds_inductive_part and not discharger.cut:
         results = retry_without_failed_properties(results, retry)
     return results
 
@@ -471,8 +475,7 @@ def _discharge_again(first: Discharger, obligation: Obligation, is_brief: bool) 
     """Discharge a variant of an obligation, whose failure is not reported. An interrupt cuts `first` short."""
     if first.cut:
         return DischargeResult(obligation, "unknown")
-    unexplained = replace(first.options.budget, shrink=0.0, explore=0.0)
-    options = replace(first.options, budget=unexplained, uses_scopes=first.options.uses_scopes and not is_brief)
+    options = replace(first.options, effort=SHORT_QUERIES if is_brief else first.options.effort).without_explanations()
     second = Discharger(first.plan, options, first.cache.hints)
     (result,) = second.run([obligation])
     first.cut = second.cut

@@ -8,7 +8,7 @@ from math import inf
 
 from quorate.check.checker import Method
 from quorate.check.modules import ModuleInstance
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import Audit, ProofOptions
 from quorate.proving.prover import NO_OBSERVER, Observer
 from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
@@ -30,7 +30,7 @@ def prove_by_search(
 ) -> Verdict | None:
     """Return the proof of safety if one search covers all behaviours of the module. Otherwise, return None."""
     request = replace(proof.request, for_proof=False, is_kept=False, unbounded=False, expected=())
-    asks_for_solver = request.lemmas or request.is_saved or options.only or options.smt2 or options.recheck
+    asks_for_solver = request.lemmas or request.is_saved or options.only or options.audit != Audit()
     if asks_for_solver or proof.module.dropped or not _names_only_model_values(proof):
         return None
     config = read_configuration(request)

@@ -7,7 +7,7 @@ from functools import cached_property
 from quorate.infer.answers import find_lemmas
 from quorate.infer.results import RepairProgress
 from quorate.language import ir
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving.prover import InferOptions, Observer
 from quorate.support.budget import Budget
 from quorate.verdict.repair import ProofRepair

@@ -4,7 +4,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.check.algorithms import decide_with_algorithm
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving.lemma_search import LemmaSearch
 from quorate.proving.module_lemmas import ModuleLemmaSearch
 from quorate.proving.prover import InferOptions, Observer

@@ -15,8 +15,8 @@ from itertools import count
 from quorate.language import ir
 from quorate.language.load import reload_with_warnings
 from quorate.prove.missing_intersections import missing_intersections
+from quorate.prove.options import PARTIAL, TRIAL, ProofOptions
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.proving.lemma_search import LemmaSearch
 from quorate.proving.module_answers import (
     TranslationCorrected,
@@ -89,7 +89,8 @@ class ModuleLemmaSearch:
         if repair.false_lemmas or not (repair.repaired or repair.proved):
             return unrepaired
         lines = assumed.verdict_translator().printer.conjunction(clauses)
-        prover = _LemmaProver(proof, lines, replace(options, hasty=repair.proved), observer, bool(repair.proofs))
+        of_lemmas = replace(options, effort=TRIAL) if repair.proved else options
+        prover = _LemmaProver(proof, lines, of_lemmas, observer, bool(repair.proofs))
         verdict, assumptions = None, assumed.request.assumptions
         if repair.repaired and repair.is_unfinished:
             with suppress(Stopped, SpecError), observer.stage("proving", options.total):
@@ -134,7 +135,7 @@ class ModuleLemmaSearch:
             with self.observer.stage("checking", options.total):
                 assumed.drop_range_guesses(options, self.observer)
             with suppress(TranslationCorrected):
-                return self.search.run(assumed.spec, replace(options, failures=None), show_checkpoint)
+                return self.search.run(assumed.spec, options.without_stored_failures(), show_checkpoint)
 
 
 def _first_proposals(proof: ModuleTranslation) -> Iterator[Proposal]:
@@ -172,9 +173,7 @@ def partial_proof_options(options: ProofOptions) -> ProofOptions:
     """Return the options for a proof that is known to fail, and should show all that it can."""
     timeout, total = min(options.timeout, _TRIAL_SECONDS), Budget(_PARTIAL_SECONDS, options.total.memory)
     budget = replace(options.budget, explore=0.0)
-    return replace(
-        options, timeout=timeout, total=total, explore=0.0, budget=budget, hasty=True, finds_inductive_part=True
-    )
+    return replace(options, timeout=timeout, total=total, explore=0.0, budget=budget, effort=PARTIAL)
 
 
 def has_proved_lemmas(verdict: Verdict, lemmas: Sequence[NewLemma]) -> bool:
@@ -207,8 +206,7 @@ class _LemmaProver:
         self._bodies = ["\n".join(f"    {line}" for line in lines)] if lines else []
         self.lemmas = tuple(define_lemmas(proof, self._bodies, ()))
         self.hints = HintCache(directory() if options.cache else None)
-        unexplained = replace(options.budget, shrink=0.0, explore=0.0)
-        self.brief = replace(options, timeout=min(options.timeout, _TRIAL_SECONDS), explore=0.0, budget=unexplained)
+        self.brief = replace(options, timeout=min(options.timeout, _TRIAL_SECONDS), explore=0.0).without_explanations()
 
     def prove(self, assumptions: Sequence[str], options: ProofOptions) -> Verdict:
         """Return the verdict with the lemmas and these assumptions. Without any, it has the liveness properties."""

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from quorate.language import ir
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving.by_search import prove_by_search
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOptions, Observer
 from quorate.proving.scopes import prove_with_algorithm

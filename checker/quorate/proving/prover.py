@@ -13,8 +13,8 @@ from quorate.verdict.repair import ProofRepair
 if TYPE_CHECKING:
     from quorate.infer.results import RepairProgress
     from quorate.language import ir
+    from quorate.prove.options import ProofOptions
     from quorate.prove.prove import ProofProgress
-    from quorate.prove.solver.discharge import ProofOptions
 
 type Stage = Literal["translating", "solving", "checking", "searching", "weakening", "proving"]
 """A proof has the first two stages. The search for lemmas has the others, and these can contain a proof."""

@@ -3,7 +3,7 @@
 import re
 from dataclasses import replace
 
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import ProofOptions
 from quorate.proving.module_lemmas import define_lemmas, has_proved_lemmas, partial_proof_options
 from quorate.proving.modules import ModuleProver
 from quorate.proving.prover import Observer

@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from quorate.check.algorithms import decide_with_algorithm
-from quorate.prove.solver.discharge import ProofOptions
+from quorate.prove.options import TRIAL, ProofOptions
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, Observer
 from quorate.proving.translation import ModuleTranslation, is_refuted, is_safety_proved
 from quorate.source import SpecError
@@ -100,7 +100,7 @@ def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: 
             narrow = search.run(translation.with_configured_sets(), options)
         else:
             with observer.stage("proving", options.total):
-                trial = replace(options, explore=0.0, hasty=True)
+                trial = replace(options, explore=0.0, effort=TRIAL)
                 narrow = ProofRepair(translation.with_configured_sets().prove(trial, observer=observer), text)
         is_proved = is_safety_proved(narrow.repaired or narrow.verdict)
         if is_proved and (refuted := _refute_narrow_proof(translation, options)):

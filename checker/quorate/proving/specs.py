@@ -4,9 +4,9 @@ from collections.abc import Sequence
 
 from quorate.language import ir
 from quorate.prove.missing_intersections import add_intersection_advice
+from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOptions, Observer
 from quorate.source import Diagnostic, Source, digests
 from quorate.support.frozen import frozen
@@ -60,7 +60,7 @@ class SpecProver:
                 verdict = with_hunt(
                     self.spec, verdict, options.total, options.jobs, lambda _: observer.on_hunt(), engine=options.engine
                 )
-        if not (options.only or options.hasty):
+        if not (options.only or options.effort.fail_fast):
             verdict = add_intersection_advice(self.spec, verdict)
         if diagnosis.suggest == "none" or verdict.cut:
             return verdict

@@ -9,10 +9,10 @@ from dataclasses import dataclass, replace
 
 from quorate.language import ir
 from quorate.language.load import reload
+from quorate.prove.options import SHORT_QUERIES, ProofOptions
 from quorate.prove.preview import ProofPreview
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, Observer, Stage
 from quorate.proving.specs import SpecProver
 from quorate.source import Diagnostic, Source, SpecError
@@ -163,7 +163,7 @@ class ModuleTranslation:
 
     def is_evidently_inductive(self, options: ProofOptions, observer: Observer) -> bool:
         """Return whether short queries prove all obligations. This only chooses what to try, and is not a proof."""
-        brief = replace(options, only=("*",), uses_scopes=False, portfolio=False, failures=None)
+        brief = replace(options, only=("*",), effort=SHORT_QUERIES).without_stored_failures()
         with suppress(SpecError), self.errors_in_module():
             self.drop_range_guesses(options, observer)
             if (verdict := prove(self.spec, brief, lambda _: observer.tick())).cut == "interrupted":
@@ -197,9 +197,8 @@ class ModuleTranslation:
         """
         explore = 0.0 if self._import.runs.translation.numbers.has_cut_quantifier else options.explore
         with self.errors_in_module():
-            verdict = prover(
-                prepared, replace(options, failures=None, explore=explore)
-            )  # a stored run lacks its instance
+            # A stored run lacks its instance.
+            verdict = prover(prepared, replace(options, explore=explore).without_stored_failures())
         if any(result.status is Status.HOLDS for result in verdict.properties) and not self.confirm_translation():
             return self._run_prover(self._prepare_spec(options), options, prover, has_liveness=has_liveness)
         with self.errors_in_module():

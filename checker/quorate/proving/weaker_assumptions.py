@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator, Sequence
 
 from quorate.language.load import reload
 from quorate.prove.needed_assumptions import AssumptionTrials
+from quorate.prove.options import ProofOptions
 from quorate.prove.solver.cache import HintCache
-from quorate.prove.solver.discharge import ProofOptions
 from quorate.proving.translation import ModuleTranslation
 from quorate.tla.loading import ADDED_ASSUMPTION
 from quorate.tla.proofs.assumptions import Proposal

@@ -17,6 +17,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.structure import FiniteStructure
 from quorate.prove.logic.symbols import CountingSymbol, Sort
 from quorate.prove.logic.terms import Name
+from quorate.prove.options import Effort
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.prove.solver.grounding import FiniteScope
 from quorate.source import SpecError
@@ -29,7 +30,7 @@ NODES = range(1, 7)
 
 def counts_hold(case: Case) -> Finding | None:
     """A proved invariant is true whichever nodes are in which sets."""
-    verdict = case.prove(portfolio=False)
+    verdict = case.prove(effort=Effort(portfolio=False))
     proved = {p.name for p in verdict.properties if p.status is Status.HOLDS}
     for name, where in violations(case, proved):
         return Finding("counting", "", f"prove: `{name}` holds\ninterpreter: it is false {where}")

@@ -27,6 +27,7 @@ from quorate.prove.instance.induction import prove_instance
 from quorate.prove.instance.unrolling import ConstantFixer, Unrolling
 from quorate.prove.logic.structure import Decoder, FiniteStructure
 from quorate.prove.logic.symbols import SpecVariable, Uninterpreted
+from quorate.prove.options import Effort
 from quorate.prove.planning.obligations import invariants_and_lemmas, plan_obligations
 from quorate.prove.planning.transitions import locate_errors_at
 from quorate.prove.prove import spec_with_proof_network
@@ -252,7 +253,7 @@ def proofs_hold(case: Case) -> Finding | None:
 
 def easy_proofs_hold(case: Case) -> Finding | None:
     """The same without the search for hard proofs, which takes most of the time if obligations stay undecided."""
-    found = case.prove(portfolio=False)
+    found = case.prove(effort=Effort(portfolio=False))
     case.proved |= {p.name for p in found.properties if p.status is Status.HOLDS}
     finding = _contradiction("prove", found, case.sizes, case.spec) or _false_alarm(case, found)
     return finding or case.proved_by(found)

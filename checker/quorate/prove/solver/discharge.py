@@ -8,10 +8,8 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
-from dataclasses import field
 from functools import cached_property, partial
 from itertools import takewhile
-from pathlib import Path
 from queue import LifoQueue
 from typing import assert_never
 
@@ -19,24 +17,21 @@ from quorate.language import ir
 from quorate.language.traverse import walk_parts
 from quorate.prove.counting.cells import counts_control_states
 from quorate.prove.counting.sums import distinct_totals
-from quorate.prove.failures.recall import EarlierFailures, FailureStore
+from quorate.prove.failures.recall import EarlierFailures
 from quorate.prove.failures.refutation import Refuter
+from quorate.prove.options import ProofOptions
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver import phases
-from quorate.prove.solver.budget import Budget, seconds_to_steps
+from quorate.prove.solver.budget import seconds_to_steps
 from quorate.prove.solver.cache import CachedProofs, HintCache
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import estimate_ground_size
 from quorate.prove.solver.phases import Phase, PhaseAction, Query
 from quorate.prove.solver.process.worker_pool import SolverProcess
-from quorate.prove.solver.profile import Profile
-from quorate.prove.solver.queries import FailedQueries, ObligationWork, Proof, QuerySession, QueryWriter
+from quorate.prove.solver.queries import ObligationWork, Proof, QuerySession, QueryWriter
 from quorate.prove.solver.results import DischargeResult
 from quorate.prove.solver.threads import DaemonThreadPool, call_once, ordered_turns
-from quorate.search.engine import Engine
-from quorate.search.interpreted.reference import INTERPRETER
 from quorate.support import budget as limits
-from quorate.support.frozen import frozen
 from quorate.verdict import Cut, cut_text
 
 _BATCH_SIZE = 60  # the number of easy obligations that are worth a solver context, or a process, of their own
@@ -47,51 +42,6 @@ _BAD_HINTS_SECONDS = 0.3  # seconds for one that fails there only with its hints
 _UNFINISHED_REASONS = {"time": "out of time for the whole proof", "": "no easy query decided it"}
 
 
-@frozen
-class ProofOptions:
-    """Options of a proof. `timeout`: seconds of work for each obligation (see `budget`), independent of machine load.
-
-    `explore`: seconds for exploring the instances with the `engine`. `total`: the time for the whole proof. `smt2`: a
-    directory for the text of the proved obligations. `recheck`: check the proof with cvc5 too. `profile`: gets the time
-    of each phase. `only`: patterns for the obligations to try, instead of all (see `selection`).
-
-    `failures`: recalls and keeps the obligations that fail. Without `portfolio`, hard obligations stay undecided, and
-    the properties of an incomplete proof are not tested: such a verdict only tells a search which obligations are open.
-    `endless`: the spec is the abstract one of a liveness proof, so its orders need not have a last element.
-    `in_transit`: use the declared network, although the spec does not read the messages in transit.
-    `left_out`: the liveness properties that the proof is not about. No other proof may use them.
-    `hasty`: leave hard obligations undecided once one of a safety property fails, because another proof will follow.
-    Such a proof does not search for steps that are never enabled.
-    `is_abstract`: the proof is only for a refinement, which inherits nothing if a step can fail. So it ends there.
-    `in_vain`: recalls and keeps the queries that fail, for a series of proofs.
-    `finds_inductive_part`: a proof that rests on a failed property is tried again without it.
-    Without `uses_scopes`, only a few short queries are tried, and no obligation gets a counterexample.
-    """
-
-    timeout: float = 20.0
-    explore: float = 1.5
-    total: limits.Budget = limits.UNLIMITED
-    seed: int = 0
-    jobs: int = 2
-    cache: bool = True
-    smt2: Path | None = None
-    recheck: bool = False
-    only: tuple[str, ...] = ()
-    portfolio: bool = True
-    failures: FailureStore | None = field(default=None, repr=False, compare=False)
-    budget: Budget = field(default_factory=Budget)
-    profile: Profile = field(default_factory=Profile, repr=False, compare=False)
-    endless: bool = field(default=False, repr=False)
-    engine: Engine = field(default=INTERPRETER, repr=False, compare=False)
-    in_transit: bool = field(default=False, repr=False)
-    left_out: tuple[str, ...] = field(default=(), repr=False)
-    hasty: bool = field(default=False, repr=False)
-    is_abstract: bool = field(default=False, repr=False)
-    in_vain: FailedQueries | None = field(default=None, repr=False, compare=False)
-    uses_scopes: bool = field(default=True, repr=False)
-    finds_inductive_part: bool = field(default=False, repr=False)
-
-
 class Discharger:
     """Takes the steps of the phases for the obligations of one plan, with solver processes of its own."""
 
@@ -100,7 +50,7 @@ class Discharger:
         self.writer = QueryWriter(plan, options.profile)
         self.cache = CachedProofs(plan, self.writer, hints)
         self.earlier_failures = EarlierFailures(
-            plan, self.cache, options.failures, options.timeout, options.seed, options.budget, bool(options.only)
+            plan, self.cache, options.recall.failures, options.timeout, options.seed, options.budget, bool(options.only)
         )
         self.refuter = Refuter(plan, options.timeout, options.budget, options.profile)
         self.checks = self.refuter.checks
@@ -274,10 +224,10 @@ class _PhaseScheduler:
         works = self.run_phase(phases.DIRECT, works)
         self.options.total.check_time()
         works = self.run_phase(phases.CORE_REUSE, works)
-        if not self.options.uses_scopes:
+        if not self.options.effort.uses_scopes:
             self.run_phase(phases.ALL_PREMISES, works)
             return
-        hard, screens = list[ObligationWork](), self.options.hasty or self.options.is_abstract
+        hard, screens = list[ObligationWork](), self.options.effort.fail_fast or self.options.variant.is_abstract
         if screens and works and 2 in self.discharger.cheap_scopes:
             works = self.run_phase(phases.SCREENING, works)  # true ones with sums can be slow, as in ewd998_messages
         while works:  # one obligation of each property shows which facts the others need
@@ -290,7 +240,8 @@ class _PhaseScheduler:
                 next_ = phases.CORE_MINIMISATION if 3 in self.discharger.cheap_scopes else phases.LONGER_QUERIES
                 hard += self.run_phase(next_, left)
             works = self.run_phase(phases.CORE_REUSE, [work for work in works if work not in first])
-        for phase in (phases.RELEVANCE_FILTER, *(phases.LARGER_SCOPES, phases.PORTFOLIO) * self.options.portfolio):
+        costly = (phases.LARGER_SCOPES, phases.PORTFOLIO) if self.options.effort.portfolio else ()
+        for phase in (phases.RELEVANCE_FILTER, *costly):
             hard = self.run_phase(phase, [] if self.should_give_up else hard)
 
     def try_solver_first(self, works: list[ObligationWork]) -> list[ObligationWork]:
@@ -307,13 +258,13 @@ class _PhaseScheduler:
 
     @property
     def should_give_up(self) -> bool:
-        return self.options.hasty and not self.refuted_subjects.isdisjoint(
+        return self.options.effort.fail_fast and not self.refuted_subjects.isdisjoint(
             p.name for p in self.discharger.plan.spec.properties
         )
 
     @property
     def is_inheritance_impossible(self) -> bool:
-        return self.options.is_abstract and not self.refuted_subjects <= {
+        return self.options.variant.is_abstract and not self.refuted_subjects <= {
             p.name for p in self.discharger.plan.spec.provable_claims
         }
 
@@ -348,7 +299,7 @@ class _PhaseScheduler:
         with turn:
             models = [discharger.find_finite_model(work, phase.scope) for work in works]
         options, fresh = self.options, not discharger.is_small
-        session = QuerySession(discharger.writer, self.idle.get(), options.seed, fresh, options.in_vain)
+        session = QuerySession(discharger.writer, self.idle.get(), options.seed, fresh, options.recall.failed_queries)
         try:
             for work, model in zip(works, models, strict=True):
                 if found := discharger.decide_in_phase(phase, session, work, model):
