@@ -8,7 +8,15 @@ from typing import Any, TypeAlias
 
 from quorate.tla.effects.operators import EFFECTS, RANDOM, WRITES
 from quorate.tla.effects.printing import describe_unprinted, format_line
-from quorate.tla.errors import EarlyRead, Forbidden, Refusal, TooLarge, Unsupported, unprintable_error
+from quorate.tla.errors import (
+    EarlyRead,
+    Forbidden,
+    Refusal,
+    TooLarge,
+    Unsupported,
+    describe_assignment,
+    unprintable_error,
+)
 from quorate.tla.reference.lazy_sets import LazyFunction, LazySet, wrong_kind_error
 from quorate.tla.reference.machine import (
     AFTER,
@@ -29,6 +37,7 @@ Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
 
 TRANSPARENT = frozenset({"definition", "parameter", "let_in"})
 """The kinds of terms that stand for another term."""
+_POSTFIX = "bound_postfix_op", "function_evaluation", "record_value"
 
 
 def compile_entry(m: Machine, t: Term) -> Entry:
@@ -270,12 +279,29 @@ def _compile_variable(m: Machine, t: Term, loose: bool) -> Code:
         try:
             return m.now[name]
         except KeyError:
-            hint = "give it a value in an earlier conjunct"
-            error = EarlyRead(f"`{name}` is read before it has a value", t.span, hint)
-            error.variable = name
-            raise error from None
+            raise _early_read_error(t, is_primed=m.after is _EMPTY_STATE) from None
 
     return run
+
+
+def _early_read_error(t: Term, *, is_primed: bool) -> EarlyRead:
+    """Return the error for a variable without a value. The result of a search shows only its message."""
+    name = t.detail.name
+    message = f"`{name}` is read before it has a value"
+    if is_primed:
+        message = f"`{name}'` is read before it has a value; {describe_assignment(name, is_of_part=_is_selected(t))}"
+    error = EarlyRead(message, t.span, "give it a value in an earlier conjunct")
+    error.variable = name
+    return error
+
+
+def _is_selected(t: Term) -> bool:
+    """Whether a variable is written with a key or a field on the left of `=`, as in `x'[k] = e` or `x.f' = e`."""
+    node, has_key = t.node, False
+    while (outer := node.parent) and outer.start_byte == node.start_byte and outer.type in _POSTFIX:
+        node, has_key = outer, has_key or outer.type != "bound_postfix_op"
+    following = node.next_named_sibling
+    return has_key and following is not None and following.type in ("eq", "in")
 
 
 _EMPTY_STATE: State = {}

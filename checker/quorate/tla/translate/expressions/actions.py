@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from quorate.source import Span
-from quorate.tla.errors import Unsupported
+from quorate.tla.errors import Unsupported, describe_assignment
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.expressions import Expr, Level, Op
 from quorate.tla.translate.expressions.context import Context
@@ -345,7 +345,7 @@ def _require_assigned(variables: set[str], block: _Block, span: Span | None) -> 
     """Raise Unsupported if one of these primed variables has no value yet."""
     if missing := variables - block.assigned:
         name = min(missing).partition(" ")[0]  # that of an instance is followed by its place
-        hint = f"put `{name}' = …` or `UNCHANGED {name}` before it"
+        hint = "; ".join(describe_assignment(name, is_of_part=each) for each in (False, True))
         raise Unsupported(f"`{name}'` is read before it has a value", span, hint)
 
 
