@@ -2,7 +2,7 @@
 LOCAL INSTANCE Bags
 BagAdd(bag, item) == (item :> CopiesIn(item, bag) + 1) @@ bag
 BagRemoveAll(bag, item) == [other \in DOMAIN bag \ {item} |-> bag[other]]
-BagRemove(bag, item) == IF CopiesIn(item, bag) = 1 THEN BagRemoveAll(bag, item) ELSE [bag EXCEPT ![item] = @ - 1]
+BagRemove(bag, item) == IF CopiesIn(item, bag) < 2 THEN BagRemoveAll(bag, item) ELSE [bag EXCEPT ![item] = @ - 1]
 \* TLC takes even numbers in no fixed order. In tuples, they get the warning for a result that depends on it.
 FoldBag(Op(_, _), base, bag) ==
     Fold(LAMBDA item, outer : Fold(LAMBDA copy, inner : Op(inner, item[1]), outer, 1..bag[item[1]]), base,

@@ -306,6 +306,7 @@ def _compile_except(m: Machine, t: Term, loose: bool) -> Code:
             raise with_place(inexact_number_error(key), t)
         if m.may_stop_tlc(key, entries(old)):
             m.flag_incomparable(t)
+        m.missed_keys[m.user_span(t)] = None
         return old
 
     def run(frame: Frame) -> Any:

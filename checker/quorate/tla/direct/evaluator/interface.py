@@ -72,6 +72,7 @@ class NodeFlag(IntFlag):
     ORDER = 4
     TAKEN = 8
     AMBIGUOUS = 16
+    MISSED_KEY = 32
 
 
 class FlaggedPlaces:
