@@ -13,8 +13,8 @@ from tests.tla.random_forms import random_recursion, random_update
 pytestmark = pytest.mark.every_commit
 
 
-def translated(directory, text):
-    return ModuleTranslation(Request(written(directory, text))).spec
+def translated(directory, text, **request):
+    return ModuleTranslation(Request(written(directory, text), **request)).spec
 
 
 @pytest.mark.slow
@@ -29,7 +29,8 @@ def test_a_random_recursion_has_the_value_that_the_module_gives_it(first, tmp_pa
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 200 if THOROUGH else 10, 10))
 def test_a_random_update_has_the_value_that_the_module_gives_it(first, tmp_path):
-    specs = [translated(tmp_path, random_update(seed)) for seed in range(first, first + 10)]
+    texts = map(random_update, range(first, first + 10))
+    specs = [translated(tmp_path, text, replaces_tlc=True) for text in texts]  # some fields are missing on purpose
     assert sum(not each.oversized for each in specs) >= 5
 
 

@@ -87,7 +87,8 @@ def test_a_view_is_an_assumption_and_hides_no_fair_run(tmp_path):
     "formula", [r'<>(x = CHOOSE s \in {"+", "-"} : TRUE)', r'\A p \in {CHOOSE s \in {"+", "-"} : TRUE} : <>(x = p)']
 )
 def test_a_tie_in_a_temporal_formula_is_a_warning(formula, tmp_path):
-    text = f'VARIABLE x\nSpec == x = "a" /\\ [][x\' = "b"]_x\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P'
+    spec = 'Spec == x = "a" /\\ [][x\' = "b"]_x /\\ WF_x(x\' = "b")'
+    text = f"VARIABLE x\n{spec}\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P"
     check = DirectCheck(Request(written(tmp_path, text)))
     check.check(Options(threads=1))
     assert [each.code for each in check.warnings] == ["Q1108"]
@@ -186,9 +187,9 @@ def test_the_reference_notices_a_wrong_operator(guard, checked, message, tmp_pat
     ],
 )
 def test_unchanged_warns_about_values_of_different_kinds(text, tmp_path):
-    check = DirectCheck(Request(written(tmp_path, f"VARIABLE x\nInit == x = 0\n{text}")))
+    check = DirectCheck(Request(written(tmp_path, f"VARIABLE x\nInit == x = 0\n{text}"), replaces_tlc=True))
     check.check(Options(threads=1))
-    assert {each.code for each in check.warnings} == {"Q1113"}
+    assert {each.code for each in check.warnings} - {"Q1152"} == {"Q1113"}  # the first action is disabled
 
 
 def test_an_undefined_subscript_is_an_error_also_in_a_step_that_changes_nothing(tmp_path):

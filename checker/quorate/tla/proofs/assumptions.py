@@ -54,7 +54,7 @@ def propose_conjuncts(runs: VerdictMapper, module: LoadedModule) -> Iterator[Pro
     spans = [expr.span for expr in constant if expr.span and not _has_infinite_set(expr)]
     for text in dict.fromkeys(map(model.modules.one_line_text, spans)):
         with suppress(SpecError):
-            trial = LoadedModule(module.request)
+            trial = LoadedModule(module.request, is_reloaded=True)
             word = trial.define_expression(ADDED_ASSUMPTION, text)
             if trial.model.formula_named(word).is_constant and trial.reference.value(word.text, {}) is True:
                 yield Proposal(text)

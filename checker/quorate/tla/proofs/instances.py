@@ -94,7 +94,9 @@ class CounterexampleInstance:
         declared = {setting.name for setting in self._configured.translation.model.settings}
         overrides = {name: text for name, text in self.settings.items() if name in declared}
         return LoadedModule(
-            replace(self._request, overrides={**self._request.overrides, **overrides}), last_number=last
+            replace(self._request, overrides={**self._request.overrides, **overrides}),
+            last_number=last,
+            is_reloaded=True,
         )
 
     def replayer(self) -> VerdictMapper:

@@ -256,7 +256,7 @@ class Reader(ABC):
         result = self.read_expr(parts[0], scope)
         for steps, new in map(children, parts[1:]):
             keys = [
-                literal(text_of(children(each)[0]), span)
+                literal(text_of(children(each)[0]), scope.span(children(each)[0]))
                 if each.type == "except_update_record_field"
                 else self._read_key(children(each), scope)
                 for each in children(steps)

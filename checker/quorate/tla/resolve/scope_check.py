@@ -1,4 +1,4 @@
-"""Warnings about names and indentation for which TLC's parser, SANY, refuses a module.
+"""Warnings about names and indentation for which TLC's parser, SANY, refuses a module, and its lint for fields.
 
 The model finds a name anywhere in its module, has the standard operators built in, and reads only the definitions that
 it needs. This pass reads each of the user's modules from top to bottom, as SANY does. It ignores proofs.
@@ -99,16 +99,24 @@ def find_scope_mistakes(modules: Modules) -> list[Diagnostic]:
     for name, module in modules.by_name.items():
         if not module.in_library:
             check.exports_of(name)
-    return sorted(check.warnings.values(), key=lambda warning: warning.order)
+    suspects = (warning for fields, warning in check.suspect_fields if fields not in check.meant_fields)
+    return sorted([*check.warnings.values(), *suspects], key=lambda warning: warning.order)
 
 
 class _ScopeCheck:
-    """Reads each module once."""
+    """Reads each module once.
+
+    `suspect_fields` has the warnings about fields that are also names, each with the fields of its record. It does not
+    apply if those are among the `meant_fields`, as those of a record that has a name in a value are.
+    """
 
     def __init__(self, modules: Modules) -> None:
         self._modules = modules
         self._exports: dict[str, _Exports] = {}
         self.warnings: dict[tuple[str, str], Diagnostic] = {}
+        self.suspect_fields: list[tuple[frozenset[str], Diagnostic]] = []
+        self.meant_fields: set[frozenset[str]] = set()
+        self.variables: set[str] = set()
 
     def exports_of(self, name: str) -> _Exports:
         if name not in self._exports:
@@ -160,6 +168,9 @@ class _ModuleCheck:
                         exports.parameters |= base.parameters
                 case "constant_declaration" | "variable_declaration":
                     exports.parameters |= _declarations_of(children(unit))
+                    self._check.variables.update(
+                        map(name_of, children(unit) if unit.type == "variable_declaration" else ())
+                    )
                 case "module":
                     self._check.read_nested(unit, visible)
                 case "local_definition":
@@ -267,6 +278,7 @@ class _ModuleCheck:
                 for name in children(node)[::2]:
                     if first_fields.setdefault(text_of(name), name) != name:
                         self._warn(name, f"the field `{text_of(name)}` is given twice", "delete one of them")
+                self._check_fields(node, first_fields, visible)
                 self._check_parts(node, visible)
             case "label":
                 self._check_expression(children(node)[-1], visible)
@@ -281,6 +293,21 @@ class _ModuleCheck:
                 *PROOF_NODE_TYPES,
             ):
                 self._check_parts(node, visible)
+
+    def _check_fields(self, record: Node, fields: Mapping[str, Node], visible: _Visible) -> None:
+        """Note each `[name |-> 1]` that may be meant as `name :> 1`, because the module has that name.
+
+        The names of variables are usual fields, as in a trace or on the stack of PlusCal.
+        """
+        if record.type == "set_of_records" or any(map(_has_name, children(record)[1::2])):
+            self._check.meant_fields.add(frozenset(fields))
+            return
+        for name, node in fields.items():
+            if name not in self._check.variables and any(name in of_module for of_module in visible.maps[-3:]):
+                message = f'this field is the string "{name}", and not the value of `{name}`'
+                hint = f"for that value as a key, write `{name} :> …`; otherwise rename the field"
+                warning = Diagnostic("Q1158", message, self._module.span(node), hint, severity=Severity.WARNING)
+                self._check.suspect_fields.append((frozenset(fields), warning))
 
     def _check_indentation(self, item: Node) -> None:
         """Warn unless all of an item is right of its bullet. Our parser also takes an `ELSE` or a bracket below it."""
@@ -381,6 +408,10 @@ class _ModuleCheck:
             message = f"{message}, so TLC refuses the module"
             span = self._module.span(node)
             self._check.warnings[key] = Diagnostic("Q1120", message, span, hint, severity=Severity.WARNING)
+
+
+def _has_name(node: Node) -> bool:
+    return node.type in _NAMES or any(map(_has_name, node.named_children))
 
 
 def _name_of_use(use: Node) -> str:

@@ -53,7 +53,8 @@ class Scope:
     No other module sees the `private` names, and an instance does not export the `parameters`. In an instance, `mapped`
     has the definitions that its variables stand for. `copies` has the `INSTANCE` in which TLC may copy a definition.
     `mixed` has the `LOCAL INSTANCE` of a name that is also public. For the `contested` names, `EXTENDS` has brought
-    an operator of the library and then one of the user; TLC takes the first.
+    an operator of the library and then one of the user; TLC takes the first. `duplicates` has the names and
+    places of the user's definitions that an earlier one of another module hides, with the place of that one.
     """
 
     module: Module
@@ -65,6 +66,7 @@ class Scope:
     copies: dict[str, Span | None] = field(default_factory=dict)
     mixed: dict[str, Span | None] = field(default_factory=dict)
     contested: set[str] = field(default_factory=set)
+    duplicates: dict[tuple[str, Span], Span] = field(default_factory=dict)
 
     def find(self, name: str) -> Meaning | None:
         return self.names.get(name) or (self.parent.find(name) if self.parent else None)
@@ -93,6 +95,9 @@ class Scope:
                     elif not (is_of_library(self.names[name]) and is_of_library(meaning)):
                         message = f"this has `{name}`, which the module already has as a local name"
                         raise Unsupported(message, self.span(instance), "remove the `LOCAL`, or rename one of them")
+                used, ignored = _place_of(self.names.get(name)), _place_of(meaning)
+                if used and ignored and used != ignored:
+                    self.duplicates[name, ignored] = used
                 if private and name not in self.names:
                     self.private.add(name)
                 elif not private:
@@ -102,7 +107,12 @@ class Scope:
                     is_copy = private or (other.parameters and not is_of_library(meaning))
                     self.copies[name] = self.span(instance) if instance and is_copy else other.copies.get(name)
         self.contested |= other.contested
+        self.duplicates |= other.duplicates
         self.parameters |= {**other.parameters, **self.parameters} if instance is None else {}
+
+
+def _place_of(meaning: Meaning | None) -> Span | None:
+    return meaning.span if isinstance(meaning, Definition | Expr | Instance) else None
 
 
 def definition_key(meaning: Meaning, name: str) -> Span | str:

@@ -1,0 +1,11 @@
+"""Finds, without a search, legal TLA+ that checks less than its author thinks.
+
+`updates` reports each `EXCEPT` that changes nothing, with the `shapes` of values that `flow` computes. `unchanged`
+reports the actions that change a variable and leave it `UNCHANGED`, and `changes` decides whether the change is
+certain. `idle_parts` has TLC's other warnings, and `finding` runs all of them.
+
+**An error needs a proof.** Each analysis gives a warning, or nothing, for a form that it does not know.
+"""
+
+MISTAKE_CODES = frozenset(f"Q{number}" for number in range(1150, 1160))
+"""As warnings, these leave no doubt about a result, and TLC checks the same model."""

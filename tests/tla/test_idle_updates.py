@@ -1,0 +1,127 @@
+"""An `EXCEPT` on a field that its record never has is an error, and no correct design gets that error."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from quorate.source import Severity
+
+from tests.tla.diagnosing import diagnostics_of
+
+NODES = r"""CONSTANTS Node, HasLease, Keys
+VARIABLES node, msgs, log
+Init == /\ node = [n \in Node |-> [role |-> "follower", vote |-> [term |-> 0]]]
+        /\ msgs = {} /\ log = <<>>
+Send == msgs' = msgs \cup {[type |-> "ask", src |-> 1]} /\ UNCHANGED <<node, log>>
+Write == Len(log) < 2 /\ log' = Append(log, [done |-> FALSE]) /\ UNCHANGED <<node, msgs>>
+SetNode(new) == node' = new /\ UNCHANGED <<msgs, log>>
+SetMsgs(new) == msgs' = new /\ UNCHANGED <<node, log>>
+SetLog(new) == log' = new /\ UNCHANGED <<node, msgs>>
+Put(r, key, value) == [r EXCEPT ![key] = value]
+-- CONSTANTS Node = {a, b} HasLease = FALSE Keys = {"k"}
+"""
+NEXT = "\nNext == Send \\/ Write \\/ \\E n \\in Node : Act(n)\n"
+MISSPELT = {
+    'Act(n) == SetNode([node EXCEPT ![n].rol = "leader"])': ("rol", "did you mean `role`?"),
+    'Act(n) == SetNode([node EXCEPT ![n]["rol"] = "leader"])': ('"rol"', "did you mean `role`?"),
+    'Act(n) == SetNode([node EXCEPT ![n] = [@ EXCEPT !.rol = "leader"]])': ("rol", "did you mean `role`?"),
+    'Act(n) == SetNode([node EXCEPT ![n].role = "leader", ![n].vote.trem = 1])': ("trem", "did you mean `term`?"),
+    "Act(n) == SetNode([node EXCEPT ![n].term = 1])": ("term", "`!.vote.term`"),
+    'Act(n) == SetNode([node EXCEPT !.role = "leader"])': ("role", "`![key].role`"),
+    "Act(n) == SetNode([node EXCEPT ![n].src = 2])": ("src", "use one of `role`, `vote`"),
+    r'Act(n) == SetNode([m \in Node |-> [node[m] EXCEPT !.rol = "leader"]])': ("rol", "`role`"),
+    'Up(r) == [r EXCEPT !.rol = "leader"]\nAct(n) == SetNode([node EXCEPT ![n] = Up(@)])': ("rol", "`role`"),
+    'Act(n) == SetNode([node EXCEPT ![n] = Put(Put(@, "role", "x"), "rol", "y")])': ("key", "`role`"),
+    "Act(n) == SetLog([log EXCEPT ![1].don = TRUE]) /\\ log # <<>>": ("don", "`done`"),
+    "Act(n) == log # <<>> /\\ SetLog(Tail(log) \\o <<[Head(log) EXCEPT !.don = TRUE]>>)": ("don", "`done`"),
+    r'Act(n) == \E m \in msgs : m.type = "ask" /\ SetMsgs({[m EXCEPT !.scr = 2]})': ("scr", "`src`"),
+    r"Act(n) == SetMsgs({[m EXCEPT !.scr = 2] : m \in {x \in msgs : x.src = 1}})": ("scr", "`src`"),
+    "Map(F(_), S) == {F(x) : x \\in S}\nAct(n) == SetMsgs(Map(LAMBDA m : [m EXCEPT !.scr = 2], msgs))": (
+        "scr",
+        "`src`",
+    ),
+    "RECURSIVE All(_)\nAll(s) == IF s = <<>> THEN s ELSE <<[Head(s) EXCEPT !.don = TRUE]>> \\o All(Tail(s))\n"
+    "Act(n) == SetLog(All(log))": ("don", "`done`"),
+    r'Act(n) == \E r \in [role : {"a"}] : SetNode([node EXCEPT ![n] = [r EXCEPT !.rol = "b"]])': ("rol", "`role`"),
+    r'Act(n) == SetMsgs({[[f \in {"src", "dst"} |-> 0] EXCEPT !.scr = 1]})': ("scr", "`src`"),
+    "I == INSTANCE Part WITH v <- node\nAct(n) == I!Step(n) /\\ UNCHANGED <<msgs, log>>": ("rol", "`role`"),
+}
+PART = '++ Part\nVARIABLE v\nStep(n) == v\' = [v EXCEPT ![n].rol = "leader"]\n'
+CORRECT = [
+    'Act(n) == SetNode([node EXCEPT ![n].role = "leader", ![n].vote.term = 1])',
+    # another step adds the field
+    'Act(n) == SetNode([node EXCEPT ![n].lease = 1]) \\/ SetNode([node EXCEPT ![n] = ("lease" :> 0) @@ @])',
+    "Act(n) == SetNode([node EXCEPT ![n].lease = 1]) \\/ SetNode([node EXCEPT ![n] = [lease |-> 0]])",
+    "Act(n) == SetNode([node EXCEPT ![n].lease = 1]) \\/ node' \\in [Node -> [lease : {0}]]",
+    "Is(a, b) == a = b\n"
+    "Act(n) == SetLog([log EXCEPT ![1].x = 1]) \\/ (Is(log', <<[x |-> 0]>>) /\\ UNCHANGED <<node, msgs>>)",
+    "RECURSIVE Give(_, _)\nGive(v, k) == IF k = 0 THEN v' = <<[x |-> 0]>> ELSE Give(v, k - 1)\n"
+    "Act(n) == SetLog([log EXCEPT ![1].x = 1]) \\/ (Give(log, 1) /\\ UNCHANGED <<node, msgs>>)",
+    'Act(n) == SetLog([log EXCEPT ![1].ab = 1]) \\/ SetLog(<<("a" \\o "b") :> 0>>)',
+    "Act(n) == SetNode([node EXCEPT ![n].lease = 1]) \\/ (HasLease /\\ SetNode([node EXCEPT ![n] = [lease |-> 0]]))",
+    # a guard excludes the variant
+    r'Act(n) == \E m \in msgs : m.type = "grant" /\ SetMsgs({[m EXCEPT !.until = 2]})',
+    r'Act(n) == \E m \in msgs : SetMsgs({[m EXCEPT !.until = 2]}) /\ m.type \in {"grant", "renew"}',
+    r'Act(n) == \E m \in {x \in msgs : x.type = "grant"} : SetMsgs({[m EXCEPT !.until = 2]})',
+    r'Act(n) == \E m \in msgs : SetMsgs({CASE m.type # "grant" -> m [] OTHER -> [m EXCEPT !.until = 2]})',
+    r"Act(n) == \E m \in msgs : m.src > 1 /\ SetMsgs({[m EXCEPT !.until = 2]})",
+    r'Act(n) == "lease" \in DOMAIN node[n] /\ SetNode([node EXCEPT ![n].lease = 1])',
+    r'Act(n) == (\E f \in DOMAIN node[n] : f = "lease") /\ SetNode([node EXCEPT ![n].lease = 1])',
+    "Act(n) == HasLease /\\ SetNode([node EXCEPT ![n].lease = 1])",
+    'Add(r, k) == IF k \\in DOMAIN r THEN Put(r, k, 1) ELSE r @@ (k :> 1)\nAct(n) == SetMsgs({Add([a |-> 0], "b")})',
+    "If(c, a, b) == IF c THEN a ELSE b\nAct(n) == SetNode(If(HasLease, [node EXCEPT ![n].lease = 1], node))",
+    # one of the uses of an operator has the field
+    "Clear(r) == [r EXCEPT !.src = 0]\nAct(n) == SetMsgs({Clear(m) : m \\in msgs} \\cup {Clear([type |-> 1])})",
+    "Unused == [node EXCEPT !.rol = 1]\nAct(n) == FALSE",
+]
+OUTSIDE = [
+    r'Act(n) == {"lease"} \subseteq DOMAIN node[n] /\ SetNode([node EXCEPT ![n].lease = 1])',
+    r'Act(n) == DOMAIN node[n] = {"role", "lease"} /\ SetNode([node EXCEPT ![n].lease = 1])',
+    r'Act(n) == DOMAIN node[n] \cap {"lease"} # {} /\ SetNode([node EXCEPT ![n].lease = 1])',
+    r"Act(n) == SetMsgs({[[k \in Keys |-> 0] EXCEPT !.other = 1]})",
+    r"Act(n) == SetMsgs({[[k \in 1..3 |-> 0] EXCEPT ![4] = 1]})",
+    "Act(n) == SetMsgs({[<<1, 2>> EXCEPT ![0] = 1]})",
+    "Act(n) == SetLog([log EXCEPT ![n] = 1])",
+    r"Act(n) == \E k \in Keys : SetNode([node EXCEPT ![n][k] = 1])",
+]
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("text", MISSPELT)
+def test_a_field_that_the_record_never_has_is_an_error(text: str, tmp_path: Path) -> None:
+    (error,) = diagnostics_of(tmp_path, NODES + text + NEXT + PART)
+    place, hint = MISSPELT[text]
+    assert (error.code, error.severity, error.span.text) == ("Q1150", Severity.ERROR, place)
+    assert hint in error.hint
+
+
+@pytest.mark.parametrize("text", CORRECT)
+def test_a_field_that_may_exist_or_is_guarded_is_not_reported(text: str, tmp_path: Path) -> None:
+    assert diagnostics_of(tmp_path, NODES + text + NEXT) == []
+
+
+@pytest.mark.parametrize("text", OUTSIDE)
+def test_another_key_outside_of_the_domain_is_a_warning(text: str, tmp_path: Path) -> None:
+    (warning,) = diagnostics_of(tmp_path, NODES + text + NEXT)
+    assert (warning.code, warning.severity) == ("Q1151", Severity.WARNING)
+
+
+def test_the_messages_of_a_bag_keep_their_fields(tmp_path: Path) -> None:
+    text = r"""VARIABLE bag
+Init == bag = [m \in {} |-> 0]
+Add(m) == bag' = IF m \in DOMAIN bag THEN [bag EXCEPT ![m] = 1] ELSE bag @@ (m :> 1)
+Next == Add([term |-> 0]) \/ \E m \in DOMAIN bag : Add([m EXCEPT !.trem = 1])
+"""
+    assert [(each.code, each.span.text) for each in diagnostics_of(tmp_path, text)] == [("Q1150", "trem")]
+
+
+def test_a_field_in_an_algorithm_is_an_error(tmp_path: Path) -> None:
+    text = '(* --algorithm A { variable r = [role |-> "a"]; { r.rol := "b" } } *)\n'
+    (error,) = diagnostics_of(tmp_path, text)
+    assert (error.code, error.span.line) == ("Q1150", 3)
+
+
+def test_values_that_nest_without_end_are_analysed(tmp_path: Path) -> None:
+    text = "VARIABLE x\nInit == x = [up |-> 0]\nNext == x' = [up |-> x] \\/ x' = [x EXCEPT !.down = 1]\n"
+    assert [each.code for each in diagnostics_of(tmp_path, text)] == ["Q1150"]
