@@ -40,7 +40,7 @@ def written(directory: Path, text: str) -> str:
 
 def verdict_of(path: str, engine: str = "auto", **request: object) -> Verdict:
     module = Import(Request(path, **request))
-    options = Options(symmetry=module.uses_symmetry, threads=1)
+    options = Options(symmetry=module._model.config.symmetry is not None, threads=1)
     return module.run_search(
         lambda spec, decl: check_instance(spec, decl, module.search_options(options), None, engine=engine)
     )

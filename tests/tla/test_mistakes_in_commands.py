@@ -73,3 +73,17 @@ def test_an_early_read_in_the_initial_predicate_has_no_prime(tmp_path: Path, cap
     path = written(tmp_path, "VARIABLES x, y\nInit == x = y /\\ y = 0\nNext == UNCHANGED <<x, y>>\n")
     assert run(["check", path]) != 0
     assert "`y` is read before it has a value" in output_of(capsys)
+
+
+@pytest.mark.parametrize(("code", "text"), [*MISTAKES.items(), ("Q1151", BEYOND)])
+def test_in_place_of_tlc_a_mistake_is_one_warning(code, text, tmp_path: Path, capsys):
+    assert run(["tlc", written(tmp_path, text)]) == 0
+    output = output_of(capsys)
+    assert output.count("warning[") == output.count(f"warning[{code}]") == 1 and "No error has been found" in output
+
+
+@pytest.mark.parametrize("command", ["check", "prove"])
+@pytest.mark.parametrize(("limit", "warnings"), [("4", 1), ("3", 0)])
+def test_a_key_outside_of_the_domain_in_some_state_is_a_warning(command, limit, warnings, tmp_path: Path, capsys):
+    assert run([command, written(tmp_path, BEYOND.replace("i < 4", f"i < {limit}"))]) == 0
+    assert output_of(capsys).count("warning[Q1151]") == warnings

@@ -16,7 +16,7 @@ from quorate.source import SpecError
 from quorate.support.plurals import count
 from quorate.tla.loading import read_configuration
 from quorate.tla.proofs.fixed_constants import has_search_sections
-from quorate.tla.resolve.initial_claims import STATE_PROPERTY
+from quorate.tla.mistakes import MISTAKE_CODES
 from quorate.tla.values import ModelValue
 from quorate.verdict import Assurance, Outcome, ProofGraph, ProofScope, Status, Verdict
 from quorate.verdict.agenda import WHOLE_PROOF, Item, Topic
@@ -48,8 +48,8 @@ def prove_by_search(
         if searched.cut == "interrupted":
             raise KeyboardInterrupt
         skipped = {x.name for x in instance.undecided_results(limits) if x.kind == "liveness"}
-        is_in_doubt = any(warning.code != STATE_PROPERTY for warning in instance.warnings)
-        if _is_complete(searched) and skipped <= proof.runs.translation.unproved.keys() and not is_in_doubt:
+        may_be_unsound = any(warning.code not in MISTAKE_CODES for warning in instance.warnings)
+        if _is_complete(searched) and skipped <= proof.runs.translation.unproved.keys() and not may_be_unsound:
             verdict = _as_proof(searched, instance, proof)
             return proof.verdict_translator().add_unproved_liveness(verdict, is_open=proof.has_liveness)
     return None

@@ -105,10 +105,6 @@ class Import:
         return self._request.is_kept and not self._request.for_proof
 
     @property
-    def uses_symmetry(self) -> bool:
-        return self._model.config.symmetry is not None
-
-    @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """The warnings about the module and its translation so far. A search can add some."""
         reference = self._samples.reference
@@ -126,7 +122,8 @@ class Import:
             *CompatibilityWarning.WEAKER_FAIRNESS.at_places(weaker),
             *CompatibilityWarning.INCOMPARABLE.at_places(incomparable),
         )
-        return *self.module.warnings(), *differences, *self._warnings_of_omissions()
+        missed_keys = self.module.missed_key_warnings(reference.missed_keys)
+        return *self.module.warnings(), *differences, *missed_keys, *self._warnings_of_omissions()
 
     def _warnings_of_omissions(self) -> list[Diagnostic]:
         warnings = []

@@ -116,6 +116,7 @@ def _check_and_dump(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
         with TlcProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
             verdict = _search(model, arguments, budget, progress, console)
         replace(console, quiet=False).diagnose(compatibility := select_compatibility_warnings(model.warnings))
+        console.diagnose(each for each in model.warnings if each not in (*warnings, *compatibility))
         result = tlc.tlc_result(verdict, compatibility, continues=arguments.continues)
         if result.code is not TlcExit.SUCCESS:  # a success is announced only after the dumps
             print_verdict(verdict, result, compatibility, arguments, console)

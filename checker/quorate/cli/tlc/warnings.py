@@ -6,9 +6,10 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from quorate.source import Diagnostic, Severity
+from quorate.tla.mistakes import MISTAKE_CODES
 
-_HARMLESS = frozenset({"Q1112", "Q1131", "Q1132", "Q1133", "Q1140"})
-"""The likely mistakes of the author, and the doubts about PlusCal. TLC checks the same model."""
+_HARMLESS = frozenset({"Q1112", "Q1131", "Q1132", "Q1133"}) | MISTAKE_CODES
+"""The likely mistakes of the author, and the warnings about PlusCal. TLC checks the same model."""
 _REFUSED_BY_SANY = "Q1120"
 
 

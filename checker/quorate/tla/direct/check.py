@@ -99,6 +99,9 @@ class DirectCheck:
             *self.module.warnings(),
             *CompatibilityWarning.TIE.at_places([*self.module.reference.ambiguous, *ties]),
             *CompatibilityWarning.INCOMPARABLE.at_places([*incomparable, *self._host.incomparable]),
+            *self.module.missed_key_warnings(
+                [*self._flagged.places[NodeFlag.MISSED_KEY], *self.module.reference.missed_keys]
+            ),
         )
 
     def needs_compiler(self) -> bool:

@@ -7,5 +7,5 @@ certain. `idle_parts` has TLC's other warnings, and `finding` runs all of them.
 **An error needs a proof.** Each analysis gives a warning, or nothing, for a form that it does not know.
 """
 
-MISTAKE_CODES = frozenset(f"Q{number}" for number in range(1150, 1160))
-"""As warnings, these leave no doubt about a result, and TLC checks the same model."""
+MISTAKE_CODES = frozenset(f"Q{number}" for number in (1140, *range(1150, 1160)))
+"""As warnings, these do not make a result unknown, and TLC checks the same model."""

@@ -88,6 +88,11 @@ class Evaluator:
         return self._machine.ties
 
     @property
+    def missed_keys(self) -> list[Span]:
+        """The places of `EXCEPT` whose key was outside of the domain."""
+        return [*self._machine.missed_keys]
+
+    @property
     def ambiguous(self) -> list[Span]:
         """The choices and folds for which TLC may get another result, because its order is not known."""
         return self._machine.ambiguous
