@@ -18,7 +18,7 @@ from quorate.infer.repair import repair
 from quorate.infer.text.formulas import clause_texts
 from quorate.prove.prove import spec_for_every_size
 from quorate.tla.importer import Import
-from quorate.tla.request import Request
+from quorate.tla.request import ForProof, Request
 from quorate.verdict import Assurance
 
 from tests.catalogue import SPECS
@@ -49,7 +49,7 @@ def infer(directory, text):
 
 
 def proof_spec(directory, text):
-    request = Request(written(directory, text), for_proof=True, is_kept=True, unbounded=True)
+    request = Request(written(directory, text), purpose=ForProof())
     return spec_for_every_size(Import(request).loaded.spec)[0]
 
 

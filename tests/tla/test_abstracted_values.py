@@ -19,7 +19,7 @@ from quorate.tla import samples
 from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Difference, Unsupported
 from quorate.tla.importer import Import
-from quorate.tla.request import Request
+from quorate.tla.request import ForImport, Request
 from quorate.tla.translate import translation
 from quorate.tla.translate.typed import logic
 from quorate.verdict import Assurance, Status
@@ -184,7 +184,11 @@ def test_a_property_is_not_abstracted(tmp_path):
 
 def test_only_a_proof_is_abstracted(tmp_path):
     path = written(tmp_path, module(MOVE))
-    for request in (Request(path), Request(path, is_kept=True), Request(path, is_kept=True, unbounded=True)):
+    for request in (
+        Request(path),
+        Request(path, purpose=ForImport()),
+        Request(path, purpose=ForImport(unbounded=True)),
+    ):
         assert "decreases" in Import(request).loaded.spec.source.text
     assert "decreases" not in ModuleTranslation(Request(path)).spec.source.text
 

@@ -15,6 +15,7 @@ from quorate.report.text.state_changes import brief_text
 from quorate.source import SpecError
 from quorate.tla import importer
 from quorate.tla.comparison import Difference
+from quorate.tla.request import ForImport
 from quorate.tla.shown import to_shown
 from quorate.tla.values import Function, ModelValue, Order
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
@@ -107,7 +108,7 @@ def test_a_proof_names_each_setting_that_the_import_fixed(quorate):
 def test_a_setting_is_fixed_if_another_value_would_lose_initial_states(init, unbounded, fixed, tmp_path):
     text = f"CONSTANTS N, S, a, b\nVARIABLE x\nBoth == {{a, b}}\nInit == {init}\nNext == UNCHANGED x"
     path = written(tmp_path, text + "\n-- CONSTANTS N = 2 S = {a, b} a = a b = b")
-    source = importer.Import(importer.Request(path, is_kept=True, unbounded=unbounded)).loaded.spec.source
+    source = importer.Import(importer.Request(path, purpose=ForImport(unbounded=unbounded))).loaded.spec.source
     assert [line.removeprefix("assume ") for line in source.lines if line.startswith("assume")] == fixed
 
 
@@ -134,18 +135,20 @@ _ORDER = (
 def test_a_spec_states_what_decided_a_test_in_the_translation(init, settings, line, tmp_path):
     text = f"CONSTANTS S, a, c, d\nVARIABLE x\n{_ORDER}Init == {init}\nNext == UNCHANGED x"
     path = written(tmp_path, f"{text}\n-- CONSTANTS S = {{a, b}} a = a {settings}")
-    assert line in importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
+    assert line in importer.Import(importer.Request(path, purpose=ForImport())).loaded.spec.source.lines
 
 
 def test_the_order_of_model_values_is_assumed_without_a_sort_too(tmp_path):
     text = f"CONSTANTS a, b\nVARIABLE x\n{_ORDER}Init == x = Ord({{a, b}})[1]\nNext == UNCHANGED x"
-    source = importer.Import(importer.Request(written(tmp_path, f"{text}\n-- CONSTANTS a = a b = b"), is_kept=True))
+    source = importer.Import(
+        importer.Request(written(tmp_path, f"{text}\n-- CONSTANTS a = a b = b"), purpose=ForImport())
+    )
     assert "assume elements_are_ordered_as_configured" in source.loaded.spec.source.lines
 
 
 def test_a_definition_stays_a_formula_of_its_constants(tmp_path):
     text = "CONSTANTS S, L\nVARIABLE x\nMine == {L}\nInit == x = Mine\nNext == x' = S\n-- CONSTANTS S = {a, b} L = a"
-    spec = importer.Import(importer.Request(written(tmp_path, text), is_kept=True)).loaded.spec
+    spec = importer.Import(importer.Request(written(tmp_path, text), purpose=ForImport())).loaded.spec
     assert [each.name for each in spec.constants] == ["L"]
 
 
@@ -162,14 +165,16 @@ def test_a_proof_covers_only_the_settings_that_the_spec_follows(init, step, sett
     sets = "Parts == SUBSET {a, b}\nSome == IF N > 2 THEN {a, b} ELSE {}"
     text = f"CONSTANTS N, S, a, b\nVARIABLE x\n{sets}\nInit == {init}\nNext == {step}"
     path = written(tmp_path, f"{text}\n-- CONSTANTS a = a b = b {settings}")
-    assert line in importer.Import(importer.Request(path, is_kept=True, unbounded=True)).loaded.spec.source.lines
+    assert line in importer.Import(importer.Request(path, purpose=ForImport(unbounded=True))).loaded.spec.source.lines
 
 
 @pytest.mark.parametrize("settings", ["S = {a, b} Q = {{a}, {a, b}}", "Q = {{a}, {a, b}} S = {a, b}"])
 def test_a_fixed_setting_that_contains_a_whole_sort_fixes_its_size(settings, tmp_path):
     text = "CONSTANTS S, Q\nVARIABLE x\nInit == \\E q \\in Q : x = Cardinality(q)\nNext == UNCHANGED x"
     path = written(tmp_path, f"{text}\n-- CONSTANTS {settings}")
-    assert "assume size(S) == 2" in importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
+    assert (
+        "assume size(S) == 2" in importer.Import(importer.Request(path, purpose=ForImport())).loaded.spec.source.lines
+    )
 
 
 @pytest.mark.parametrize(
@@ -184,7 +189,7 @@ def test_a_fixed_setting_that_contains_a_whole_sort_fixes_its_size(settings, tmp
 def test_the_elements_that_a_spec_names_differ(constants, init, settings, tmp_path):
     text = f"CONSTANTS S, {constants}\nVARIABLE x\nInit == {init}\nNext == UNCHANGED x"
     path = written(tmp_path, f"{text}\n-- CONSTANTS S = {{a, b, c}} {settings}")
-    spec = importer.Import(importer.Request(path, is_kept=True)).loaded.spec
+    spec = importer.Import(importer.Request(path, purpose=ForImport())).loaded.spec
     assert {"assume a != b", "assume b != a"} & {*spec.source.lines}
     assert {each.name for each in spec.constants} <= {"a", "b", "F", "L", "M"}
 
@@ -206,7 +211,7 @@ def test_the_elements_that_a_spec_names_differ(constants, init, settings, tmp_pa
 def test_a_proof_lists_each_setting_that_is_not_a_parameter(text, settings, assumed, tmp_path):
     text = f"CONSTANTS N, S, T\nVARIABLE x\n{text}\nInit == x = N\nNext == UNCHANGED x"
     path = written(tmp_path, f"{text}\n-- CONSTANTS N = 2 S = {{a, b}} {settings}")
-    lines = importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
+    lines = importer.Import(importer.Request(path, purpose=ForImport())).loaded.spec.source.lines
     assert {line.removeprefix("assume ") for line in lines if line.startswith("assume")} == {*assumed}
 
 
@@ -214,7 +219,7 @@ def test_a_proof_lists_each_setting_that_is_not_a_parameter(text, settings, assu
 def test_a_setting_is_fixed_if_only_a_property_makes_an_initial_value_a_key(claim, tmp_path):
     text = f"CONSTANT N\nVARIABLE x\nInit == x \\in [a : 0..N]\nNext == UNCHANGED x\nClaim == {claim} /\\ x.a < 9"
     path = written(tmp_path, f"{text}\n-- CONSTANT N = 3 INVARIANT Claim")
-    source = importer.Import(importer.Request(path, is_kept=True, unbounded=True)).loaded.spec.source
+    source = importer.Import(importer.Request(path, purpose=ForImport(unbounded=True))).loaded.spec.source
     assert "assume N == 3" in source.lines
 
 
@@ -222,7 +227,7 @@ def test_large_numbers_do_not_make_the_sequences_of_an_unbounded_spec_long(tmp_p
     text = (
         "VARIABLES s, port\nInit == s \\in {<<>>, <<TRUE>>} /\\ port = 8080\nNext == s' = <<FALSE>> /\\ UNCHANGED port"
     )
-    spec = importer.Import(importer.Request(written(tmp_path, text), is_kept=True, unbounded=True)).loaded.spec
+    spec = importer.Import(importer.Request(written(tmp_path, text), purpose=ForImport(unbounded=True))).loaded.spec
     assert {"state s: Seq[Length, Bool] = any", "    Length <= 1"} <= {*spec.source.lines}
 
 
@@ -230,7 +235,7 @@ def test_a_range_that_a_step_needs_is_assumed_to_have_an_element(tmp_path):
     path = written(
         tmp_path, "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == \\E i \\in 1..N : x' = 1\n-- CONSTANT N = 2"
     )
-    assert "assume 1 <= N" in importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
+    assert "assume 1 <= N" in importer.Import(importer.Request(path, purpose=ForImport())).loaded.spec.source.lines
 
 
 def test_a_definition_that_hides_one_of_the_library_gets_a_warning(quorate):
@@ -628,7 +633,7 @@ def test_a_module_gets_each_fact_of_a_note_but_no_advice_for_specs(tmp_path):
 def test_a_proof_lists_that_the_translation_may_lack_steps(action, tmp_path):
     text = f'CONSTANT N\nVARIABLES x, y\nInit == x = TRUE /\\ y = {{[type |-> "ask"]}}\n{action}\nInv == x'
     path = written(tmp_path, f"{text}\n-- CONSTANT N = 2 INVARIANT Inv")
-    lines = importer.Import(importer.Request(path, is_kept=True)).loaded.spec.source.lines
+    lines = importer.Import(importer.Request(path, purpose=ForImport())).loaded.spec.source.lines
     assert [line for line in lines if line.startswith("assume")] == ["assume translation_lacks_no_step"]
 
 

@@ -9,7 +9,7 @@ import pytest
 from quorate.export.tla import ExportedModule
 from quorate.formatting.formatter import format_source
 from quorate.tla.importer import Import
-from quorate.tla.request import Request
+from quorate.tla.request import ForImport, Request
 
 from tests.export.tlc import is_violated, needs_tlc, states_without_error, tlc
 from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of, written
@@ -38,7 +38,7 @@ def test_a_model_has_the_result_of_tlc_without_a_translation(model, tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize("unbounded", [False, True])
 def test_a_spec_that_is_kept_is_formatted_and_narrow(model, unbounded, tmp_path):
-    source = Import(Request(written(tmp_path, model.text), is_kept=True, unbounded=unbounded)).loaded.spec.source
+    source = Import(Request(written(tmp_path, model.text), purpose=ForImport(unbounded=unbounded))).loaded.spec.source
     assert format_source(source) == source.text
     assert max(map(len, source.lines)) <= 120
 

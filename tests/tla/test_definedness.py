@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from quorate.source import SpecError
 from quorate.tla.importer import Import
-from quorate.tla.request import Request
+from quorate.tla.request import ForImport, Request
 
 from tests.tla.importing import result_of, verdict_of, written
 
@@ -194,7 +194,7 @@ Init == a = [i \in 1..N |-> TRUE] /\ b = [e \in S |-> 0] /\ c = 1 :> 0
 Next == UNCHANGED <<a, b>> /\ c' = (1 :> c[1]) @@ c
 Inv == (\A i \in 1..N : a[i] \in BOOLEAN) /\ (\A e \in S : b[e] \in Int)
 -- CONSTANTS N = 2 S = {p, q} INVARIANT Inv"""
-    assert "isDefined" not in Import(Request(written(tmp_path, text), is_kept=True)).loaded.spec.source.text
+    assert "isDefined" not in Import(Request(written(tmp_path, text), purpose=ForImport())).loaded.spec.source.text
 
 
 QUEUES = r"""EXTENDS Integers, Sequences, Functions

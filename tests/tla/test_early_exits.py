@@ -10,7 +10,7 @@ from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.tla.importer import Import
-from quorate.tla.request import Request
+from quorate.tla.request import ForImport, Request
 from quorate.verdict import Assurance
 
 from tests.tla.importing import result_of, written
@@ -43,7 +43,7 @@ Inv == CLAIM
 )
 def test_an_imported_spec_does_not_evaluate_what_the_module_skips(body, claim, tmp_path):
     text = LATE.replace("DEFINITION", body and f"RECURSIVE F(_)\nF(i) == {body}").replace("CLAIM", claim)
-    spec = Import(Request(written(tmp_path, text), is_kept=True)).loaded.spec
+    spec = Import(Request(written(tmp_path, text), purpose=ForImport())).loaded.spec
     spec = reload(spec, "declared", re.sub(r"state c: \S+", "state c: 0..3000", spec.source.text))
     assert result_of(check_instance(spec, spec.instances[0], Options(threads=1), None, engine="interpreter")) == "3001"
 

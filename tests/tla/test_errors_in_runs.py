@@ -9,7 +9,7 @@ import pytest
 from quorate.cli import run
 from quorate.tla.errors import Undefined
 from quorate.tla.importer import Import
-from quorate.tla.request import Request
+from quorate.tla.request import ForImport, Request
 
 from tests.tla.importing import result_of, verdict_of, written
 
@@ -171,6 +171,6 @@ Inv == x >= {first} => (CHOOSE k \in 1..2 : f[k] = 1) = 1 /\ f[1 + x \div 70] # 
 
 def test_import_reports_a_comparison_of_different_kinds(tmp_path: Path) -> None:
     with pytest.raises(Undefined, match="compares a record or a function with a string"):
-        Import(Request(comparing(tmp_path, 'r = "a"', 2), is_kept=True))
-    [warning] = Import(Request(comparing(tmp_path, 'r = "a"', 70), is_kept=True)).warnings
+        Import(Request(comparing(tmp_path, 'r = "a"', 2), purpose=ForImport()))
+    [warning] = Import(Request(comparing(tmp_path, 'r = "a"', 70), purpose=ForImport())).warnings
     assert (warning.code, warning.span.text) == ("Q1113", 'r = "a"')

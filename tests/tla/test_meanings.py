@@ -17,7 +17,7 @@ from quorate.tla.errors import BadConfiguration, TooLarge, Unsupported
 from quorate.tla.importer import Import
 from quorate.tla.modules import Modules
 from quorate.tla.reference import Evaluator
-from quorate.tla.request import Request
+from quorate.tla.request import ForImport, Request
 from quorate.tla.translate.behaviour.initial import _Extremes
 from quorate.tla.values import Function, Order, is_same
 from quorate.verdict import Verdict
@@ -358,7 +358,9 @@ def test_an_import_warns_about_weaker_fairness(next_: str, fairness: str, warns:
     text += f"Inc == Renamed!Step\nNext == {next_}\nSpec == x = 0 /\\ [][Next]_x /\\ {fairness}\nLive == <>(x = 3)\n"
     text += "-- SPECIFICATION Spec PROPERTY Live\n++ One\nEXTENDS Integers\nVARIABLE a\n"
     text += "Step == a < 2 /\\ a' = a + 1\nFair == WF_a(Step)\n++ Two\nVARIABLES a, b\n"
-    module = Import(Request(written(tmp_path, text + "Step == a' = 1 /\\ b' = 2\nFair == WF_a(Step)"), is_kept=True))
+    module = Import(
+        Request(written(tmp_path, text + "Step == a' = 1 /\\ b' = 2\nFair == WF_a(Step)"), purpose=ForImport())
+    )
     assert [each.code for each in module.warnings] == ["Q1111"] * warns
     assert ("# This may be weaker" in module.loaded.spec.span.source.text) == warns
 
@@ -372,7 +374,7 @@ def test_a_variable_outside_of_the_subscript_gets_a_warning_and_an_assumption(su
     text += f"Spec == x = FALSE /\\ y = FALSE /\\ [][x' = ~x /\\ y' = y]_({subscript})\n"
     path = written(tmp_path, text + "-- SPECIFICATION Spec INVARIANT Inv\n++ One\nVARIABLE a\nvars == <<a>>")
     assert [each.code for each in Import(Request(path)).warnings] == ["Q1112"] * len(outside)
-    lines = Import(Request(path, is_kept=True)).loaded.spec.source.lines
+    lines = Import(Request(path, purpose=ForImport())).loaded.spec.source.lines
     assert [x for x in lines if x.startswith("assume")] == [f"assume {x}_changes_only_in_steps" for x in outside]
 
 

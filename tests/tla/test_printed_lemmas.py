@@ -20,7 +20,7 @@ from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.tla.decoding import Decoder
 from quorate.tla.importer import Import
 from quorate.tla.proofs.printer import ModulePrinter
-from quorate.tla.request import Request
+from quorate.tla.request import ForProof, Request
 
 from tests.catalogue import THOROUGH
 from tests.export.tlc import needs_tlc, tlc
@@ -71,7 +71,7 @@ INFINITE = r"\\[AE] [^:]*\b(Nat|Int)\b"
 
 class Translation:
     def __init__(self, path, lemmas=()):
-        self.imported = Import(Request(path, for_proof=True, is_kept=True, unbounded=True, lemmas=lemmas))
+        self.imported = Import(Request(path, purpose=ForProof(), lemmas=lemmas))
         self.runs, self.spec = self.imported.runs, self.imported.loaded.written
         self.printer = ModulePrinter(self.imported.loaded.spec, self.runs.written, self.runs.translation)
         self.read = make_expression_reader(self.spec, {})

@@ -3,7 +3,7 @@
 import pytest
 from quorate.report.text.proof import answer
 from quorate.tla.importer import Import
-from quorate.tla.request import Request
+from quorate.tla.request import ForImport, Request
 
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import verdict
@@ -35,7 +35,7 @@ ORDER = "elements_are_ordered_as_configured"
 def test_the_last_line_names_what_the_proof_relies_on(init, step, invariant, assumed, tmp_path):
     path = written(tmp_path, MODULE.format(init, step, invariant, "{1, 2}" if "Ids" in init else "Ids"))
     with solving_here():
-        found = verdict(Import(Request(path, is_kept=True)).loaded.spec.source.text)
+        found = verdict(Import(Request(path, purpose=ForImport())).loaded.spec.source.text)
     assert without_usual_remarks(answer(found)[0]) == (
         f"proved, but it assumes {assumed}" if assumed else "proved for every size"
     )

@@ -15,8 +15,9 @@ from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.support.plurals import count
 from quorate.tla.loading import read_configuration
-from quorate.tla.proofs.fixed_constants import has_search_sections
 from quorate.tla.mistakes import MISTAKE_CODES
+from quorate.tla.proofs.fixed_constants import has_search_sections
+from quorate.tla.request import ForCheck
 from quorate.tla.values import ModelValue
 from quorate.verdict import Assurance, Outcome, ProofGraph, ProofScope, Status, Verdict
 from quorate.verdict.agenda import WHOLE_PROOF, Item, Topic
@@ -29,7 +30,7 @@ def prove_by_search(
     proof: ModuleTranslation, options: ProofOptions, observer: Observer = NO_OBSERVER
 ) -> Verdict | None:
     """Return the proof of safety if one search covers all behaviours of the module. Otherwise, return None."""
-    request = replace(proof.request, for_proof=False, is_kept=False, unbounded=False, expected=())
+    request = replace(proof.request, purpose=ForCheck(), expected=())
     asks_for_solver = request.lemmas or request.is_saved or options.only or options.audit != Audit()
     if asks_for_solver or proof.module.dropped or not _names_only_model_values(proof):
         return None

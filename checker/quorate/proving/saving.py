@@ -32,7 +32,7 @@ def prove_saved_module(request: Request, repair: ProofRepair, options: ProofOpti
     After an unfinished search, only the lemmas must be proved.
     """
     with observer.stage("proving", options.total):
-        prover = ModuleProver(with_saved_options(replace(request, keeps_limits=False, is_saved=False)))
+        prover = ModuleProver(with_saved_options(replace(request, is_saved=False)))
         verdict = prover.prove(options if repair.proved else partial_proof_options(options), observer=observer)
     if verdict.assurance is Assurance.PROVED:
         return verdict

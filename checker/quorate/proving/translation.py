@@ -24,7 +24,7 @@ from quorate.tla.proofs.config_match import require_matching_config
 from quorate.tla.proofs.fixed_constants import is_only_configured_instance
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
-from quorate.tla.request import Request
+from quorate.tla.request import ForProof, Request
 from quorate.tla.verdict_mapping import VerdictMapper
 from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Assurance, Status, Verdict
@@ -56,7 +56,8 @@ class ModuleTranslation:
 
     def __init__(self, request: Request, watches: Sequence[str] = (), *, has_liveness: bool | None = None) -> None:
         self.has_liveness = not request.is_saved if has_liveness is None else has_liveness
-        self.request = replace(request, for_proof=True, is_kept=True, unbounded=True)
+        keeps_sets = isinstance(request.purpose, ForProof) and request.purpose.keeps_sets
+        self.request = replace(request, purpose=ForProof(keeps_sets=keeps_sets))
         self._watches = watches
         self._notes: tuple[str, ...] = ()
         self._signed_variables: set[str] = set()
@@ -67,7 +68,7 @@ class ModuleTranslation:
         except (Unsupported, UnsupportedProperty) as error:
             at = f" at {error.span.place}" if error.span else ""
             self._notes = (f"this is about the finite sets of the configuration, because{at} {error.message}",)
-            self.request = replace(self.request, keeps_limits=True)
+            self.request = replace(request, purpose=ForProof(keeps_limits=True, keeps_sets=keeps_sets))
             try:
                 self._import = Import(self.request)
             except SpecError:
@@ -104,13 +105,13 @@ class ModuleTranslation:
 
     def for_algorithm(self, request: Request) -> ModuleTranslation:
         """Return the translation for the `algorithm_request` of its module."""
-        return ModuleTranslation(replace(request, keeps_limits=False), self._watches, has_liveness=self.has_liveness)
+        return ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
 
     def with_formulas(self, *, assumptions: Sequence[str] = (), lemmas: Sequence[str] = ()) -> ModuleTranslation:
         """Return the translation with these formulas of TLA+. Like a saved proof, it then leaves liveness out."""
         if not (assumptions or lemmas):
             return self
-        request = replace(self.request, lemmas=(*self.request.lemmas, *lemmas), keeps_limits=False)
+        request = replace(self.request, lemmas=(*self.request.lemmas, *lemmas))
         request = replace(request, assumptions=(*request.assumptions, *assumptions))
         return ModuleTranslation(request, self._watches, has_liveness=False)
 
@@ -121,7 +122,7 @@ class ModuleTranslation:
 
     def with_configured_sets(self) -> ModuleTranslation:
         """Return the translation that is only about the configured value of each set of strings or numbers."""
-        request = replace(self.request, keeps_sets=True, keeps_limits=False)
+        request = replace(self.request, purpose=ForProof(keeps_sets=True))
         return ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
 
     def prove(

@@ -26,7 +26,7 @@ from quorate.tla.errors import (
     UnsupportedProperty,
 )
 from quorate.tla.loading import LAST_NUMBER, CompatibilityWarning, LoadedModule, allow_deep_calls
-from quorate.tla.request import Request
+from quorate.tla.request import ForCheck, ForImport, ForProof, Request
 from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Translation, TranslationOptions, translate, translate_until_stable
 from quorate.tla.values import Function, Value
@@ -58,6 +58,9 @@ class Import:
         self._possible_ties: list[Span] = []
         self._signed_variables: set[str] = set()
         self._may_postpone = request.for_proof
+        purpose = request.purpose
+        self._is_for_check = isinstance(purpose, ForCheck)
+        is_unbounded = purpose.unbounded if isinstance(purpose, ForImport) else request.for_proof
         self.is_compared = False
         with self._explaining_failures():
             self.module = LoadedModule(request)
@@ -68,16 +71,16 @@ class Import:
             )
             self._model.behaviour()
             choices = TranslationOptions(
-                request.without, request.is_kept, request.unbounded, symmetric=self._symmetric_sets()
+                request.without, not self._is_for_check, is_unbounded, symmetric=self._symmetric_sets()
             )
-            choices = replace(choices, has_identifiers=request.for_proof and not request.keeps_sets)
+            choices = replace(choices, has_identifiers=isinstance(purpose, ForProof) and not purpose.keeps_sets)
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
             self._translation = translate(self._model, self._choices)  # its refusals need no samples
             self._samples.explore(request.without)
             self._ranges = self._guess_ranges()
             is_reported = bool(self._samples.reference.ambiguous)  # one warning is enough
-            finds_ties = not (request.is_kept or is_reported or self._translation.ty.has_known_order())
-            self._style = Style(request.unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
+            finds_ties = self._is_for_check and not (is_reported or self._translation.ty.has_known_order())
+            self._style = Style(is_unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
             self._write_with_set_fallback()
 
     def _write_with_set_fallback(self) -> None:
@@ -102,7 +105,7 @@ class Import:
 
     @property
     def _is_for_user(self) -> bool:
-        return self._request.is_kept and not self._request.for_proof
+        return isinstance(self._request.purpose, ForImport)
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
@@ -112,7 +115,7 @@ class Import:
         with self._explaining_failures():
             ties = reference.ambiguous or self._possible_ties or constants.ties(reference.choices)
         weaker = (
-            fairness.span for fairness in self._translation.fairness if not fairness.is_exact and self._request.is_kept
+            fairness.span for fairness in self._translation.fairness if not (fairness.is_exact or self._is_for_check)
         )
         incomparable = (
             span for span in self._translation.ty.incomparable_at if span and not self._choices.is_strict(span)
@@ -169,7 +172,7 @@ class Import:
 
     def _symmetric_sets(self) -> frozenset[Value] | None:
         """Return the sets all of whose permutations are symmetries, or None if no symmetry is used."""
-        if self._request.is_kept or (word := self._model.config.symmetry) is None:
+        if not self._is_for_check or (word := self._model.config.symmetry) is None:
             return None
         self._model.formula_named(word)
         group = self._samples.reference.value(word.text, {})

@@ -13,7 +13,7 @@ from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla.errors import Refusal
 from quorate.tla.importer import Import
-from quorate.tla.request import Request
+from quorate.tla.request import ForProof, Request
 from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
@@ -140,7 +140,7 @@ def test_a_wrong_assumption_is_an_error(assumption, message, tmp_path):
     with pytest.raises(Refusal, match=message):
         checked(tmp_path, text)
     with pytest.raises(Refusal, match=message):
-        Import(Request(written(tmp_path, text), for_proof=True))
+        Import(Request(written(tmp_path, text), purpose=ForProof()))
 
 
 def test_an_assumption_with_a_missing_operator_of_the_library_leaves_the_result_unknown(tmp_path):

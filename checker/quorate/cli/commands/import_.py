@@ -15,6 +15,7 @@ from quorate.cli.next_command import NextCommand
 from quorate.cli.options import console_options, module_options, set_option
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import create_new_file
+from quorate.tla.request import ForImport
 
 
 @click.command("import")
@@ -60,7 +61,7 @@ def command(
     if out != "-" and os.path.lexists(path):
         raise taken
     with SearchProgress(console, module):
-        found = Import(replace(request, is_kept=True, unbounded=unbounded))
+        found = Import(replace(request, purpose=ForImport(unbounded)))
     console.diagnose(found.warnings)
     text = found.loaded.spec.source.text
     if out == "-":

@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.tla.direct.assumptions import BRIEF_WORK
 from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.loading import LoadedModule, allow_deep_calls
-from quorate.tla.request import Request
+from quorate.tla.request import ForCheck, ForProof, Request
 from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.scopes import definition_key
 
@@ -17,9 +17,9 @@ def require_matching_config(saved: Request) -> None:
     """Raise a Refusal if the configuration names what a saved proof cannot see, or falsifies its assumptions."""
     with allow_deep_calls(saved.path):
         try:
-            model = LoadedModule(replace(saved, for_proof=False), work=BRIEF_WORK).model
+            model = LoadedModule(replace(saved, purpose=ForCheck()), work=BRIEF_WORK).model
         except Unsupported:  # a proof does without some settings that no check accepts
-            model = LoadedModule(replace(saved, for_proof=True), work=BRIEF_WORK).model
+            model = LoadedModule(replace(saved, purpose=ForProof()), work=BRIEF_WORK).model
         for name in re.findall(r"\w+", model.config.code):
             if _is_hidden(name, model):
                 message = f"`{saved.config_path}` names `{name}`, which `{saved.path}` hides or cannot see"

@@ -8,7 +8,7 @@ from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.request import Request
+from quorate.tla.request import ForCheck, Request
 from quorate.verdict import ObligationResult, Verdict
 from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 
@@ -33,7 +33,7 @@ def drop_false_suggestions(verdict: Verdict, request: Request) -> Verdict:
 def _is_refuted(formula: str, request: Request) -> bool:
     """Whether the module cannot read a formula, or a brief check of the configuration violates it."""
     try:
-        check = DirectCheck(replace(request, for_proof=False, invariants=[formula], deadlock=False))
+        check = DirectCheck(replace(request, purpose=ForCheck(), invariants=[formula], deadlock=False))
         verdict = check.check(Options(states=_MAX_STATES, threads=1, stop_at_first=False), liveness=False)
     except Unavailable:
         return False
