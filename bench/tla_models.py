@@ -13,9 +13,9 @@ from enum import Enum
 from pathlib import Path
 from typing import Any
 
-from quorate.tla.configuration import Configuration, parse_configuration
 from quorate.tla.errors import Undefined
-from quorate.tla.lexical import read_source
+from quorate.tla.read.configuration import Configuration, parse_configuration
+from quorate.tla.read.lexical import read_source
 
 from bench.cases import ROOT
 from bench.measure import python, run

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.tla.modules import Module, Modules, text_of
+from quorate.tla.read.modules import Module, Modules, text_of
 from tree_sitter import Node
 
 from bench.tla_models import Model

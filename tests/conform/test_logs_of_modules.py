@@ -8,7 +8,7 @@ import pytest
 from quorate.cli import run
 from quorate.conform.modules.values import describes
 from quorate.tla.reference.named_steps import NamedSteps
-from quorate.tla.values import Function, ModelValue
+from quorate.tla.values.forms import Function, ModelValue
 
 from tests.tla.evaluating import write_module
 

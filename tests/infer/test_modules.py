@@ -17,7 +17,7 @@ from quorate.infer.clauses.tables import Tables
 from quorate.infer.repair import repair
 from quorate.infer.text.formulas import clause_texts
 from quorate.prove.prove import spec_for_every_size
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForProof, Request
 from quorate.verdict import Assurance
 

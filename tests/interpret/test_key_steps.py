@@ -15,9 +15,9 @@ from quorate.search.check import check
 from quorate.search.options import Options
 from quorate.source import Source
 from quorate.tla.loading import LoadedModule
+from quorate.tla.reporting.shown import to_shown
+from quorate.tla.reporting.slicing import add_slice
 from quorate.tla.request import Request
-from quorate.tla.shown import to_shown
-from quorate.tla.slicing import add_slice
 from quorate.verdict import MapValue, PropertyResult, SetValue, Status, Step, Trace, Variable
 from quorate.verdict.trace import ReadPart
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 from quorate.source import Source
-from quorate.tla.configuration import parse_configuration
-from quorate.tla.modules import Modules
+from quorate.tla.read.configuration import parse_configuration
+from quorate.tla.read.modules import Modules
+from quorate.tla.read.word_order import tlc_order
 from quorate.tla.reference import Evaluator
-from quorate.tla.word_order import tlc_order
 
 
 def write_module(directory: Path, name: str, body: str) -> Path:

@@ -10,7 +10,7 @@ import pytest
 from quorate.check.instance import check_instance
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Verdict
 

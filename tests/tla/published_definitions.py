@@ -10,9 +10,9 @@ import json
 import sys
 from pathlib import Path
 
-from quorate.tla.java_overrides import definition_digest, definitions_in
-from quorate.tla.lexical import read_source
-from quorate.tla.modules import parse_file
+from quorate.tla.read.java_overrides import definition_digest, definitions_in
+from quorate.tla.read.lexical import read_source
+from quorate.tla.read.modules import parse_file
 
 from tests.tla.recorded_words import LIBRARY
 

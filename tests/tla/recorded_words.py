@@ -9,9 +9,9 @@ from pathlib import Path
 from zipfile import ZipFile
 
 from quorate.source import Source
-from quorate.tla import word_order
-from quorate.tla.module_words import read_words
-from quorate.tla.modules import _WITHOUT_OPERATORS, parse_file
+from quorate.tla.read import word_order
+from quorate.tla.read.module_words import read_words
+from quorate.tla.read.modules import _WITHOUT_OPERATORS, parse_file
 
 LIBRARY = Path(word_order.__file__).parent / "library"
 

@@ -15,10 +15,10 @@ from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.source import SpecError
-from quorate.tla import samples
-from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Difference, Unsupported
-from quorate.tla.importer import Import
+from quorate.tla.importing import samples
+from quorate.tla.importing.decoding import Decoder
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 from quorate.tla.translate import translation
 from quorate.tla.translate.typed import logic

@@ -13,11 +13,11 @@ from quorate.cli import run
 from quorate.report.formats.json import NotAVerdict, verdict_from_json, verdict_to_json
 from quorate.report.text.state_changes import brief_text
 from quorate.source import SpecError
-from quorate.tla import importer
-from quorate.tla.comparison import Difference
+from quorate.tla.importing import importer
+from quorate.tla.importing.comparison import Difference
+from quorate.tla.reporting.shown import to_shown
 from quorate.tla.request import ForImport
-from quorate.tla.shown import to_shown
-from quorate.tla.values import Function, ModelValue, Order
+from quorate.tla.values.forms import Function, ModelValue, Order
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from quorate.export.tla import ExportedModule
 from quorate.formatting.formatter import format_source
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 
 from tests.export.tlc import is_violated, needs_tlc, states_without_error, tlc

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from quorate.source import SpecError
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 
 from tests.tla.importing import result_of, verdict_of, written

@@ -9,7 +9,7 @@ from quorate.prove.options import ProofOptions
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 from quorate.verdict import Assurance
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from quorate.cli import run
 from quorate.tla.errors import Undefined
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 
 from tests.tla.importing import result_of, verdict_of, written

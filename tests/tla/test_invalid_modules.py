@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 from quorate.tla.errors import BadModule, TooLarge, Unsupported
-from quorate.tla.importer import Import
-from quorate.tla.modules import Modules
+from quorate.tla.importing.importer import Import
+from quorate.tla.read.modules import Modules
 from quorate.tla.request import Request
 
 from tests.tla.importing import written
@@ -87,7 +87,7 @@ def test_a_name_that_is_not_visible_can_be_declared_again(text: str, tmp_path: P
 
 @pytest.mark.parametrize("part", ["/\\ ", "\\/ IF a THEN ", "/\\ \\A x \\in S : ", "(", "<<", "\n<+> TRUE"])
 def test_deep_nesting_does_not_reach_the_parser(part: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delattr("quorate.tla.modules.parse_code")
+    monkeypatch.delattr("quorate.tla.read.modules.parse_code")
     with pytest.raises(TooLarge, match="levels deep"):
         Modules(written(tmp_path, f"THEOREM {part * 600} TRUE"))
 

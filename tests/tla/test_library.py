@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from quorate.export.tla import ExportedModule
-from quorate.tla.modules import OF_APALACHE
+from quorate.tla.read.modules import OF_APALACHE
 
 from tests.export.tlc import needs_tlc, tlc
 from tests.tla.evaluating import evaluator, write_module

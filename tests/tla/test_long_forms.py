@@ -4,10 +4,10 @@ import json
 
 import pytest
 from quorate.cli import run
-from quorate.tla import parsing
 from quorate.tla.direct.model import actions
 from quorate.tla.pluscal import macros
 from quorate.tla.pluscal.comparison import module_at, normal_units
+from quorate.tla.read import parsing
 from quorate.tla.reference import temporal
 
 from tests.tla.evaluating import write_module

@@ -10,16 +10,16 @@ from quorate.check.instance import check_instance
 from quorate.language.load import load_source
 from quorate.search.options import Options
 from quorate.source import Source, SpecError
-from quorate.tla import samples
-from quorate.tla.comparison import Difference
-from quorate.tla.configuration import parse_configuration
 from quorate.tla.errors import BadConfiguration, TooLarge, Unsupported
-from quorate.tla.importer import Import
-from quorate.tla.modules import Modules
+from quorate.tla.importing import samples
+from quorate.tla.importing.comparison import Difference
+from quorate.tla.importing.importer import Import
+from quorate.tla.read.configuration import parse_configuration
+from quorate.tla.read.modules import Modules
 from quorate.tla.reference import Evaluator
 from quorate.tla.request import ForImport, Request
 from quorate.tla.translate.behaviour.initial import _Extremes
-from quorate.tla.values import Function, Order, is_same
+from quorate.tla.values.forms import Function, Order, is_same
 from quorate.verdict import Verdict
 
 from tests.tla.importing import result_of, verdict_of, written
@@ -469,7 +469,7 @@ def test_a_lost_initial_state_is_noticed(init: str, wrong: str, tmp_path: Path, 
     def load_changed(source: Source):
         return load_source(Source(source.name, source.text.replace("initially\n", f"initially\n    {wrong}\n")))
 
-    monkeypatch.setattr("quorate.tla.importer.load_source", load_changed)
+    monkeypatch.setattr("quorate.tla.importing.importer.load_source", load_changed)
     with pytest.raises(Difference, match="only one of them starts"):
         Import(Request(written(tmp_path, CHOICES.format(init))))
 

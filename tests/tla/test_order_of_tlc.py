@@ -9,7 +9,7 @@ import pytest
 from quorate.export.tla import ExportedModule
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.loading import LoadedModule
 from quorate.tla.request import Request
 

@@ -3,7 +3,7 @@
 from random import Random
 
 import pytest
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import Request
 
 from tests.tla.importing import result_of, verdict_of, written

@@ -17,8 +17,8 @@ from quorate.interpret.overrides import with_overrides
 from quorate.language import types as ty
 from quorate.language.load import make_expression_reader
 from quorate.language.passes.pipelines import prepare_for_stepping
-from quorate.tla.decoding import Decoder
-from quorate.tla.importer import Import
+from quorate.tla.importing.decoding import Decoder
+from quorate.tla.importing.importer import Import
 from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.request import ForProof, Request
 

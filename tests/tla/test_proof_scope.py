@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.report.text.proof import answer
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 
 from tests.fuzz.solvers import solving_here

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from quorate.tla.errors import Refusal, TooLarge, Undefined, Unsupported
-from quorate.tla.values import ModelValue, State
+from quorate.tla.values.forms import ModelValue, State
 
 from tests.tla.evaluating import evaluator, write_module
 

@@ -10,16 +10,16 @@ from quorate.cli import run
 from quorate.prove.options import ProofOptions
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
-from quorate.tla import importer
-from quorate.tla.comparison import Comparison
 from quorate.tla.errors import Difference, Refusal
+from quorate.tla.importing import importer
+from quorate.tla.importing.comparison import Comparison
+from quorate.tla.importing.samples import Samples
 from quorate.tla.proofs.assumptions import unconfigured_constants
 from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.proofs.saved import with_saved_options
 from quorate.tla.request import Request
-from quorate.tla.samples import Samples
 from quorate.tla.translate.typed.terms import Constant
-from quorate.tla.values import Function, ModelValue
+from quorate.tla.values.forms import Function, ModelValue
 
 from tests.edits import replaced
 from tests.tla.importing import without_usual_remarks, written

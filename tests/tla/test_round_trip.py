@@ -10,7 +10,7 @@ from quorate.search.check import check
 from quorate.search.options import Options
 from quorate.source import Source, SpecError
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import Request
 from quorate.verdict import Status
 

@@ -9,11 +9,11 @@ from random import Random
 
 import pytest
 from quorate.cli import run
-from quorate.tla.modules import Modules
+from quorate.tla.read.modules import Modules
 from quorate.tla.resolve import scope_check
 from quorate.tla.resolve.reader import BUILT_IN
 from quorate.tla.resolve.scope_check import find_scope_mistakes
-from quorate.tla.values import ONLY_IN_LIBRARY
+from quorate.tla.values.forms import ONLY_IN_LIBRARY
 
 from tests import loopback
 from tests.catalogue import seeds

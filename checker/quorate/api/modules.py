@@ -12,8 +12,8 @@ from quorate.ci.models import chosen_requests
 from quorate.language import ir
 from quorate.search.options import Options
 from quorate.source import Diagnostic, SpecError, did_you_mean
+from quorate.tla.reporting.watching import ModuleWatcher
 from quorate.tla.request import ModuleOptions
-from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:

@@ -14,7 +14,7 @@ from quorate.language.passes.claims import without_liveness
 from quorate.search.agenda import instance_agenda, open_results
 from quorate.search.interpreted.simulate import simulate
 from quorate.tla.errors import Refusal
-from quorate.tla.importer import import_as_fallback
+from quorate.tla.importing.importer import import_as_fallback
 
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt

@@ -30,7 +30,7 @@ from quorate.files import may_be_file
 from quorate.report.results import Result, invalid_result
 from quorate.source import Diagnostic, is_module
 from quorate.support.frozen import frozen_by_identity
-from quorate.tla.embedded import is_recorded_run
+from quorate.tla.read.embedded import is_recorded_run
 from quorate.tla.request import Request
 
 

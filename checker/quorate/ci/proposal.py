@@ -19,16 +19,16 @@ from quorate.ci.scripts import nearest_file, possible_pairs, scripted_modules
 from quorate.ci.spec_files import configurations_in, files_in, is_derived, modules_with_configuration
 from quorate.files import read_bytes
 from quorate.source import SpecError, is_module
-from quorate.tla.configuration import Configuration
-from quorate.tla.embedded import is_recorded_run
 from quorate.tla.errors import MissingModule
 from quorate.tla.loading import allow_deep_calls, read_configuration, read_model
-from quorate.tla.modules import OF_APALACHE, Modules
 from quorate.tla.proofs.saved import is_saved_proof
+from quorate.tla.read.configuration import Configuration
+from quorate.tla.read.embedded import is_recorded_run
+from quorate.tla.read.modules import OF_APALACHE, Modules
+from quorate.tla.read.toolbox import MODEL, is_left_by_launch, spec_directory
 from quorate.tla.request import Request
 from quorate.tla.resolve.model import Model
-from quorate.tla.toolbox import MODEL, is_left_by_launch, spec_directory
-from quorate.tla.values import Order
+from quorate.tla.values.forms import Order
 
 _SCRIPTS = (".sh", ".bash", ".yml", ".yaml", ".mk", "makefile", "justfile")
 _IMPORTS = re.compile(r"^(?:(?!\\\*|\(\*).)*?\b(EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)", re.M)

@@ -16,7 +16,7 @@ from quorate.ci.settings import ProjectSettings, find_settings
 from quorate.files import UnreadableFile, may_be_file, means_absent, unreadable_error
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
-from quorate.tla.toolbox import is_left_by_launch
+from quorate.tla.read.toolbox import is_left_by_launch
 
 _HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
 _DECLARATION = re.compile(
@@ -67,7 +67,7 @@ def is_derived(file: str | Path) -> bool:
 
 
 def _may_have_configuration(module: str) -> bool:
-    from quorate.tla.embedded import has_configuration
+    from quorate.tla.read.embedded import has_configuration
 
     try:
         return has_configuration(Source(module, read_text_prefix(module)))
@@ -86,7 +86,7 @@ def looks_like_configuration(path: Path) -> bool:
         return False
     if may_be_file(path.with_suffix(".tla")):
         return True
-    from quorate.tla.configuration import is_meant_for_tlc
+    from quorate.tla.read.configuration import is_meant_for_tlc
 
     try:
         return is_meant_for_tlc(Source(str(path), read_text_prefix(path)))

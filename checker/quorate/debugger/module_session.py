@@ -22,17 +22,17 @@ from quorate.report.text.trace import event_text
 from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress
-from quorate.tla.configuration import Word
 from quorate.tla.direct.evaluator.interface import Row, Successor
 from quorate.tla.direct.model.system import Claim, ClaimLevel
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, undecided_result
 from quorate.tla.direct.walks.stepping import ModuleStepper
 from quorate.tla.errors import Undefined
 from quorate.tla.loading import allow_deep_calls
+from quorate.tla.read.configuration import Word
 from quorate.tla.reference.temporal import Form
-from quorate.tla.shown import to_shown
-from quorate.tla.values import State
-from quorate.tla.watching import ModuleWatcher
+from quorate.tla.reporting.shown import to_shown
+from quorate.tla.reporting.watching import ModuleWatcher
+from quorate.tla.values.forms import State
 from quorate.verdict import Clause, Obstacle, PropertyResult, ShownValue, Status, Step, Trace
 from quorate.verdict.values import sizes_text
 

@@ -21,9 +21,9 @@ from quorate.lsp.index import CACHE_SIZE
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_configuration, is_module
 from quorate.support import processes
 from quorate.support.frozen import frozen
-from quorate.tla.lexical import module_starts, read_source
+from quorate.tla.read.lexical import module_starts, read_source
+from quorate.tla.read.toolbox import spec_directory
 from quorate.tla.request import ModuleOptions, Request
-from quorate.tla.toolbox import spec_directory
 
 _LINT_SECONDS = 20
 

@@ -18,7 +18,7 @@ from quorate.tla.loading import read_configuration
 from quorate.tla.mistakes import MISTAKE_CODES
 from quorate.tla.proofs.fixed_constants import has_search_sections
 from quorate.tla.request import ForCheck
-from quorate.tla.values import ModelValue
+from quorate.tla.values.forms import ModelValue
 from quorate.verdict import Assurance, Outcome, ProofGraph, ProofScope, Status, Verdict
 from quorate.verdict.agenda import WHOLE_PROOF, Item, Topic
 

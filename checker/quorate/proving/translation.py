@@ -18,15 +18,15 @@ from quorate.proving.specs import SpecProver
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
+from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.proofs.config_match import require_matching_config
 from quorate.tla.proofs.fixed_constants import is_only_configured_instance
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import ModuleVerdicts
+from quorate.tla.reporting.watching import ModuleWatcher
 from quorate.tla.request import ForProof, Request
-from quorate.tla.verdict_mapping import VerdictMapper
-from quorate.tla.watching import ModuleWatcher
 from quorate.verdict import Assurance, Status, Verdict
 
 _ONE_INSTANCE = "all constants are fixed, so this proof shows no more than a complete `quorate check`"

@@ -18,7 +18,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.tla.direct.evaluator.interface import Row, Successor
 from quorate.tla.loading import allow_deep_calls
-from quorate.tla.values import InexactNumber, ModelValue, Order, Value
+from quorate.tla.values.forms import InexactNumber, ModelValue, Order, Value
 from quorate.verdict import Cut
 
 

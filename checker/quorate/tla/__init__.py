@@ -1,19 +1,25 @@
 """Checks a TLA+ module with its TLC configuration, or imports it as the text of a spec. No engine knows this package.
 
-`modules` and `configuration` read the files, and `resolve/` makes one tree of them. `direct/` runs that tree as a model
-of the kernels in `native/`. For an import, `translate/` gives it types and statements, and `write/` prints the spec.
-The elaborator then checks that text like any other.
+A `request` says what is wanted, and `loading` takes the first two steps of this way:
+
+1. `read/` parses the files, and `pluscal/` translates an algorithm.
+2. `resolve/` makes one tree of them, in which `mistakes/` finds what checks less than it seems to.
+3. `direct/` runs that tree as a model of the kernels in `native/`, and `reporting/` completes the verdict.
+4. For an import, `translate/` gives the tree types and statements, `write/` prints the spec, and `importing/` joins
+   the two. The elaborator then checks that text like any other.
+5. `proofs/` turns the prover's answers about such a spec back into TLA+.
 
 None of these is trusted. `reference/` evaluates the module on its syntax tree, with its own resolution of names, and
-replays each counterexample. `comparison` tests each translation against it, and `importer` joins the parts.
+replays each counterexample. `importing/comparison.py` tests each translation against it. The evaluators share the
+`values/`, the `library/` of modules, and the `effects/` of operators that reach outside of a state.
 
-**Words have the ranks that TLC gives them** (`word_order.py`), so `CHOOSE` takes TLC's value. The library has other
-texts than TLC's, so the words of TLC's modules are recorded. A tie makes the result unknown unless its order is known
-(`doubts.py`). After any tie under a declared symmetry, the search is repeated without it. A view is tested by a short
-search without it (`direct/search/views.py`). `quorate tlc` does neither.
+**Words have the ranks that TLC gives them** (`read/word_order.py`), so `CHOOSE` takes TLC's value. The library has
+other texts than TLC's, so the words of TLC's modules are recorded. A tie makes the result unknown unless its order is
+known (`reporting/soundness.py`). After any tie under a declared symmetry, the search is repeated without it. A view is
+tested by a short search without it (`direct/search/views.py`). `quorate tlc` does neither.
 
 **Guesses cause errors, and not verdicts.** The importer guesses ranges, that arguments are defined, and that no
 `CHOOSE` has a tie. A wrong guess makes the spec undefined in a state. If the reference evaluator has a value there, the
 importer corrects the guess, and searches again. The translator and the evaluator share only the parser, the library of
-modules, and the values with their rule for comparisons (`incomparable.py`).
+modules, and the values with their rule for comparisons (`values/incomparable.py`).
 """

@@ -12,7 +12,7 @@ from quorate.report.text.exploration import answer
 from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla.errors import Refusal
-from quorate.tla.importer import Import
+from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForProof, Request
 from quorate.verdict import Outcome, Status
 

@@ -4,7 +4,7 @@ import pytest
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.request import Request
-from quorate.tla.values import ExactKey
+from quorate.tla.values.forms import ExactKey
 from quorate.verdict import Assurance
 
 from tests.tla.importing import written

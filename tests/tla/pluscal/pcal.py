@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from quorate.tla.lexical import Text, module_starts, read_source, separate_comments
-from quorate.tla.parsing import parse_code
 from quorate.tla.pluscal.comparison import module_at, normal_units
 from quorate.tla.pluscal.finding import find_algorithm
+from quorate.tla.read.lexical import Text, module_starts, read_source, separate_comments
+from quorate.tla.read.parsing import parse_code
 
 from tests import loopback
 

@@ -11,11 +11,11 @@ from hypothesis import assume, given, settings
 from hypothesis import strategies as st
 from quorate.source import Source
 from quorate.tla.errors import Refusal, TooLarge
-from quorate.tla.lexical import separate_comments
-from quorate.tla.modules import parse_reading
 from quorate.tla.pluscal.comparison import module_at, normal_units
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.updating import update_translation
+from quorate.tla.read.lexical import separate_comments
+from quorate.tla.read.modules import parse_reading
 from quorate.verdict.translations import Staleness
 
 from tests.edits import replaced

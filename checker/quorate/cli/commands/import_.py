@@ -43,7 +43,7 @@ def command(
     """
     from quorate.ci.models import chosen_requests
     from quorate.cli.output.progress import SearchProgress
-    from quorate.tla.importer import Import
+    from quorate.tla.importing.importer import Import
     from quorate.tla.request import ModuleOptions
 
     requests, warnings = chosen_requests(

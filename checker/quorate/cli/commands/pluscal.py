@@ -46,9 +46,9 @@ def command(files: tuple[str, ...], console: Console) -> Exit:
 def translate_file(file: str) -> str:
     """Update the translation in a file, and return what to say about it. Raises SpecError."""
     from quorate.cli.output.spec_files import apply_changes, require_editable
-    from quorate.tla.lexical import read_source
     from quorate.tla.loading import allow_deep_calls
     from quorate.tla.pluscal.updating import update_translation
+    from quorate.tla.read.lexical import read_source
 
     if not os.path.exists(file) and os.path.isfile(f"{file}.tla"):  # as for `pcal`
         file += ".tla"

@@ -11,8 +11,8 @@ from quorate.cli.tlc.arguments import TlcArguments, module_path, with_suffix
 from quorate.cli.tlc.class_path import refuse_unread_files
 from quorate.files import may_be_directory, may_be_file
 from quorate.source import is_module
-from quorate.tla.embedded import is_own_configuration
 from quorate.tla.errors import BadConfiguration, BadModule
+from quorate.tla.read.embedded import is_own_configuration
 from quorate.tla.request import Request
 
 

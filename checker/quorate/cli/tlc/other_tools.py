@@ -15,13 +15,13 @@ from quorate.cli.tlc.warnings import select_sany_errors
 from quorate.report.formats.tlc import TlcExit
 from quorate.report.formats.tlc_parsers import NO_ALGORITHM, pcal_error_lines, sany_error_lines, sany_success_lines
 from quorate.source import Diagnostic, Source, SpecError, printable
-from quorate.tla.configuration import parse_configuration
-from quorate.tla.embedded import is_own_configuration
 from quorate.tla.errors import NoAlgorithm
-from quorate.tla.lexical import read_source
 from quorate.tla.loading import check_syntax
 from quorate.tla.pluscal.options import read_options
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
+from quorate.tla.read.configuration import parse_configuration
+from quorate.tla.read.embedded import is_own_configuration
+from quorate.tla.read.lexical import read_source
 from quorate.tla.request import Request
 
 

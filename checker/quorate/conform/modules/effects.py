@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 from quorate.conform.modules.values import describes, is_equal, keys_for
 from quorate.conform.read.events import Json
-from quorate.tla.clauses import path_text
-from quorate.tla.values import Function, Order, State, Value, entries
+from quorate.tla.reporting.clauses import path_text
+from quorate.tla.values.forms import Function, Order, State, Value, entries
 
 _MAX_VALUE_LENGTH = 200  # characters of a value in a difference
 

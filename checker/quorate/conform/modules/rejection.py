@@ -16,11 +16,11 @@ from quorate.conform.modules.effects import Difference
 from quorate.conform.modules.events import ModuleEvent
 from quorate.conform.modules.search import Pass, Run
 from quorate.interpret.spans import span_place
-from quorate.tla.clauses import reason_to_clause
 from quorate.tla.reference.named_steps import DeadEnd, PartialStep
+from quorate.tla.reporting.clauses import reason_to_clause
+from quorate.tla.reporting.shown import to_shown
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import to_shown
-from quorate.tla.values import State
+from quorate.tla.values.forms import State
 from quorate.verdict import EventAtFault, Obstacle, ShownValue, Step, Trace
 from quorate.verdict.trace import Variable
 

@@ -13,7 +13,7 @@ from quorate.conform.modules.values import is_equal
 from quorate.conform.read.events import PAUSE_SECONDS
 from quorate.support.budget import Budget
 from quorate.tla.reference.named_steps import DeadEnd, NamedSteps, PartialStep, WantedAction
-from quorate.tla.values import State, Value
+from quorate.tla.values.forms import State, Value
 
 _SHOWN_STEPS = 5
 

@@ -11,7 +11,7 @@ from typing import NamedTuple, TypeAlias
 
 from quorate.conform.modules.keys import key_as_json
 from quorate.conform.read.events import Json
-from quorate.tla.values import Function, InexactNumber, ModelValue, Value, entries, is_same
+from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Value, entries, is_same
 
 _Index: TypeAlias = dict[frozenset[object], list[Value]]
 _MAX_INDEXES = 64

@@ -33,7 +33,7 @@ from quorate.tla.effects.printing import format_line
 from quorate.tla.errors import Undefined
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.obstacles import Choice
-from quorate.tla.shown import to_shown
+from quorate.tla.reporting.shown import to_shown
 from quorate.verdict import ActionCount, Census, PropertyResult, Status, Step, Trace, Verdict
 
 ENGINE = "interpreter"

@@ -14,8 +14,8 @@ from enum import IntEnum
 from io import BytesIO
 
 from quorate.tla.errors import Unsupported
-from quorate.tla.inexact import inexact_number_error
-from quorate.tla.values import InexactNumber, ModelValue, Order, Value, make_function, mixes_kinds
+from quorate.tla.values.forms import InexactNumber, ModelValue, Order, Value, make_function, mixes_kinds
+from quorate.tla.values.inexact import inexact_number_error
 
 _MAX_PARTS = 10_000_000
 MAX_BYTES = 200_000_000

@@ -12,8 +12,8 @@ from typing import NamedTuple
 
 from tree_sitter import Node
 
-from quorate.tla.modules import text_of
-from quorate.tla.values import Function, InexactNumber, ModelValue, Value
+from quorate.tla.read.modules import text_of
+from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Value
 
 _WORD = (1 << 64) - 1
 _BINDERS = frozenset({"bounded_quantification", "set_map", "set_filter", "function_literal", "choose"})

@@ -12,16 +12,16 @@ from typing import NamedTuple
 from quorate.files import STANDARD_INPUT, open_stored, read_text
 from quorate.source import Span, SpecError
 from quorate.support.budget import Stopwatch
-from quorate.tla.configuration import Configuration
 from quorate.tla.effects.access import AccessPolicy
 from quorate.tla.effects.binary_values import MAX_BYTES, parse_binary
 from quorate.tla.effects.json_values import parse_json
 from quorate.tla.effects.operators import READS, RECORD_KEYS, SETTINGS_KEY, Effect
 from quorate.tla.effects.printing import Printer, on_print
 from quorate.tla.errors import Refusal, Undefined, Unsupported, unknown_statistic, whole_record_error
-from quorate.tla.modules import Modules
+from quorate.tla.read.configuration import Configuration
+from quorate.tla.read.modules import Modules
 from quorate.tla.request import Request
-from quorate.tla.values import Function, Value, make_function
+from quorate.tla.values.forms import Function, Value, make_function
 
 
 class LogLine(NamedTuple):

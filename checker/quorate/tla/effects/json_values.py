@@ -9,8 +9,8 @@ from typing import Any
 
 from quorate.tla.effects.operators import Effect
 from quorate.tla.errors import Undefined, Unsupported
-from quorate.tla.inexact import inexact_number_error, refuse_inexact_numbers
-from quorate.tla.values import Function, InexactNumber, ModelValue, Order, Value, has_one_text, make_function
+from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Order, Value, has_one_text, make_function
+from quorate.tla.values.inexact import inexact_number_error, refuse_inexact_numbers
 
 _MAX_DIGITS = 100
 _EXACT = Context(prec=_MAX_DIGITS)

@@ -10,7 +10,7 @@ from typing import TypeAlias
 
 from quorate.source import Span
 from quorate.tla.errors import Undefined, Unsupported
-from quorate.tla.values import Function, Order, Value
+from quorate.tla.values.forms import Function, Order, Value
 
 Printer: TypeAlias = Callable[[Span | None, str], bool]
 """Gets a place with its line, perhaps several times and in any thread. Returns whether it wants more lines."""

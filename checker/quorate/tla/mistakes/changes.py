@@ -8,7 +8,7 @@ from typing import NamedTuple
 from quorate.tla.mistakes.shapes import Part, Shape, domain_elements, may_be_equal
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Expr, Op
-from quorate.tla.values import is_same
+from quorate.tla.values.forms import is_same
 
 _MAX_DEPTH = 12
 _FIRST, _SECOND = Binder("first"), Binder("second")

@@ -6,11 +6,11 @@ from collections.abc import Container, Iterable, Iterator
 from contextlib import suppress
 
 from quorate.source import Diagnostic
-from quorate.tla.configuration import Word
 from quorate.tla.errors import Refusal
 from quorate.tla.mistakes import idle_parts
 from quorate.tla.mistakes.unchanged import find_conflicts
 from quorate.tla.mistakes.updates import find_idle_updates
+from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.model import Model
 

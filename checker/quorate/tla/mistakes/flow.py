@@ -41,7 +41,7 @@ from quorate.tla.mistakes.shapes import (
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.model import Behaviour
-from quorate.tla.values import ModelValue
+from quorate.tla.values.forms import ModelValue
 
 _MAX_CALLS = 30_000
 _MAX_LISTED = 32

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from quorate.source import Diagnostic, Severity, Span
-from quorate.tla.configuration import Word
 from quorate.tla.mistakes.changes import is_same_term
+from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Expr, Level, Op, walk_reachable

@@ -7,7 +7,7 @@ from enum import Enum, auto
 from functools import cache, reduce
 from typing import NamedTuple, TypeAlias
 
-from quorate.tla.values import Function, ModelValue, Value
+from quorate.tla.values.forms import Function, ModelValue, Value
 
 MAX_DEPTH = 8
 """A variable or a recursion can have any value below this depth, so that its shape stops growing."""

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from tree_sitter import Node
 
-from quorate.tla.long_forms import links_of_long_chain
+from quorate.tla.read.long_forms import links_of_long_chain
 
 _JUNCTIONS = {"conj_list": "and", "disj_list": "or", "land": "and", "lor": "or"}
 _WRAPPER_NODES = ("parentheses", "conj_item", "disj_item")

@@ -12,9 +12,6 @@ from tree_sitter import Node
 
 from quorate.source import Source, Span
 from quorate.tla.errors import BadAlgorithm, Refusal, TooLarge
-from quorate.tla.lexical import Comment, Text
-from quorate.tla.nesting import check_nesting
-from quorate.tla.parsing import locate_byte, parse_code
 from quorate.tla.pluscal.comparison import Form, declared_names, declared_variables, module_at, normal_units
 from quorate.tla.pluscal.layout import Block
 from quorate.tla.pluscal.mismatch import Mismatch
@@ -25,7 +22,10 @@ from quorate.tla.pluscal.reading import DEFAULT_VALUE, AlgorithmNames, Reading, 
 from quorate.tla.pluscal.syntax import Algorithm
 from quorate.tla.pluscal.tokens import Token, read_tokens
 from quorate.tla.pluscal.translator import has_done_step, never_terminates, translate
-from quorate.tla.precedence import misread_prefix, precedence_conflict
+from quorate.tla.read.lexical import Comment, Text
+from quorate.tla.read.nesting import check_nesting
+from quorate.tla.read.parsing import locate_byte, parse_code
+from quorate.tla.read.precedence import misread_prefix, precedence_conflict
 
 _BEHAVIOUR_NAMES = frozenset({"Init", "Next", "Spec"})
 _GENERATED_NAMES = _BEHAVIOUR_NAMES | {"pc", "stack", "vars", "ProcSet", "Terminating", "Termination", DEFAULT_VALUE}

@@ -13,10 +13,10 @@ from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.errors import BadAlgorithm, Refusal
-from quorate.tla.lexical import Comment, Places, Text, module_starts
 from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
 from quorate.tla.pluscal.parser import is_start_of_algorithm, parse_algorithm
 from quorate.tla.pluscal.tokens import Token, read_tokens
+from quorate.tla.read.lexical import Comment, Places, Text, module_starts
 
 _HEADER = r"--(?:fair|algorithm)"
 """What `pcal` searches for."""

@@ -7,10 +7,10 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.tla.errors import Refusal
-from quorate.tla.lexical import Text
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.options import read_options
 from quorate.tla.pluscal.reading import Reading
+from quorate.tla.read.lexical import Text
 
 
 def read_module(text: Text, *, translate: bool = False, retranslate: bool = False) -> Reading:

@@ -9,7 +9,7 @@ from enum import Enum
 from quorate.source import Source, Span, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadAlgorithm
-from quorate.tla.lexical import Places
+from quorate.tla.read.lexical import Places
 
 _STATEMENT = re.compile(r"(?<!\S)PlusCal(?![^\W\d])\S*\s+options\b(?:\s*\(([^()]*)\))?")
 """As in `pcal`, a blank must precede it, and only the first `PlusCal options` counts, even if no list follows."""

@@ -6,9 +6,9 @@ from typing import Protocol
 
 from quorate.source import Diagnostic, Span
 from quorate.support.frozen import frozen
-from quorate.tla.lexical import Text
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins
+from quorate.tla.read.lexical import Text
 
 DEFAULT_VALUE = "defaultInitValue"
 """The constant that a variable without an initial value starts with."""

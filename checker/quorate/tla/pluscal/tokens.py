@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
-from quorate.tla.lexical import BACKSLASH_OPERATORS, STRING, Places
+from quorate.tla.read.lexical import BACKSLASH_OPERATORS, STRING, Places
 
 _TOKEN = re.compile(
     r"(?P<skipped>\s+|\\\*.*)|(?P<comment>\(\*)|(?P<end>\*+\))"

@@ -9,13 +9,13 @@ from itertools import accumulate
 from quorate.source import Source, Span
 from quorate.support.checksums import CONDITION, with_checksum
 from quorate.tla.errors import BadAlgorithm, NoAlgorithm, Refusal
-from quorate.tla.lexical import Text, module_starts, separate_comments
-from quorate.tla.modules import parse_reading
-from quorate.tla.nesting import check_nesting
 from quorate.tla.pluscal.embedding import EmbeddedAlgorithm
 from quorate.tla.pluscal.finding import find_algorithm, marker_comments
 from quorate.tla.pluscal.options import Options, read_options
 from quorate.tla.pluscal.reading import Reading, Renaming
+from quorate.tla.read.lexical import Text, module_starts, separate_comments
+from quorate.tla.read.modules import parse_reading
+from quorate.tla.read.nesting import check_nesting
 from quorate.verdict.repair import TextChange
 
 _MARK = f"\\* `quorate pluscal` replaces this translation without a copy {CONDITION}."

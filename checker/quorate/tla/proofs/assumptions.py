@@ -8,12 +8,12 @@ from itertools import chain, islice, permutations, product
 
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
+from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import ADDED_ASSUMPTION, LoadedModule
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Expr, Level, Op, walk_reachable
 from quorate.tla.translate.typed.terms import Constant
-from quorate.tla.values import Function, ModelValue, Value
-from quorate.tla.verdict_mapping import VerdictMapper
+from quorate.tla.values.forms import Function, ModelValue, Value
 
 _MAX_RENAMINGS = 5040  # all of those of seven model values
 

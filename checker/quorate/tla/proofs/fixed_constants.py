@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from quorate.language import ir
 from quorate.language.traverse import walk_parts
-from quorate.tla.configuration import Configuration
+from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import LoadedModule, read_configuration
-from quorate.tla.values import ModelValue
-from quorate.tla.verdict_mapping import VerdictMapper
+from quorate.tla.read.configuration import Configuration
+from quorate.tla.values.forms import ModelValue
 
 
 def has_search_sections(config: Configuration) -> bool:

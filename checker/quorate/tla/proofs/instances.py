@@ -9,15 +9,15 @@ from itertools import chain, count
 
 from quorate.language.element_names import element_prefixes
 from quorate.support.plurals import count as count_of
-from quorate.tla.decoding import Decoder
+from quorate.tla.importing.decoding import Decoder
+from quorate.tla.importing.samples import Samples
+from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import LAST_NUMBER, LoadedModule
 from quorate.tla.proofs.assumptions import unconfigured_constants
 from quorate.tla.request import Request
-from quorate.tla.samples import Samples
 from quorate.tla.translate.expressions.parameters import sort_elements
 from quorate.tla.translate.typed.terms import Constant
-from quorate.tla.values import ModelValue, Value
-from quorate.tla.verdict_mapping import VerdictMapper
+from quorate.tla.values.forms import ModelValue, Value
 from quorate.verdict.trace import Origin
 
 

@@ -9,7 +9,7 @@ from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.language.traverse import free_uids
 from quorate.support.frozen import frozen
-from quorate.tla.values import Atom
+from quorate.tla.values.forms import Atom
 
 
 @frozen

@@ -16,7 +16,7 @@ from quorate.language.traverse import binders, subterms
 from quorate.support.frozen import frozen
 from quorate.tla.proofs.module_terms import map_of_key_set
 from quorate.tla.translate.typed.types import Indexed, Map, Record, SetOf, Tuple, Type, Types, find_member
-from quorate.tla.values import Atom, ModelValue
+from quorate.tla.values.forms import Atom, ModelValue
 from quorate.tla.write.names import field_name
 from quorate.tla.write.spec import WrittenSpec
 

@@ -31,7 +31,7 @@ from quorate.tla.proofs.module_terms import (
     negation,
 )
 from quorate.tla.proofs.notations import PLAIN, Notation, Notations, set_notation
-from quorate.tla.values import ModelValue
+from quorate.tla.values.forms import ModelValue
 
 
 class OptionRemover:

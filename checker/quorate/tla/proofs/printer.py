@@ -27,7 +27,7 @@ from quorate.tla.proofs.options import OptionRemover
 from quorate.tla.resolve.expressions import Definition
 from quorate.tla.translate.translation import Translation
 from quorate.tla.translate.typed.types import Record, Tuple
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 from quorate.tla.write.names import field_name
 from quorate.tla.write.spec import WrittenSpec
 

@@ -19,7 +19,7 @@ from quorate.source import Source, SpecError
 from quorate.support.checksums import CONDITION, is_as_written, with_checksum
 from quorate.support.frozen import frozen
 from quorate.tla.errors import BadModule
-from quorate.tla.lexical import Places, module_starts, read_source, separate_comments
+from quorate.tla.read.lexical import Places, module_starts, read_source, separate_comments
 from quorate.tla.request import ModuleOptions, Request
 from quorate.verdict.repair import TextChange
 

@@ -14,17 +14,17 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import make_expression_reader
 from quorate.language.traverse import walk_parts
 from quorate.source import SpecError
-from quorate.tla.comparison import TranslationMismatch
 from quorate.tla.errors import Difference, Refusal
-from quorate.tla.importer import Import
+from quorate.tla.importing.comparison import TranslationMismatch
+from quorate.tla.importing.importer import Import
 from quorate.tla.proofs.gaps import describe_gaps, name_likely_cause
 from quorate.tla.proofs.instances import CounterexampleInstance
 from quorate.tla.proofs.printer import ModulePrinter
 from quorate.tla.proofs.scope import describe_size_limit, module_scope
+from quorate.tla.reporting.shown import from_shown
+from quorate.tla.reporting.watching import ModuleWatcher
+from quorate.tla.reporting.weak_claims import with_weak_claims
 from quorate.tla.request import Request
-from quorate.tla.shown import from_shown
-from quorate.tla.watching import ModuleWatcher
-from quorate.tla.weak_claims import with_weak_claims
 from quorate.verdict import (
     Assurance,
     Diagnosis,

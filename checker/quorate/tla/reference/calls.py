@@ -31,7 +31,7 @@ from quorate.tla.reference.machine import (
 )
 from quorate.tla.reference.scopes import InstanceVariable, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import PRINTING, State, make_function
+from quorate.tla.values.forms import PRINTING, State, make_function
 
 Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
 

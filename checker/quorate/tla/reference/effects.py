@@ -18,7 +18,7 @@ from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import LazySet, check_size, enumerate_set, wrong_kind_error
 from quorate.tla.reference.machine import NOW, VOLATILE, Machine, Rule, compile_unsupported, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term, resolve_name
-from quorate.tla.values import LEVEL, Function, Value, is_same, make_function
+from quorate.tla.values.forms import LEVEL, Function, Value, is_same, make_function
 
 
 def _with_host(compute: Callable[..., Any], *, is_lazy: bool = False) -> Rule:

@@ -11,7 +11,6 @@ from itertools import islice
 from random import Random
 
 from quorate.source import Span
-from quorate.tla.configuration import Configuration
 from quorate.tla.effects.host import Host
 from quorate.tla.errors import (
     BadConfiguration,
@@ -22,7 +21,8 @@ from quorate.tla.errors import (
     Unsupported,
     false_assumption_error,
 )
-from quorate.tla.modules import Module, Modules
+from quorate.tla.read.configuration import Configuration
+from quorate.tla.read.modules import Module, Modules
 from quorate.tla.reference import calls, effects, expressions, operators, reads, sets, steps, temporal
 from quorate.tla.reference.machine import Machine, with_place
 from quorate.tla.reference.named_steps import NamedSteps
@@ -32,7 +32,7 @@ from quorate.tla.reference.reasons import Reason, reason_for
 from quorate.tla.reference.scopes import Constant, Definition, Names, Scope, Variable
 from quorate.tla.reference.temporal import Form
 from quorate.tla.reference.terms import Frame, Term, read_term, resolve_name
-from quorate.tla.values import ModelValue, Order, State, Value
+from quorate.tla.values.forms import ModelValue, Order, State, Value
 
 _RULES = calls.RULES | expressions.RULES | operators.RULES | sets.RULES | steps.RULES | temporal.RULES
 _RULES |= effects.RULES

@@ -9,7 +9,6 @@ from typing import Any
 
 from quorate.source import Span
 from quorate.tla.errors import FalseAssertion, PerhapsUndefined, Undefined, Unsupported, WholeRecord
-from quorate.tla.inexact import inexact_number_error
 from quorate.tla.reference.calls import compile_operator
 from quorate.tla.reference.effects import read_field_of_tlc
 from quorate.tla.reference.lazy_sets import MAX_ELEMENTS, AnySet, LazyFunction, LazySet, enumerate_set, wrong_kind_error
@@ -26,7 +25,8 @@ from quorate.tla.reference.machine import (
 )
 from quorate.tla.reference.sets import binder_frames, cartesian_product, compile_sorted_elements, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import FOLDS, ExactKey, Function, InexactNumber, entries, has_key, make_function
+from quorate.tla.values.forms import FOLDS, ExactKey, Function, InexactNumber, entries, has_key, make_function
+from quorate.tla.values.inexact import inexact_number_error
 
 _COMPOUND = frozenset, tuple, Function
 

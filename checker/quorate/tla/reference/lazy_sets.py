@@ -8,9 +8,9 @@ from itertools import islice
 from typing import Any, TypeAlias
 
 from quorate.tla.errors import TooLarge, Undefined, Unsupported
-from quorate.tla.incomparable import IncomparableKinds
-from quorate.tla.inexact import inexact_number_error
-from quorate.tla.values import Function, InexactNumber, ModelValue, Value, mixes_kinds
+from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Value, mixes_kinds
+from quorate.tla.values.incomparable import IncomparableKinds
+from quorate.tla.values.inexact import inexact_number_error
 
 MAX_ELEMENTS = 1_000_000
 

@@ -35,7 +35,7 @@ from quorate.tla.reference.sets import binder_frames
 from quorate.tla.reference.steps import compile_step
 from quorate.tla.reference.temporal import Witnesses, bound_values
 from quorate.tla.reference.terms import Frame, Term, resolve_name
-from quorate.tla.values import State, Value
+from quorate.tla.values.forms import State, Value
 
 _Marks = frozenset[Mark]
 _NONE: _Marks = frozenset()

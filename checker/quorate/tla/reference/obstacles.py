@@ -14,7 +14,7 @@ from quorate.tla.reference.sets import binder_frames
 from quorate.tla.reference.steps import compile_step
 from quorate.tla.reference.temporal import Witnesses, bound_values
 from quorate.tla.reference.terms import Frame, Term
-from quorate.tla.values import State
+from quorate.tla.values.forms import State
 
 
 class Choice(NamedTuple):

@@ -7,12 +7,12 @@ from collections.abc import Callable
 from typing import Any
 
 from quorate.tla.errors import Refusal, TooLarge, Undefined
-from quorate.tla.incomparable import has_incomparable_elements, incomparable_kinds
-from quorate.tla.inexact import refuse_inexact_numbers
 from quorate.tla.reference.lazy_sets import check_size, incomparable_error, refuse_mixed_kinds, wrong_kind_error
 from quorate.tla.reference.machine import Machine, Rule, with_arity, with_place
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import Function, entries, make_function
+from quorate.tla.values.forms import Function, entries, make_function
+from quorate.tla.values.incomparable import has_incomparable_elements, incomparable_kinds
+from quorate.tla.values.inexact import refuse_inexact_numbers
 
 _MAX_BITS = 63
 _SEQUENCES, _FUNCTIONS = (tuple, str), (tuple, Function)

@@ -15,7 +15,7 @@ from quorate.tla.reference.machine import Machine
 from quorate.tla.reference.sets import binder_frames
 from quorate.tla.reference.temporal import is_temporal
 from quorate.tla.reference.terms import Frame, Term
-from quorate.tla.values import Function, Value
+from quorate.tla.values.forms import Function, Value
 
 Keys: TypeAlias = tuple[Value, ...]
 Part: TypeAlias = tuple[str, Keys]

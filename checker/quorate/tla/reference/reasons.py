@@ -13,7 +13,7 @@ from quorate.tla.reference.machine import Machine
 from quorate.tla.reference.sets import binder_frames
 from quorate.tla.reference.temporal import Witnesses, bound_values, is_temporal, move_to_position
 from quorate.tla.reference.terms import Frame, Term
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 _MAX_TERMS = 300  # that are searched for reads
 _BINDERS = frozenset({"forall", "exists", "choose", "set_map", "set_filter", "function_literal", "except"})

@@ -14,10 +14,10 @@ from typing import TypeAlias
 
 from tree_sitter import Node
 
-from quorate.tla.configuration import Setting
 from quorate.tla.errors import BadConfiguration, Unsupported
-from quorate.tla.modules import Module, Modules, text_of
-from quorate.tla.values import Value
+from quorate.tla.read.configuration import Setting
+from quorate.tla.read.modules import Module, Modules, text_of
+from quorate.tla.values.forms import Value
 
 _SETS = {"nat_number_set": "Nat", "int_number_set": "Int", "real_number_set": "Real"}
 _BUILT_IN = {"Naturals": "Nat", "Integers": "Nat Int", "Sequences": "Seq"}

@@ -10,16 +10,6 @@ from math import prod
 from typing import Any
 
 from quorate.tla.errors import Refusal, Unsupported
-from quorate.tla.incomparable import (
-    KINDS,
-    IncomparableKinds,
-    has_incomparable_elements,
-    has_kinds_of_elements,
-    have_same_kinds,
-    incomparable_with_element,
-    kind_of,
-)
-from quorate.tla.inexact import inexact_number_error
 from quorate.tla.reference.calls import unfold
 from quorate.tla.reference.lazy_sets import (
     MAX_ELEMENTS,
@@ -40,7 +30,17 @@ from quorate.tla.reference.machine import (
     without_registers,
 )
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import Function, InexactNumber, entries, has_key, is_same, make_function, mixes_kinds
+from quorate.tla.values.forms import Function, InexactNumber, entries, has_key, is_same, make_function, mixes_kinds
+from quorate.tla.values.incomparable import (
+    KINDS,
+    IncomparableKinds,
+    has_incomparable_elements,
+    has_kinds_of_elements,
+    have_same_kinds,
+    incomparable_with_element,
+    kind_of,
+)
+from quorate.tla.values.inexact import inexact_number_error
 
 _SMALL_SET_SIZE = 64
 _EAGERLY_FILTERED = frozenset({"literal", "finite_set_literal", "\\dots_2"})

@@ -22,7 +22,7 @@ from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, with_arity,
 from quorate.tla.reference.scopes import Context, InstanceVariable, is_from_library, name_of
 from quorate.tla.reference.sets import binder_frames, contains
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import State
+from quorate.tla.values.forms import State
 
 Step: TypeAlias = Callable[[Frame, State], Iterable[State]]
 """From the values that the new state has so far to each way to go on. A mere guard returns the same object."""

@@ -13,7 +13,7 @@ from quorate.tla.reference.scopes import Slot
 from quorate.tla.reference.sets import binder_frames
 from quorate.tla.reference.steps import is_constant
 from quorate.tla.reference.terms import Code, Frame, Term
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 Witnesses: TypeAlias = "tuple[tuple[str, Value], ...]"
 

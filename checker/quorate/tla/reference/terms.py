@@ -12,10 +12,10 @@ from tree_sitter import Node
 
 from quorate.source import Span
 from quorate.tla.effects.operators import EFFECTS
-from quorate.tla.long_forms import ASSOCIATIVE, join_in_halves, links_of_long_chain
-from quorate.tla.modules import text_of
+from quorate.tla.read.long_forms import ASSOCIATIVE, join_in_halves, links_of_long_chain
+from quorate.tla.read.modules import text_of
 from quorate.tla.reference.scopes import Constant, Definition, Instance, Scope, Slot, Variable, name_of
-from quorate.tla.values import ONLY_IN_LIBRARY
+from quorate.tla.values.forms import ONLY_IN_LIBRARY
 
 Frame: TypeAlias = tuple[Any, ...]
 Code: TypeAlias = Callable[[Frame], Any]

@@ -8,16 +8,16 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.source import Diagnostic
-from quorate.tla.configuration import Configuration, Setting, Word
 from quorate.tla.errors import Refusal, UnknownName
-from quorate.tla.modules import Module, Modules
 from quorate.tla.pluscal.comparison import declared_constants, declared_names, declared_variables
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
+from quorate.tla.read.configuration import Configuration, Setting, Word
+from quorate.tla.read.modules import Module, Modules
 from quorate.tla.resolve.expressions import Definition, Expr
 from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.scope_check import find_scope_mistakes
-from quorate.tla.values import ModelValue, Order
+from quorate.tla.values.forms import ModelValue, Order
 
 
 class _MissingName(NamedTuple):

@@ -10,7 +10,7 @@ from quorate.source import Span
 from quorate.support.plurals import count
 from quorate.tla.errors import BadModule, TooLarge
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 Env: TypeAlias = Mapping[Binder, Any]
 """A name stands for a Closure, or for what the user of the environment binds it to, such as a typed term."""

@@ -10,10 +10,10 @@ from contextlib import suppress
 from typing import Any
 
 from quorate.source import Span
-from quorate.tla.incomparable import incomparable_kinds, incomparable_with_element
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.expressions import Definition, Op
-from quorate.tla.values import Function, Order, Value, entries, has_one_text, is_same, make_function, mixes_kinds
+from quorate.tla.values.forms import Function, Order, Value, entries, has_one_text, is_same, make_function, mixes_kinds
+from quorate.tla.values.incomparable import incomparable_kinds, incomparable_with_element
 
 _COSTLY_WORK, _MAX_WORK, _WORK_OF_A_CHOICE = 1000, 300_000, 3_000_000
 _FAILURES = ValueError, TypeError, LookupError, ArithmeticError, AttributeError, RecursionError

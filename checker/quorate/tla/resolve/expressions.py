@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from quorate.source import Span
-from quorate.tla.modules import Module
+from quorate.tla.read.modules import Module
 
 
 class Op(Enum):

@@ -9,8 +9,8 @@ from typing import TypeAlias
 from tree_sitter import Node
 
 from quorate.tla.errors import BadModule
-from quorate.tla.long_forms import distinct_parts
-from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
+from quorate.tla.read.long_forms import distinct_parts
+from quorate.tla.read.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import bounds_among, child, children, name_of
 

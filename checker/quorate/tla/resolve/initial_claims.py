@@ -6,8 +6,8 @@ from collections.abc import Container, Iterator
 from contextlib import suppress
 
 from quorate.source import Diagnostic, Severity
-from quorate.tla.configuration import Word
 from quorate.tla.errors import Refusal
+from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model

@@ -13,8 +13,8 @@ from typing import NamedTuple, TypeAlias
 from tree_sitter import Node
 
 from quorate.source import Diagnostic, Severity
-from quorate.tla.long_forms import distinct_parts
-from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
+from quorate.tla.read.long_forms import distinct_parts
+from quorate.tla.read.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.expressions import Level
 from quorate.tla.resolve.scopes import child, children, name_of, symbol_name
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from quorate.tla.configuration import Configuration, Setting
-from quorate.tla.modules import Modules
+from quorate.tla.read.configuration import Configuration, Setting
+from quorate.tla.read.modules import Modules
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Definition, Op
 from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.scopes import is_of_library
-from quorate.tla.values import ModelValue, Order, Value
+from quorate.tla.values.forms import ModelValue, Order, Value
 
 _INFINITE = frozenset({Op.NAT, Op.INT, Op.SEQUENCES})
 _NUMBERS = {"Nat": Op.NAT, "Int": Op.INT}

@@ -12,7 +12,6 @@ from tree_sitter import Node
 
 from quorate.source import Span, did_you_mean
 from quorate.support.plurals import count
-from quorate.tla.configuration import Configuration, Setting, Word
 from quorate.tla.errors import (
     BadConfiguration,
     BadModule,
@@ -22,8 +21,9 @@ from quorate.tla.errors import (
     UntranslatedEffect,
     UntranslatedLevel,
 )
-from quorate.tla.java_overrides import overridden_definitions, overrides_in_any_model
-from quorate.tla.modules import Module, Modules, text_of
+from quorate.tla.read.configuration import Configuration, Setting, Word
+from quorate.tla.read.java_overrides import overridden_definitions, overrides_in_any_model
+from quorate.tla.read.modules import Module, Modules, text_of
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, walk_reachable
 from quorate.tla.resolve.hidden_names import ShadowingCheck
@@ -42,7 +42,7 @@ from quorate.tla.resolve.scopes import (
     is_of_library,
     name_of,
 )
-from quorate.tla.values import ModelValue, Order, Value, is_same
+from quorate.tla.values.forms import ModelValue, Order, Value, is_same
 
 _Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
 """Gives a meaning to a constant or, if the last argument is true, to a variable."""

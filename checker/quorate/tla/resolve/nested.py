@@ -7,7 +7,7 @@ import re
 from tree_sitter import Node
 
 from quorate.tla.errors import Unsupported
-from quorate.tla.modules import Module, text_of
+from quorate.tla.read.modules import Module, text_of
 from quorate.tla.resolve.scopes import Scope, child
 
 

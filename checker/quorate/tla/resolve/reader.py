@@ -22,12 +22,12 @@ from quorate.tla.errors import (
     UntranslatedEffect,
     UntranslatedLevel,
 )
-from quorate.tla.long_forms import ASSOCIATIVE, join_in_halves, links_of_long_chain
-from quorate.tla.modules import text_of
+from quorate.tla.read.long_forms import ASSOCIATIVE, join_in_halves, links_of_long_chain
+from quorate.tla.read.modules import text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import Instance, Meaning, Scope, child, children, name_of, symbol_name
-from quorate.tla.values import ONLY_IN_LIBRARY, Order, Value
+from quorate.tla.values.forms import ONLY_IN_LIBRARY, Order, Value
 
 _SIGNS = {"plus": "+", "minus": "-", "mul": "*", "div": "/", "mod": "%", "pow": "^"}
 BUILT_IN: dict[str, tuple[Op, int, str | None]] = {

@@ -16,9 +16,9 @@ from tree_sitter import Node
 
 from quorate.source import Diagnostic, Severity, did_you_mean
 from quorate.support.plurals import count
-from quorate.tla.long_forms import distinct_parts
-from quorate.tla.modules import PROOF_NODE_TYPES, Module, Modules, text_of
-from quorate.tla.parsing import locate_byte
+from quorate.tla.read.long_forms import distinct_parts
+from quorate.tla.read.modules import PROOF_NODE_TYPES, Module, Modules, text_of
+from quorate.tla.read.parsing import locate_byte
 from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import bounds_among, child, children, name_of, symbol_name
 

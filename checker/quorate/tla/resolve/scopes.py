@@ -11,7 +11,7 @@ from tree_sitter import Node
 
 from quorate.source import Span
 from quorate.tla.errors import Unsupported
-from quorate.tla.modules import Module, text_of
+from quorate.tla.read.modules import Module, text_of
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation
 
 

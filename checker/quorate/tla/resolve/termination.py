@@ -8,9 +8,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.source import Diagnostic, Severity, Span
-from quorate.tla.configuration import Configuration, Word
 from quorate.tla.errors import BadConfiguration, Refusal
-from quorate.tla.modules import Module, Modules
+from quorate.tla.read.configuration import Configuration, Word
+from quorate.tla.read.modules import Module, Modules
 from quorate.tla.request import Request
 from quorate.tla.resolve.algorithms import resolve_names
 from quorate.tla.resolve.expressions import Definition, Expr, Level, walk_reachable

@@ -9,8 +9,8 @@ from functools import partial
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
-from quorate.tla.configuration import Word
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported, UnsupportedProperty
+from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level, Op
 from quorate.tla.resolve.model import Model, conjuncts
@@ -34,7 +34,7 @@ from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.statements import Statement, Verb, variables_written, walk_statements
 from quorate.tla.translate.typed.terms import TRUE, Term
 from quorate.tla.translate.typed.types import Type, Types
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 _MAX_PASSES = 60
 

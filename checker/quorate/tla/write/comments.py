@@ -7,8 +7,8 @@ import textwrap
 from collections.abc import Iterable
 
 from quorate.source import Source, Span, printable
-from quorate.tla.lexical import Comment, Text
 from quorate.tla.pluscal.origins import span_in_code
+from quorate.tla.read.lexical import Comment, Text
 from quorate.tla.write.layout import WIDTH
 
 _GENERATED = re.compile(r"--(fair\s+)?algorithm|(BEGIN|END) TRANSLATION|Modification History|^\W*@type")

@@ -24,7 +24,7 @@ from quorate.tla.translate.typed.types import (
     Types,
     find_member,
 )
-from quorate.tla.values import Atom, atom_text
+from quorate.tla.values.forms import Atom, atom_text
 from quorate.tla.write.layout import Doc, Group, Mark, comma_list
 from quorate.tla.write.names import Names, field_name, to_identifier
 from quorate.tla.write.ranges import Part, Ranges, key_slot, without_sentinel

@@ -21,7 +21,7 @@ from quorate.tla.translate.typed.types import (
     Types,
     find_member,
 )
-from quorate.tla.values import Function, State, Value, entries
+from quorate.tla.values.forms import Function, State, Value, entries
 
 
 class Part(Enum):

@@ -22,7 +22,7 @@ from quorate.tla.translate.typed.statements import Statement, Verb, variables_wr
 from quorate.tla.translate.typed.substitution import Substitution
 from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Term, is_same_term, subterms
 from quorate.tla.translate.typed.types import BOOL, INT
-from quorate.tla.values import ModelValue, Value
+from quorate.tla.values.forms import ModelValue, Value
 from quorate.tla.write.comments import Comments
 from quorate.tla.write.declarations import Declarations
 from quorate.tla.write.expressions import OLD, ExpressionWriter, Style

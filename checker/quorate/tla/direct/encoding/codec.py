@@ -12,7 +12,7 @@ from typing import Any
 
 from quorate.tla.direct.encoding.image import FALSE, FIRST_ATOM, FIRST_NUMBER, FIRST_STORED, ZERO
 from quorate.tla.errors import TooLarge
-from quorate.tla.values import Atom, Function, InexactNumber, ModelValue, Order, Value, entries
+from quorate.tla.values.forms import Atom, Function, InexactNumber, ModelValue, Order, Value, entries
 
 _UNIT = 2  # as in types.h
 _MAX_NESTING = 1000  # reports need several calls of Python for each level

@@ -9,7 +9,7 @@ from quorate.tla.direct.encoding.image import Image, Sizes
 from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, registers_in
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.direct.model.statements import Mode
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 _FEW_KEYS = 24
 _MIN_COST, _COSTLY, _MAX_COST = 8, 10, 1000

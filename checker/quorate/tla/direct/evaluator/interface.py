@@ -37,7 +37,7 @@ from quorate.tla.direct.model.graph import Code, Node
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.effects.printing import Printer, describe_unprinted, format_line, on_print
 from quorate.tla.errors import Difference, TooLarge
-from quorate.tla.values import Atom, Order, Value
+from quorate.tla.values.forms import Atom, Order, Value
 
 Row: TypeAlias = "tuple[Value, ...]"
 """A state as the values of the variables, in their order."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, TypeAlias
 
-from quorate.tla.values import Atom, Function, ModelValue, Value
+from quorate.tla.values.forms import Atom, Function, ModelValue, Value
 
 Permutation: TypeAlias = tuple[Atom, ...]
 """The image of each atom of some list. That list is the identity."""

@@ -33,7 +33,7 @@ from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_reachable
 from quorate.tla.resolve.model import Model
-from quorate.tla.values import Order, Value, make_function
+from quorate.tla.values.forms import Order, Value, make_function
 
 _EXIT_TESTS = frozenset({Op.LITERAL, Op.EQUAL, Op.COMPARE, Op.IN, Op.NOT})
 """TLC exits only for its own `TRUE`, which these give, and not for one that was read from JSON."""

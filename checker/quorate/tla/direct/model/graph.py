@@ -9,7 +9,7 @@ from typing import Any
 
 from quorate.source import Span
 from quorate.tla.errors import TooLarge
-from quorate.tla.values import Function, Value
+from quorate.tla.values.forms import Function, Value
 
 _MAX_NODES = 400_000
 _MAX_REGISTERS = 4096

@@ -24,7 +24,7 @@ from quorate.tla.errors import (
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Instantiation, Level, Op, walk_reachable
 from quorate.tla.resolve.primes import primed_parameters
-from quorate.tla.values import LEVEL, PRINTING, ModelValue
+from quorate.tla.values.forms import LEVEL, PRINTING, ModelValue
 
 _MAX_INSTANCES = 64
 """The most nested instances of a recursive operator, for different arguments that are not passed by value."""

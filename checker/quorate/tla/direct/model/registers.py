@@ -18,7 +18,7 @@ from quorate.tla.direct.model.graph import Code, Node, walk_nodes
 from quorate.tla.effects.operators import CACHED_BY_TLC, Effect
 from quorate.tla.errors import Unsupported, UntranslatedEffect
 from quorate.tla.resolve.expressions import Definition, Expr, Op, walk_reachable
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 ALL_REGISTERS_KEY = "all"
 _HINT = "keep a flag or a maximum, as in `IF n > TLCGet(1) THEN TLCSet(1, n) ELSE TRUE`, for a `POSTCONDITION` to read"

@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
-from quorate.tla.configuration import Word
 from quorate.tla.direct.model.actions import Actions
 from quorate.tla.direct.model.effects import EffectLowering, EffectUse, refuse_uses
 from quorate.tla.direct.model.graph import PRIMES, Code, Data, Node, flatten_tuples, walk_nodes
@@ -21,11 +20,12 @@ from quorate.tla.direct.model.statements import Mode
 from quorate.tla.direct.model.temporal import constant_set, stuttering_value
 from quorate.tla.effects.operators import RANDOM
 from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
+from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Level
 from quorate.tla.resolve.initial_claims import INITIAL_KIND
 from quorate.tla.resolve.model import Model
-from quorate.tla.values import LEVEL, State
+from quorate.tla.values.forms import LEVEL, State
 
 _MAX_CONSTRAINTS = 64  # as in model.h
 

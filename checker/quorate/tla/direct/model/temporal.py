@@ -9,7 +9,7 @@ from typing import TypeAlias
 from quorate.support.frozen import frozen
 from quorate.tla.direct.model.graph import NAMES, PRIMES, Code, Graph, Node
 from quorate.tla.errors import BadModule, TooLarge, Unsupported
-from quorate.tla.values import Order, Value
+from quorate.tla.values.forms import Order, Value
 
 _MAX_CASES = 2000
 

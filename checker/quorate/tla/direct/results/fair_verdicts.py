@@ -19,8 +19,8 @@ from quorate.tla.direct.results.traces import TraceBuilder
 from quorate.tla.direct.results.verdicts import with_results
 from quorate.tla.direct.search.liveness import AllStates, FairRunSearch
 from quorate.tla.direct.search.safety import FIRST_GOAL, Breaks
-from quorate.tla.doubts import NO_BEHAVIOUR
 from quorate.tla.reference import Evaluator
+from quorate.tla.reporting.soundness import NO_BEHAVIOUR
 from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict, cut_text
 
 

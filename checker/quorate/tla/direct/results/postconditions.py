@@ -8,13 +8,13 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.interpret.spans import span_place
-from quorate.tla.configuration import Word
 from quorate.tla.direct.model.registers import refuse_updates_in_values
 from quorate.tla.effects.host import Host, LogLine
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
 from quorate.tla.loading import LoadedModule
+from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.expressions import Definition
-from quorate.tla.values import LEVEL, Function, State
+from quorate.tla.values.forms import LEVEL, Function, State
 from quorate.verdict import PropertyResult, Status, Trace, Verdict
 
 POSTCONDITION_KIND = "postcondition"

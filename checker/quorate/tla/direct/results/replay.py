@@ -14,13 +14,13 @@ from quorate.tla.direct.model.system import Claim, ClaimLevel, System
 from quorate.tla.direct.results.traces import TraceBuilder, TraceFormatter
 from quorate.tla.direct.search.liveness import Lasso
 from quorate.tla.errors import Difference, PerhapsUndefined, Undefined
-from quorate.tla.incomparable import incomparable_within
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.lazy_sets import incomparable_error
 from quorate.tla.reference.temporal import Form
+from quorate.tla.reporting.slicing import add_slice
 from quorate.tla.resolve.model import Model
-from quorate.tla.slicing import add_slice
-from quorate.tla.values import LEVEL, InexactNumber, State
+from quorate.tla.values.forms import LEVEL, InexactNumber, State
+from quorate.tla.values.incomparable import incomparable_within
 from quorate.verdict import PropertyResult, Status, Trace
 from quorate.verdict.check import ERROR_NAMES
 

@@ -17,7 +17,7 @@ from quorate.tla.direct.search.safety import FinishedSearch
 from quorate.tla.errors import Difference, PerhapsUndefined, TooLarge, Undefined, Unsupported
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
-from quorate.tla.values import ExactKey
+from quorate.tla.values.forms import ExactKey
 
 _WORK = 40_000
 """For each part of a sample. A unit takes a few microseconds."""

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from quorate.interpret.spans import span_place
 from quorate.source import Span
 from quorate.support.plurals import count
-from quorate.tla.clauses import reason_to_clause
 from quorate.tla.direct.evaluator.interface import Row, Runtime, Successor
 from quorate.tla.direct.model.system import System
 from quorate.tla.direct.search.liveness import Lasso
 from quorate.tla.reference.reasons import Reason
-from quorate.tla.shown import shown_converter
+from quorate.tla.reporting.clauses import reason_to_clause
+from quorate.tla.reporting.shown import shown_converter
 from quorate.verdict import Clause, ShownValue, Step, Trace, show
 from quorate.verdict.trace import ActionBody, Variable
 

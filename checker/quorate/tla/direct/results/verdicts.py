@@ -9,7 +9,7 @@ from quorate.search.extent import Extent
 from quorate.tla.direct.model.possible import REACHABLE_KIND
 from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT
-from quorate.tla.doubts import NO_BEHAVIOUR
+from quorate.tla.reporting.soundness import NO_BEHAVIOUR
 from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict
 
 COVERED = Assurance.EXHAUSTIVE, Assurance.BOUNDED

@@ -46,7 +46,7 @@ from quorate.tla.direct.search.safety import (
     with_goals,
 )
 from quorate.tla.direct.search.unfolding import Unfolding, require_small_table, unbound_terms
-from quorate.tla.values import Value, is_same
+from quorate.tla.values.forms import Value, is_same
 
 _MAX_STEP_TESTS = 11
 _ACTIONS = 4095  # as in model.h. The graph has the class of a step as its action: a bit for each test that it fails

@@ -28,7 +28,7 @@ from quorate.tla.direct.evaluator.permutations import Permutation, extend_group,
 from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, walk_nodes
 from quorate.tla.direct.search.symmetry import is_commutative
 from quorate.tla.errors import Difference
-from quorate.tla.values import Atom, ModelValue, atom_text, is_same
+from quorate.tla.values.forms import Atom, ModelValue, atom_text, is_same
 
 MIN_STATES = 20_000
 """A search looks for a symmetry before the first level that follows so many states."""

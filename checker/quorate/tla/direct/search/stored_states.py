@@ -8,8 +8,8 @@ from contextlib import ExitStack
 from quorate.search.answer import Answer
 from quorate.support.frozen import frozen
 from quorate.tla.direct.evaluator.interface import Row
+from quorate.tla.reporting.shown import shown_converter
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import shown_converter
 from quorate.verdict import ShownValue
 
 

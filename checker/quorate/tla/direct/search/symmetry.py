@@ -16,7 +16,7 @@ from quorate.tla.direct.evaluator.permutations import Permutation, extend_group,
 from quorate.tla.direct.model.graph import INFINITE, STATEMENTS, Code, Node, Recursion
 from quorate.tla.direct.model.system import System
 from quorate.tla.errors import BadConfiguration
-from quorate.tla.values import Atom, Function, ModelValue, Value, is_same
+from quorate.tla.values.forms import Atom, Function, ModelValue, Value, is_same
 
 _MAX_PERMUTATIONS = 50_000
 _COMMUTATIVE = frozenset({Code.PLUS, Code.TIMES, Code.UNION, Code.INTERSECTION, Code.AND, Code.OR})

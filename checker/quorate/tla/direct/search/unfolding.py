@@ -34,7 +34,7 @@ from quorate.tla.direct.model.graph import Code, Graph, Node
 from quorate.tla.direct.model.temporal import Fairness
 from quorate.tla.direct.search.orbits import SymmetryBroken
 from quorate.tla.direct.search.safety import FIRST_GOAL
-from quorate.tla.values import Atom, Value
+from quorate.tla.values.forms import Atom, Value
 
 _CONNECTIVES = frozenset({Code.NOT, Code.AND, Code.OR, Code.CASE, Code.PLUS, Code.LIST})
 """The operations with which tests are joined in a model. A program has each with the same parts."""

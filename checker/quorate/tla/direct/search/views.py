@@ -20,7 +20,7 @@ from quorate.tla.direct.results.verdicts import EXIT, results_with_runs, with_re
 from quorate.tla.effects.printing import format_line, on_print
 from quorate.tla.errors import Refusal
 from quorate.tla.reference import Evaluator
-from quorate.tla.values import State
+from quorate.tla.values.forms import State
 from quorate.verdict import Assurance, Status, Verdict, cut_text
 
 _MAX_STATES = 100_000

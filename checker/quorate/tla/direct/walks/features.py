@@ -14,7 +14,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from quorate.hunt.features import Aspect, LeafMode, StateLeaf
-from quorate.tla.values import Function, Order, Value, entries
+from quorate.tla.values.forms import Function, Order, Value, entries
 
 MAX_KEYS, _LENGTH_BITS = 3, 6  # as in outlines.h
 _FIRST_WORD, _MAX_PARTS = 8, 120  # words of 32 bits, as in sizes.h

@@ -18,7 +18,7 @@ from quorate.tla.direct.evaluator.interface import Row, Successor, Words, WordSt
 from quorate.tla.direct.model.system import ClaimLevel
 from quorate.tla.direct.search.safety import FIRST_GOAL
 from quorate.tla.direct.walks.stepping import ModuleStepper
-from quorate.tla.shown import shown_converter
+from quorate.tla.reporting.shown import shown_converter
 from quorate.verdict import ShownValue, StateGraph, Step, Variable
 
 

@@ -23,7 +23,7 @@ from quorate.tla.direct.results.verdicts import mark_if_violated, with_results, 
 from quorate.tla.effects.host import Host
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form
-from quorate.tla.values import ExactKey, State
+from quorate.tla.values.forms import ExactKey, State
 from quorate.verdict import Assurance, Status, Verdict
 
 LIVENESS_WORK = 2_000_000

@@ -20,7 +20,7 @@ from quorate.tla.translate.operations import sets
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.substitution import Substitution
 from quorate.tla.translate.typed.terms import TRUE, Form, Local, Term, is_same_term
-from quorate.tla.values import is_same
+from quorate.tla.values.forms import is_same
 
 Bounds = tuple[tuple[Local, Term], ...]
 

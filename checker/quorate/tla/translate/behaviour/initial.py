@@ -35,7 +35,7 @@ from quorate.tla.translate.typed.types import (
     components,
     has_varying_domain,
 )
-from quorate.tla.values import Value, make_function
+from quorate.tla.values.forms import Value, make_function
 
 
 @dataclass

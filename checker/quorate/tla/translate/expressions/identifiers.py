@@ -18,7 +18,7 @@ from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Definition, Op
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate.typed.types import Type, Types
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 _ALLOWED_OPERATORS = frozenset({
     Op.CALL, Op.BOUND, Op.PRIME, Op.UNCHANGED, Op.ENABLED, Op.IF, Op.EQUAL, Op.IN, Op.SET, Op.IMAGE, Op.FOLD,

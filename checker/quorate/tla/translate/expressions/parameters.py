@@ -15,7 +15,7 @@ from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Name, Term, boolean, number
 from quorate.tla.translate.typed.types import BOOL, INT, Interval, SetOf, Sort, Type, Types
-from quorate.tla.values import Function, ModelValue, Value
+from quorate.tla.values.forms import Function, ModelValue, Value
 
 
 class Parameters:

@@ -1,4 +1,4 @@
-"""The conditions under which TLC stops at a comparison, as terms. `tla.incomparable` has the rule for values."""
+"""The conditions under which TLC stops at a comparison, as terms. `tla.values.incomparable` has the rule for values."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from quorate.tla.translate.typed.types import (
     Types,
     components,
 )
-from quorate.tla.values import ModelValue
+from quorate.tla.values.forms import ModelValue
 
 _ELEMENT_KINDS = dict.fromkeys(LAZY_SETS, Map) | {Op.NAT: Integer, Op.INT: Integer, Op.STRINGS: Enum, Op.SUBSETS: SetOf}
 _KINDS_OF_IDENTIFIERS: dict[type, type] = {str: Enum, int: Integer}

@@ -36,7 +36,7 @@ from quorate.tla.translate.typed.types import (
     Types,
     find_member,
 )
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 _MAX_WIDENINGS = 20
 _CONFIGURED: Mapping[Constant, Value] = {}

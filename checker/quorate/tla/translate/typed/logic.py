@@ -21,7 +21,7 @@ from quorate.tla.translate.typed.terms import (
     number,
 )
 from quorate.tla.translate.typed.types import BOOL, INT, Enum, Member, SetOf, Type, Types, find_member, is_inhabited
-from quorate.tla.values import Atom
+from quorate.tla.values.forms import Atom
 
 MAX_REPEATED_SIZE = 12
 """A term of this size is repeated, and not named."""

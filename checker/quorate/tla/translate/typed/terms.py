@@ -10,7 +10,7 @@ from typing import Any
 
 from quorate.source import Span
 from quorate.tla.translate.typed.types import BOOL, EMPTY, INT, Record, Seq, Type
-from quorate.tla.values import Value
+from quorate.tla.values.forms import Value
 
 
 class Form(Enum):

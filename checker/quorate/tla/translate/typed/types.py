@@ -15,7 +15,7 @@ from typing import Any, TypeAlias
 from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.errors import Unsupported
-from quorate.tla.values import Atom, Function, Order, Value
+from quorate.tla.values.forms import Atom, Function, Order, Value
 
 _MAX_TYPE_DEPTH = 10
 

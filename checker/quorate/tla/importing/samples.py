@@ -10,10 +10,10 @@ from typing import TypeAlias
 
 from quorate.source import Span
 from quorate.support.waiting import on_wait
-from quorate.tla.configuration import Configuration
 from quorate.tla.errors import Refusal, TooLarge, Undefined
+from quorate.tla.read.configuration import Configuration
 from quorate.tla.reference import Evaluator
-from quorate.tla.values import Order, State, Value
+from quorate.tla.values.forms import Order, State, Value
 
 Row: TypeAlias = "tuple[Value, ...]"
 """A state as the values of the variables, in their order."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate.tla.errors import Undefined
-from quorate.tla.values import InexactNumber
+from quorate.tla.values.forms import InexactNumber
 
 
 def inexact_number_error(number: InexactNumber) -> Undefined:

@@ -12,12 +12,12 @@ from typing import Any
 
 from quorate.interpret.spans import span_place
 from quorate.source import Source, Span
-from quorate.tla.comparison import TranslationMismatch
-from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Difference, PerhapsUndefined, Refusal, Undefined
+from quorate.tla.importing.comparison import TranslationMismatch
+from quorate.tla.importing.decoding import Decoder
+from quorate.tla.importing.samples import Row, Samples
+from quorate.tla.reporting.shown import to_shown
 from quorate.tla.resolve.initial_claims import INITIAL_KIND
-from quorate.tla.samples import Row, Samples
-from quorate.tla.shown import to_shown
 from quorate.tla.translate.behaviour.properties import Kind
 from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import WrittenSpec

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 
 from tree_sitter import Node
 
-from quorate.tla.lexical import STRING
+from quorate.tla.read.lexical import STRING
 
 ASSOCIATIVE = frozenset({"\\compose", "\\cup", "\\circ"})
 """The built-in operators whose grouping changes neither a result nor an error. A sum could overflow."""

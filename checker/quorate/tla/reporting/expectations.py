@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from quorate.source import Diagnostic, SpecError, did_you_mean
-from quorate.tla.configuration import Configuration
 from quorate.tla.direct.model.system import ClaimLevel
+from quorate.tla.read.configuration import Configuration
 from quorate.tla.request import Request
 from quorate.verdict import Expectation, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK

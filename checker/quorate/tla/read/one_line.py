@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from tree_sitter import Node
 
-from quorate.tla.lexical import STRING
+from quorate.tla.read.lexical import STRING
 
 _LISTS = ("conj_list", "disj_list")
 _OPERATIONS = ("bound_infix_op", "bound_prefix_op", "bound_postfix_op")

@@ -11,11 +11,11 @@ from itertools import accumulate
 
 from quorate.source import Source, Span, did_you_mean, is_module
 from quorate.support.frozen import frozen
-from quorate.tla.embedded import extract_configuration
 from quorate.tla.errors import BadConfiguration, BadModule, Unsupported
-from quorate.tla.lexical import Places, separate_comments
-from quorate.tla.parsing import name_of_infix
-from quorate.tla.values import ModelValue, Order, Value, mixes_kinds
+from quorate.tla.read.embedded import extract_configuration
+from quorate.tla.read.lexical import Places, separate_comments
+from quorate.tla.read.parsing import name_of_infix
+from quorate.tla.values.forms import ModelValue, Order, Value, mixes_kinds
 
 
 @frozen

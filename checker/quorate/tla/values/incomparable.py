@@ -10,7 +10,7 @@ from functools import lru_cache
 from itertools import chain, pairwise, starmap
 from typing import Any, TypeAlias
 
-from quorate.tla.values import Function, InexactNumber, ModelValue, Order, Value, entries, is_same
+from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Order, Value, entries, is_same
 
 KINDS: dict[type, str] = {
     bool: "a Boolean", int: "a number", InexactNumber: "a number", str: "a string", frozenset: "a set",

@@ -16,7 +16,7 @@ from tree_sitter import Node
 from quorate.files import may_be_file
 from quorate.source import Source, Span
 from quorate.support.digests import digest
-from quorate.tla.modules import Module, Modules, imported_names, library_file, parse_file, text_of
+from quorate.tla.read.modules import Module, Modules, imported_names, library_file, parse_file, text_of
 
 _MODULES_IN_JAVA = frozenset({
     "AnySet", "Randomization", "TLCEval", "TLCGetSet", "TransitiveClosure", "_JsonTrace", "_Possible", "_TLCTrace",
@@ -139,5 +139,5 @@ def _walk(root: Node) -> Iterator[Node]:
 
 @cache
 def _read_published() -> dict[str, list[str]]:
-    text = (files(__package__) / "library" / "published.json").read_text(encoding="utf-8")
+    text = (files("quorate.tla") / "library" / "published.json").read_text(encoding="utf-8")
     return {module: digests.split() for module, digests in json.loads(text).items()}

@@ -28,7 +28,7 @@ from quorate.tla.translate.typed.types import (
     components,
     find_member,
 )
-from quorate.tla.values import Function, ModelValue, Value, entries, make_function
+from quorate.tla.values.forms import Function, ModelValue, Value, entries, make_function
 from quorate.tla.write.ranges import without_sentinel
 from quorate.tla.write.spec import WrittenSpec
 from quorate.verdict import MapValue, RecordValue, SeqValue, SetValue, ShownValue

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from quorate.tla.errors import Refusal
 from quorate.tla.loading import LoadedModule, allow_deep_calls
-from quorate.tla.shown import from_shown, to_shown
-from quorate.tla.values import LEVEL, Function, State, Value, is_same
+from quorate.tla.reporting.shown import from_shown, to_shown
+from quorate.tla.values.forms import LEVEL, Function, State, Value, is_same
 from quorate.verdict import Trace, Verdict
 from quorate.verdict.trace import Watched
 

@@ -10,7 +10,7 @@ import re
 from itertools import pairwise
 
 from quorate.tla.errors import TooLarge
-from quorate.tla.lexical import STRING, Places, Text
+from quorate.tla.read.lexical import STRING, Places, Text
 
 MAX_TREE_DEPTH = 500
 """The most levels of a syntax tree. A flat chain, such as `a + b + c`, is one level, and a list is two."""

@@ -16,18 +16,18 @@ from tree_sitter import Node
 from quorate.files import may_be_file
 from quorate.source import Source, Span, SpecError
 from quorate.support.frozen import frozen_by_identity
-from quorate.tla import toolbox
 from quorate.tla.errors import BadModule, MissingModule, TooLarge, Unsupported
-from quorate.tla.lexical import Text, module_starts, read_source, separate_comments
-from quorate.tla.long_forms import continues_chain, distinct_parts
-from quorate.tla.nesting import MAX_CHAIN_LENGTH, MAX_TREE_DEPTH, check_nesting
-from quorate.tla.one_line import on_one_line
-from quorate.tla.parsing import locate_byte, parse_code
 from quorate.tla.pluscal.loading import read_module
 from quorate.tla.pluscal.mismatch import Mismatch
 from quorate.tla.pluscal.origins import Origins, span_in_code
 from quorate.tla.pluscal.reading import AlgorithmNames, Reading, UntranslatedAlgorithm
-from quorate.tla.precedence import misread_prefix, precedence_conflict
+from quorate.tla.read import toolbox
+from quorate.tla.read.lexical import Text, module_starts, read_source, separate_comments
+from quorate.tla.read.long_forms import continues_chain, distinct_parts
+from quorate.tla.read.nesting import MAX_CHAIN_LENGTH, MAX_TREE_DEPTH, check_nesting
+from quorate.tla.read.one_line import on_one_line
+from quorate.tla.read.parsing import locate_byte, parse_code
+from quorate.tla.read.precedence import misread_prefix, precedence_conflict
 
 _STANDARD_MODULES = frozenset({"Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "TLAPS"})
 """TLC does not use the definitions in a user's copy of these modules."""
@@ -306,7 +306,7 @@ def parse_reading(reading: Reading) -> Module:
 
 
 def library_file(name: str) -> Traversable:
-    return files(__package__) / "library" / f"{name}.tla"
+    return files("quorate.tla") / "library" / f"{name}.tla"
 
 
 def _is_in_library_of_tlc(name: str) -> bool:

@@ -11,9 +11,9 @@ from quorate.interpret.slicing.key_steps import Reads, with_key_steps
 from quorate.tla.errors import Refusal
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.reads import Part
+from quorate.tla.reporting.shown import to_shown
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import to_shown
-from quorate.tla.values import State
+from quorate.tla.values.forms import State
 from quorate.verdict import PropertyResult
 from quorate.verdict.trace import ReadPart
 

@@ -14,11 +14,11 @@ from functools import cache
 from importlib.resources import files
 from typing import Any, NamedTuple
 
-from quorate.tla.configuration import Configuration
-from quorate.tla.lexical import STRING
-from quorate.tla.module_words import ModuleWords, read_words
-from quorate.tla.modules import Modules
-from quorate.tla.values import Order
+from quorate.tla.read.configuration import Configuration
+from quorate.tla.read.lexical import STRING
+from quorate.tla.read.module_words import ModuleWords, read_words
+from quorate.tla.read.modules import Modules
+from quorate.tla.values.forms import Order
 
 TRACE_MODULE = "_TLCTrace"
 """TLC adds it to the root's `EXTENDS`, unless it runs with `-noGenerateSpecTE`. That can change the ranks."""
@@ -75,7 +75,7 @@ def recorded_words(name: str) -> ModuleWords | None:
 
 @cache
 def _read_data(name: str) -> Mapping[str, Any]:
-    data: Mapping[str, Any] = json.loads((files(__package__) / "library" / name).read_text(encoding="utf-8"))
+    data: Mapping[str, Any] = json.loads((files("quorate.tla") / "library" / name).read_text(encoding="utf-8"))
     return data
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from quorate.files import UnreadableFile, may_be_file
 from quorate.source import Source, Span, SpecError
 from quorate.tla.errors import BadConfiguration
-from quorate.tla.lexical import Places, Text, read_source, separate_comments
+from quorate.tla.read.lexical import Places, Text, read_source, separate_comments
 
 _HEADER = re.compile(r"^[^\S\n]*-{4,}[^\S\n]*CONFIG[^\S\n]+(?P<name>[^\s-]\S*?)[^\S\n]*-{4,}.*", re.M)
 """A line that is meant to begin a configuration, even if TLC does not see it."""

@@ -6,9 +6,9 @@ from collections.abc import Iterable
 
 from quorate.interpret.spans import span_place
 from quorate.tla.reference.reasons import Reason
+from quorate.tla.reporting.shown import to_shown
 from quorate.tla.resolve.model import Model
-from quorate.tla.shown import to_shown
-from quorate.tla.values import Order, Value
+from quorate.tla.values.forms import Order, Value
 from quorate.verdict import Clause
 from quorate.verdict.trace import ReadPart
 

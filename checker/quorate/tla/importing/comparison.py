@@ -20,10 +20,10 @@ from quorate.search.liveness.fair_steps import FairSteps
 from quorate.source import Span, SpecError
 from quorate.support.waiting import on_wait
 from quorate.support.work import Meter
-from quorate.tla.decoding import Decoder
 from quorate.tla.errors import Difference, Undefined
-from quorate.tla.lassos import Lasso
-from quorate.tla.samples import Row, Samples
+from quorate.tla.importing.decoding import Decoder
+from quorate.tla.importing.lassos import Lasso
+from quorate.tla.importing.samples import Row, Samples
 from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import WrittenSpec
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from functools import partial
 
 from quorate.support.identity_cache import cache_by_identity
-from quorate.tla.values import Function, InexactNumber, ModelValue, Order, Value
+from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Order, Value
 from quorate.verdict import SetValue, ShownValue
 from quorate.verdict.values import TlaFunction, TlaLiteral, TlaSequence
 

@@ -14,7 +14,6 @@ from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
 from quorate.support.work import PER_SECOND, Meter, TooCostly
-from quorate.tla.comparison import Comparison, TranslationMismatch
 from quorate.tla.direct.assumptions import refuse_false_assumptions
 from quorate.tla.errors import (
     BadConfiguration,
@@ -25,12 +24,13 @@ from quorate.tla.errors import (
     Unsupported,
     UnsupportedProperty,
 )
+from quorate.tla.importing.comparison import Comparison, TranslationMismatch
+from quorate.tla.importing.samples import Row, Samples
+from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import LAST_NUMBER, CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import ForCheck, ForImport, ForProof, Request
-from quorate.tla.samples import Row, Samples
 from quorate.tla.translate.translation import Translation, TranslationOptions, translate, translate_until_stable
-from quorate.tla.values import Function, Value
-from quorate.tla.verdict_mapping import VerdictMapper
+from quorate.tla.values.forms import Function, Value
 from quorate.tla.write.expressions import Style
 from quorate.tla.write.ranges import Ranges
 from quorate.tla.write.spec import WrittenSpec, write_spec

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.source import Span
-from quorate.tla.doubts import NO_BEHAVIOUR
 from quorate.tla.effects.printing import on_print
 from quorate.tla.errors import Refusal
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.reference import Evaluator
+from quorate.tla.reporting.soundness import NO_BEHAVIOUR
 from quorate.tla.resolve.initial_claims import INITIAL_KIND, find_state_properties
 from quorate.verdict import PropertyResult, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED

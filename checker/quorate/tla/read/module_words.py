@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from tree_sitter import Node
 
 from quorate.support.frozen import frozen
-from quorate.tla.lexical import BACKSLASH_OPERATORS, STRING
-from quorate.tla.modules import Module, may_have_instance, text_of
+from quorate.tla.read.lexical import BACKSLASH_OPERATORS, STRING
+from quorate.tla.read.modules import Module, may_have_instance, text_of
 
 _OTHER_TOKENS = (
     STRING,

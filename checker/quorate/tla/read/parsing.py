@@ -15,7 +15,7 @@ from functools import cache, lru_cache
 import tree_sitter_tlaplus
 from tree_sitter import Language, Node, Parser, Range
 
-from quorate.tla.nesting import last_significant_column
+from quorate.tla.read.nesting import last_significant_column
 
 _MISREAD_NAMES = re.compile(r"\[\s*(?:Nat|Int|Real)(?=\s*(?:\|->|↦|:|\\in\b|∈))|\b(?:Nat|Int|Real)(?=\s*\()")
 """Fields, bound names and operators that the grammar takes for sets of numbers."""
