@@ -6,8 +6,6 @@ The first line of the output is the time of a check with 42 states, which is the
 there is no row for SPIN.
 """
 
-from __future__ import annotations
-
 import argparse
 import platform
 import sys

@@ -3,8 +3,6 @@
 Each case lists the properties that the other tools also check, so that all tools do the same work in each state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path

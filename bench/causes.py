@@ -6,8 +6,6 @@ the settings in `set`, if there are any. Labels that are `held_back` must not gu
 A run that is too short for key steps is counted apart.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections import Counter

@@ -5,8 +5,6 @@ private memory of the process, which includes Python. Twenty times a second, all
 page cache. The CPU time for this is added to that of the search.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """`python -m bench.histories`: the CPU time and the memory that `quorate history` needs for long, correct histories."""
 
-from __future__ import annotations
-
 import json
 import random
 import tempfile

@@ -5,8 +5,6 @@ its name, and if a size stays open in its import. One that cannot be imported in
 with the fewest states is imported with `--unbounded`, and then treated as in `bench.outside_proofs`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from pathlib import Path

@@ -6,8 +6,6 @@ seconds, for whole commands. Quorate's evaluator is compiled already. The exit c
 result differs from TLC's.
 """
 
-from __future__ import annotations
-
 import tempfile
 from collections import Counter
 from collections.abc import Iterator, Sequence

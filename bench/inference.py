@@ -3,8 +3,6 @@
 Each case is a whole command with one solver process and an empty cache. Limits are in CPU seconds.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

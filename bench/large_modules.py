@@ -5,8 +5,6 @@ The ratios are TLC's CPU time over that of Quorate's whole process, and over tha
 three times as many states, with one thread and with two, for the ratio of wall times and the bytes for each state.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import tempfile

@@ -4,8 +4,6 @@ A spec whose name ends in `_broken` has a real livelock or stuck state. Times ar
 thread, after a run that fills the cache. `safety` is the same command for a copy without the liveness properties.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -8,8 +8,6 @@ accepts the saved file without the cache.
 the same search. The exit code is 1 if a twin is proved or a command has an error.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from collections.abc import Sequence

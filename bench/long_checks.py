@@ -4,8 +4,6 @@ Both tools have one worker, and do not check for deadlocks. They must find the s
 cache is empty. Times are CPU seconds, with those of the compiler.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

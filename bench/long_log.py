@@ -3,8 +3,6 @@
 A second process writes the log into a pipe. Its time and memory are not counted.
 """
 
-from __future__ import annotations
-
 import json
 import resource
 import subprocess

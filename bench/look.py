@@ -4,8 +4,6 @@ Each spec is checked without and with the look, on one thread, and with a cache 
 Times are CPU seconds, and include the C compiler. The command fails if a look adds too much, or finds a run.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import os

@@ -1,7 +1,5 @@
 """CPU time, elapsed time and peak memory of child processes, and medians of several runs."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

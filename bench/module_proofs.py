@@ -8,8 +8,6 @@ LIST is a file with tabs and the columns `repository` and `module`, and optional
 repository as OWNER+NAME. `infer` gets each module as it is, and four times the CPU time of Raft's proof.
 """
 
-from __future__ import annotations
-
 import csv
 import json
 import re

@@ -5,8 +5,6 @@ tla2tools and of the CommunityModules. Quorate checks the specs of `specs/classi
 them first. Both use one worker and no symmetry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial

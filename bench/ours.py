@@ -5,8 +5,6 @@ sample as JSON.
 `compile` is all other time. `memory` is the growth of the process during the search.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import resource

@@ -3,8 +3,6 @@
 Each case is a whole command with one solver process and an empty cache. Its limit is twice the time of Raft's proof.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Sequence

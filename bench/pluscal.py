@@ -4,8 +4,6 @@ JAR is tla2tools.jar. The two are compared as syntax trees. Only where these dif
 configuration. The counts in brackets say what Quorate finds about the translations that the files already have.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path

@@ -6,8 +6,6 @@ at the top of the loop is one transition, so SPIN stores exactly the reachable s
 is enabled if a property is violated, and then fails an assertion.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import combinations
 

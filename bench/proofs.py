@@ -4,8 +4,6 @@ Times are those of whole commands, with their solver processes. The compared com
 not depend on the machine's load.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

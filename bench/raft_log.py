@@ -4,8 +4,6 @@ The leader replicates batches of commands. Messages are lost, repeated and late,
 This module does not import the checker.
 """
 
-from __future__ import annotations
-
 import random
 from collections import deque
 from collections.abc import Iterator

@@ -6,8 +6,6 @@ decides, the last column compares this time with that of the plain search alone.
 must be decided too.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import tempfile

@@ -4,8 +4,6 @@ Each time is that of a whole command with one thread, which loads the spec and c
 compares the wall times of two threads and one.
 """
 
-from __future__ import annotations
-
 import re
 import tempfile
 from dataclasses import dataclass

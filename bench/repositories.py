@@ -5,8 +5,6 @@ TLC each configuration. `quorate tlc` also checks each, and must have TLC's exit
 of the ratios of these single checks. Each command has one worker and an empty cache.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`python -m bench.rerun`: the wait for the lock's answer in a terminal, from a new command and under `rerun`."""
 
-from __future__ import annotations
-
 import os
 import pty
 import signal

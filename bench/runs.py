@@ -4,8 +4,6 @@ There is one run with all kinds of faults for each seed. Its trace must conform 
 history of its clients must be linearizable. `tests/models` does the same for a few seeds.
 """
 
-from __future__ import annotations
-
 import sys
 import tempfile
 import time

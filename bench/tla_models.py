@@ -1,7 +1,5 @@
 """Models of TLA+ with manifests as in tlaplus/Examples, and the answers of Quorate and of TLC for them."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Edits that make mutants of a model of TLA+: of its guards, invariants, fairness conditions and types."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path

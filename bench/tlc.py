@@ -3,8 +3,6 @@
 TLC looks up a host for its statistics. So it runs only in a new network namespace, which has no route.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ Compilation and search are timed separately. The functions raise Failed if a too
 number of states.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -7,8 +7,6 @@ the baseline. Times are CPU seconds, and include the C compiler.
 plain search up to `--states`: the rate is that of the second half, and the rate and memory are without the compiler.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """A client of the store. It sends one operation at a time, and repeats it until it gets an answer or gives up."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """`python -m models.cluster`: runs a cluster of local processes, which you can query, kill, restart and resize."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import random

@@ -1,7 +1,5 @@
 """Conversion between values and JSON, guided by their declared types. Used for messages and for files."""
 
-from __future__ import annotations
-
 import types
 from collections.abc import Hashable, Mapping
 from dataclasses import fields, is_dataclass

@@ -6,8 +6,6 @@ journal. So after a kill, the last step may be missing in the journal. No other 
 start removes it from the trace.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable, Mapping

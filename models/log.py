@@ -1,7 +1,5 @@
 """A replicated log: entries at indices from 1, of which a snapshot may have replaced the first ones."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

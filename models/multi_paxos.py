@@ -6,8 +6,6 @@ half of the class has the steps of the spec; the second half decides when to tak
 again, which is simple, but slow for long logs.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

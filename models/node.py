@@ -5,8 +5,6 @@ time. The host must then carry out the effects in this order: write the durable 
 set the timers.
 """
 
-from __future__ import annotations
-
 import random
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence

@@ -4,8 +4,6 @@ After Lamport, "Paxos Made Simple" (2001), section 2. The handlers of the accept
 are the steps of the spec. The state of the proposers, and the learners, are not in the spec.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

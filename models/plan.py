@@ -3,8 +3,6 @@
 A plan and its seed determine a run completely. `planned` draws a plan from a seed.
 """
 
-from __future__ import annotations
-
 import random
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """The available protocols: how to create their nodes, and which spec their traces belong to."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ Ongaro's dissertation (2014). The first half of the class has the steps of the s
 names. The second half decides when to take them. Membership changes and snapshots are in `raft_extended`.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

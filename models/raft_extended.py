@@ -4,8 +4,6 @@ After chapters 4 and 5 of Ongaro's dissertation, as in `raft_membership.spec` an
 membership changes and snapshots is also a run of `specs/raft.spec`.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """A server of the replicated store: a node that agrees on commands, and the store that executes them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`python -m models.serve`: one node of a TCP cluster, in its own process. `models.cluster` starts these processes."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import signal

@@ -4,8 +4,6 @@ This is delta debugging (Zeller and Hildebrandt, TSE 2002) of the plan. It remov
 long as the run still fails, until nothing more can be removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """`python -m models.simulate`: runs a protocol under many random plans, and reduces the first run that fails."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor

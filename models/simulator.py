@@ -3,8 +3,6 @@
 The plan determines the whole run. Events are processed in the order of their times.
 """
 
-from __future__ import annotations
-
 import heapq
 import random
 from collections.abc import Callable, Iterator, Mapping

@@ -5,8 +5,6 @@ store keeps the number and the result of the latest command (Ongaro's dissertati
 command in progress, and numbers its commands from 1.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Any

@@ -7,8 +7,6 @@ Each connection begins with the cluster's secret, which only its owner can read.
 data is ignored.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import hmac

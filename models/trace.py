@@ -1,7 +1,5 @@
 """Traces and histories as text, in the format of `docs/trace-format.md`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import fields, is_dataclass

@@ -5,8 +5,6 @@ the election, Medeiros, "ZooKeeper's atomic broadcast protocol: Theory and pract
 has the steps of the spec, one method each. The second half decides when to take them.
 """
 
-from __future__ import annotations
-
 import random
 from collections import deque
 from collections.abc import Iterable, Sequence

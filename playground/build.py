@@ -1,7 +1,5 @@
 """Collects the runtime, the checker, the solver, the examples and the scripts in one directory of static files."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import json

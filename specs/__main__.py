@@ -3,8 +3,6 @@
 This runs no checks: a spec counts as proved if CI proves it.
 """
 
-from __future__ import annotations
-
 import tomllib
 from itertools import groupby
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Cache directories for tests that must not see the results of other tests."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

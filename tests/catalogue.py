@@ -4,8 +4,6 @@ A process reads each spec only once, and only for a test that needs it. Every wo
 use only the names of instances.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Set

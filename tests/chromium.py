@@ -1,7 +1,5 @@
 """Headless Chromium, for tests that use pages as a reader would."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Options of the test suite. `--update-golden` rewrites the golden files."""
 
-from __future__ import annotations
-
 import gc
 import os
 import sys

@@ -1,7 +1,5 @@
 """Edits of the text of a spec. `str.replace` changes nothing if its pattern is gone, and the test may still pass."""
 
-from __future__ import annotations
-
 
 def replaced(text: str, *edits: tuple[str, str], count: int = -1) -> str:
     """Return the text after each pair of old and new text is applied in turn. Each old text must occur."""

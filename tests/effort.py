@@ -1,7 +1,5 @@
 """Work measured in function calls, which does not depend on the machine or its load."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from cProfile import Profile
 

@@ -1,7 +1,5 @@
 """Runs one project through a command, `quorate ci` and pytest, with the default settings of a user."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

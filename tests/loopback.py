@@ -1,7 +1,5 @@
 """Network namespaces that have only loopback, for programs that contact other addresses by default."""
 
-from __future__ import annotations
-
 import fcntl
 import ipaddress
 import shutil

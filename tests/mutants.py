@@ -6,8 +6,6 @@ must occur exactly once in the base. The mutant is the base without its instance
 instance, which ends at that violation.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import cache

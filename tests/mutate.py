@@ -1,7 +1,5 @@
 """Random damage to texts, for tests of invalid input. The same seed gives the same damage."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Callable, Sequence

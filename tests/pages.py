@@ -7,8 +7,6 @@
   is shown up to there. `<!-- exit code 1 -->` before the commands is the exit code that they must have, 0 if left out.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Child processes of tests: their signals, and whether they have ended."""
 
-from __future__ import annotations
-
 import os
 import signal
 import time

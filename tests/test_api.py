@@ -1,7 +1,5 @@
 """The public interface of `import quorate`: documented in docs/api.md, typed, and fast to import."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

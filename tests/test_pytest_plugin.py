@@ -1,7 +1,5 @@
 """The pytest plugin in a separate project, alone and with xdist."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

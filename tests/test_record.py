@@ -1,7 +1,5 @@
 """`quorate.record` writes traces that conform, also with threads and after crashes."""
 
-from __future__ import annotations
-
 import json
 import signal
 import subprocess

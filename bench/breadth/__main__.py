@@ -4,8 +4,6 @@ Each run has a new directory and an empty cache, and uses the installation of th
 of TLC, SANY or `pcal` over Quorate's. The growth is that of Quorate's time and memory at ten times the size.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import sys

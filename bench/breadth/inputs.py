@@ -3,8 +3,6 @@
 The relay hands numbered jobs to three workers, which finish them in order. It grows in states, and a pipeline in text.
 """
 
-from __future__ import annotations
-
 import json
 import random
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """The rows of the benchmark. Commands are lines of a shell, in which `{size}` is the size of the input."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Record PySyncObj as released and with corrections, and check the traces against the spec."""
 
-from __future__ import annotations
-
 import argparse
 import tempfile
 from collections.abc import Callable, Iterator

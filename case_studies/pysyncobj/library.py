@@ -1,7 +1,5 @@
 """The main module of PySyncObj, as released or with the corrections of the case study."""
 
-from __future__ import annotations
-
 import inspect
 from importlib import import_module
 from types import ModuleType

@@ -3,8 +3,6 @@
 A line has values to write, or is `kill`. The arguments are the directory, the version, the name, and all ports.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import select

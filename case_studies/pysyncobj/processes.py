@@ -1,7 +1,5 @@
 """Three processes that use the library's own TCP transport, with stalls and kills."""
 
-from __future__ import annotations
-
 import json
 import select
 import signal

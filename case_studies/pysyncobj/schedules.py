@@ -3,8 +3,6 @@
 As with TCP, no message is duplicated or overtakes another one of its connection. Each schedule returns its outcome.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Iterable
 from contextlib import closing

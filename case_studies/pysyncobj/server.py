@@ -4,8 +4,6 @@ The recording wraps methods of the journal and the transport, and adds an id to 
 with an entry of term 0 at index 1, which is index zero in the spec.
 """
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Callable, Mapping
 from functools import cache, partial

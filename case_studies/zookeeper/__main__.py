@@ -1,7 +1,5 @@
 """Record three ZooKeeper servers while their leaders are killed, and check the logs, the disks and the history."""
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Translate the TRACE logs and the disks of a recording to events of `zab_concurrent.spec`."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """A bounded load of reads and writes, from one client for each server, and its history."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections.abc import Callable, Sequence

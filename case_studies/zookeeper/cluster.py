@@ -1,7 +1,5 @@
 """Run three servers of Debian's package `zookeeper`, and kill their leaders. `__main__` starts this in namespaces."""
 
-from __future__ import annotations
-
 import json
 import logging
 import re

@@ -1,7 +1,5 @@
 """The steps of a follower. It logs the packets that it receives, but not those that it sends, nor its writes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from case_studies.zookeeper.recording import Kind, Line, Unsupported

@@ -4,8 +4,6 @@ ZooKeeper logs proposals, acknowledgments and commits under one lock, so their l
 It logs a packet later, when the thread of its socket sends it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from case_studies.zookeeper.recording import Kind, Line, Unsupported

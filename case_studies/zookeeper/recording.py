@@ -4,8 +4,6 @@
 run. `history.ndjson` has the operations of the clients.
 """
 
-from __future__ import annotations
-
 import lzma
 import re
 import struct

@@ -1,7 +1,5 @@
 """The parts of a trace: terms, their events, and the messages between them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 Names are imported at their first use, so that `import quorate` is fast. docs/api.md describes them.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:

@@ -1,9 +1,5 @@
 """The bounds that make an instance finite. A step that would exceed one is disabled, and the verdict says so."""
 
-from __future__ import annotations
-
-from typing import TypeAlias
-
 from quorate.support.frozen import frozen
 
 
@@ -38,7 +34,7 @@ class Constraint:
         return f"constraint {self.text}"
 
 
-Bound: TypeAlias = EndOf | Limit | Constraint
+Bound = EndOf | Limit | Constraint
 
 EQUAL_LIES = Limit("equal lies in transit", 1)
 """The limit of an instance without `messages <= n` whose spec could notice a repeated lie."""

@@ -8,8 +8,6 @@ A file can be joined from parts, which must be all compressed or all plain. xope
 drops text after a bzip2 or xz stream.
 """
 
-from __future__ import annotations
-
 import codecs
 import errno
 import io

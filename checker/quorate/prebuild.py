@@ -5,8 +5,6 @@ installation from source waits for it, so it compiles only what a usual check ne
 use, as is everything if the compiler fails here.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from concurrent.futures import ThreadPoolExecutor

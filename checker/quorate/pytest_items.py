@@ -1,7 +1,5 @@
 """The tests that pytest collects from specs and modules. `pytest_plugin` imports this only if a project has any."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 from collections.abc import Iterable, Iterator, Sequence

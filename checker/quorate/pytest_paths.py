@@ -1,7 +1,5 @@
 """The paths that the arguments and the settings of pytest name."""
 
-from __future__ import annotations
-
 import importlib.util
 import os
 from collections.abc import Iterable

@@ -5,8 +5,6 @@ also with several xdist workers. A violation is a failure, with the counterexamp
 unknown, the test has an error.
 """
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections.abc import Callable, Generator, Iterator

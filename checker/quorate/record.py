@@ -3,8 +3,6 @@
 This module uses only the standard library, so a program can import it cheaply, or include a copy.
 """
 
-from __future__ import annotations
-
 import annotationlib
 import atexit
 import dataclasses

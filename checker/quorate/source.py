@@ -3,8 +3,6 @@
 All stages keep a `Span` for each part of a spec, so that diagnostics can show the line that the user wrote.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterable

@@ -16,8 +16,6 @@ In messages and in names of obligations, write the text of a line in backquotes 
 If the line names it, it must also show the same runs and messages as the interpreter.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field

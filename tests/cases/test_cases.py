@@ -3,8 +3,6 @@
 The interpreter must give the answer of `check`, and the prover that of `prove`. No other engine may contradict them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace

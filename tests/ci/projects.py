@@ -1,7 +1,5 @@
 """Helpers for the tests of `quorate ci`: a repository of small specs, and a function that runs the command in it."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

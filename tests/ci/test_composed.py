@@ -1,8 +1,6 @@
 """The scope of a verdict: it covers all files of a spec and all properties, even beside expected or known
 violations."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """One file has lemmas and liveness: what `ci` proves, what it only checks, and what a baseline excuses."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

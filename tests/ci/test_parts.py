@@ -1,7 +1,5 @@
 """The modules of `quorate ci`: which files are specs, patterns, the cache, and the outcome of each result."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An instance does no work beyond its bounds for a liveness property that the same build proves."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

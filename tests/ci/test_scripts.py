@@ -1,7 +1,5 @@
 """`init` pairs configurations with the modules that the scripts of a project give them."""
 
-from __future__ import annotations
-
 import shutil
 import tomllib
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Under `quorate ci` and pytest, a checkout cannot make Quorate print a variable or a file outside of it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

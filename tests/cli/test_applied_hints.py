@@ -1,7 +1,5 @@
 """The hints for a first spec work when they are pasted."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """`quorate prove` reuses the verdict of a complete proof while its inputs stay the same."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

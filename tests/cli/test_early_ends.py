@@ -1,7 +1,5 @@
 """Reports and advice of commands that check only a part of their input."""
 
-from __future__ import annotations
-
 import json
 import xml.etree.ElementTree as ET
 from pathlib import Path

@@ -1,8 +1,6 @@
 """The examples on every page of `explain`: the first spec has exactly the page's error, and the corrected one has
 none."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

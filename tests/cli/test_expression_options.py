@@ -1,7 +1,5 @@
 """`--watch`, `--invariant` and `--dump`."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

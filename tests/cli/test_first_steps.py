@@ -1,7 +1,5 @@
 """`quorate init`, `quorate examples` and the manual in `quorate explain`: what a user without a checkout has."""
 
-from __future__ import annotations
-
 import ast
 import io
 import re

@@ -1,7 +1,5 @@
 """`check --dot`, `--graph` and `--by`: the files written, and the errors."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Attacks by files in the working directory, which a pull request can add: none of their code may run."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

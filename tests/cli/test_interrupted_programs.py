@@ -1,7 +1,5 @@
 """An interrupt ends the command and its programs, also if it comes while a program or a timer is being started."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

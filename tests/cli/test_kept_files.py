@@ -1,7 +1,5 @@
 """No output replaces a file that the user wrote, and each command can run twice."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

@@ -1,7 +1,5 @@
 """Common mistakes and unusual inputs: each gets a true message, and a hint that works."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

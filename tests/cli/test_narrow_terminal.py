@@ -1,7 +1,5 @@
 """On a terminal, lines wrap between words, and commands stay whole."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

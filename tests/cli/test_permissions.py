@@ -1,7 +1,5 @@
 """A file that Quorate has no permission to see is an error, and never counts as missing."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

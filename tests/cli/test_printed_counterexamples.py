@@ -1,7 +1,5 @@
 """The complete output for counterexamples that users see first: naive specs, expected violations, and some mutants."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Commands say where a result starts, where it ends, and what it takes from another spec."""
 
-from __future__ import annotations
-
 import io
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`--write` changes a file in place, and keeps every byte that it does not have to change."""
 
-from __future__ import annotations
-
 import gzip
 import stat
 from pathlib import Path

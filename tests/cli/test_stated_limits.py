@@ -1,7 +1,5 @@
 """The pages of `quorate explain` state the limits that the code has."""
 
-from __future__ import annotations
-
 import re
 from importlib import import_module
 

@@ -1,7 +1,5 @@
 """`quorate tlc`. The exit codes and lines are those of TLC for the same files, unless a test says otherwise."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

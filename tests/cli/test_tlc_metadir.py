@@ -1,7 +1,5 @@
 """`-metadir`, `-checkpoint` and `-recover` of `quorate tlc`."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import replace
 from pathlib import Path

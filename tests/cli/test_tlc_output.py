@@ -1,7 +1,5 @@
 """What programs read from `quorate tlc`, also in place of SANY and `pcal`. TLC prints the same runs for these files."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The report of a violation says what has failed, and little else."""
 
-from __future__ import annotations
-
 import json
 import pickle
 

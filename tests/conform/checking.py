@@ -1,7 +1,5 @@
 """Helpers for tests that check lists of events."""
 
-from __future__ import annotations
-
 import copy
 import json
 from collections.abc import Iterable

@@ -5,8 +5,6 @@ It follows the text of `docs/trace-format.md` and ignores speed. It shares no co
 `quorate conform`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

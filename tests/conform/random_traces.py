@@ -4,8 +4,6 @@
 for which `quorate conform` and the reference implementation disagree.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import random

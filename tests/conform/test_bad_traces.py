@@ -1,7 +1,5 @@
 """Damaged, contradictory and invalid traces: the answer is a diagnostic with its place, never a wrong verdict."""
 
-from __future__ import annotations
-
 import copy
 import json
 import random

@@ -1,7 +1,5 @@
 """Conformance of recorded runs: which traces are accepted, how errors are explained, and what a trace may leave out."""
 
-from __future__ import annotations
-
 import json
 import random
 from collections import Counter

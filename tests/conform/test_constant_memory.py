@@ -1,7 +1,5 @@
 """Memory does not grow with the length of a trace."""
 
-from __future__ import annotations
-
 import gc
 import gzip
 import sys

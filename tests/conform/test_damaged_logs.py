@@ -1,7 +1,5 @@
 """A damaged line before the last can hide a deviation, so the result is at best `unknown`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

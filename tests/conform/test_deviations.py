@@ -1,7 +1,5 @@
 """All deviations in one run, and the steps that are tried for events without a name."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 `etcd/faults.ndjson.xz` was recorded with `etcd/record.go 7 4000`. The library's own example is in $QUORATE_DATA.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 import os

@@ -1,7 +1,5 @@
 """Each line of etcd's trace is checked, or the verdict names it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The order of several logs: where a restart must be if a crash breaks channels."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

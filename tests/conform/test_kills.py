@@ -1,7 +1,5 @@
 """A kill between the write to the disk and the line of the trace is not a deviation, but a loss of data is."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

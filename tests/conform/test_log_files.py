@@ -1,7 +1,5 @@
 """Compressed logs, standard input, and logs that are still being written."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import lzma

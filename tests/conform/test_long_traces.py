@@ -1,7 +1,5 @@
 """Traces that start in the middle, or that are checked in pieces: no answer contradicts that of a full check."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Iterable

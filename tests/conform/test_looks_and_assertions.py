@@ -1,7 +1,5 @@
 """Steps that look at a consumed message or at lies, and assertions in the `after` blocks of recorded steps."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

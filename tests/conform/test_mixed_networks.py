@@ -1,7 +1,5 @@
 """Specs with several networks, and steps that look at messages: their runs, traces and proofs."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

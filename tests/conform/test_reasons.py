@@ -1,7 +1,5 @@
 """A rejection has a true reason, which is neither a limit of the search nor an ignored part of the map file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Bugs in the models are found, and the report names the cause: the guard, the field, or the read."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Slices reject bad traces that have too many orders, and never a good one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 

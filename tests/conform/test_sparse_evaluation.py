@@ -1,7 +1,5 @@
 """The sparse evaluation of conformance finds the same steps and values as the interpreter, in each state."""
 
-from __future__ import annotations
-
 from itertools import islice
 from pathlib import Path
 

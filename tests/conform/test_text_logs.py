@@ -1,7 +1,5 @@
 """Map files with `[[lines]]` read ordinary logs."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

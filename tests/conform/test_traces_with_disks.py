@@ -1,7 +1,5 @@
 """Traces of a protocol with a disk: a restart may lose what was not synced, and nothing else."""
 
-from __future__ import annotations
-
 import random
 from functools import cache
 from pathlib import Path

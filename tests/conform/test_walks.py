@@ -3,8 +3,6 @@
 A search through all behaviours gives the correct answer.
 """
 
-from __future__ import annotations
-
 import json
 import random
 from collections.abc import Callable, Iterable

@@ -1,7 +1,5 @@
 """Traces of small specs for which `quorate conform` once gave a wrong answer, each with the cause."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Random runs of a spec as traces, in the format that `docs/trace-format.md` describes."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Runs that are extended step by step, and questions about their states."""
 
-from __future__ import annotations
-
 from textwrap import dedent
 
 import pytest

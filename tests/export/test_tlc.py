@@ -1,7 +1,5 @@
 """TLC finds the same states and violations as Quorate. Needs Java and `TLA2TOOLS`, the path of `tla2tools.jar`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from functools import cache

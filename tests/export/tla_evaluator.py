@@ -3,15 +3,13 @@
 Like TLC, it evaluates the conjuncts of an action in order, and takes each disjunct in an action as a separate step.
 """
 
-from __future__ import annotations
-
 import itertools
 import operator
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
 from tree_sitter import Node
 
@@ -28,8 +26,8 @@ from tests.export.tla_values import (
     union,
 )
 
-State: TypeAlias = Mapping[str, Any]
-Names: TypeAlias = Mapping[str, Any]
+type State = Mapping[str, Any]
+type Names = Mapping[str, Any]
 
 
 @dataclass(frozen=True)

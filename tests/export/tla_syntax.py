@@ -1,7 +1,5 @@
 """The syntax of TLA+, from a parser that other people maintain."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Values of TLA+: functions, and sets that are too large to list."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Runs TLC, the model checker of TLA+. It looks up a host for its statistics, so it runs without a network."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

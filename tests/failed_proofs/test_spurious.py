@@ -1,7 +1,5 @@
 """Properties that are false only on the set of all sent messages."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """The hunt after a failed proof, and the hunt that `ci` makes in an instance that should be correct."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from dataclasses import replace

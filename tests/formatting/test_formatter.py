@@ -1,7 +1,5 @@
 """The format of specs: it restores disturbed texts, changes nothing twice, and never changes the meaning."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from random import Random

@@ -12,8 +12,6 @@ that an engine never decides, unless `refusals.py` gives the reason.
 `--plant NAME --seconds 3600` searches for another one.
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 import sys

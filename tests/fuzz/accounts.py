@@ -1,7 +1,5 @@
 """The accounts of a comparison: which pairs of features each engine has decided, and what was not compared."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

@@ -4,8 +4,6 @@ Most steps are silent, so the reduced search has few states with large products.
 so that few elements show it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

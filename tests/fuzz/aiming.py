@@ -1,7 +1,5 @@
 """Specs that are aimed at the gaps in the accounts: a greedy covering design for pairs of features."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence, Set
 from random import Random
 

@@ -1,7 +1,5 @@
 """Random assumptions at the edge of a contradiction. Arithmetic says on which side each is, without the checker."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A campaign: the results of many random specs, counted for each construct of the language."""
 
-from __future__ import annotations
-
 import dataclasses
 import os
 from collections import Counter

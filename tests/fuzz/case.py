@@ -1,7 +1,5 @@
 """One spec under comparison, with the results that several checks share."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ Some specs have what keeps such a count alive: a guard that opens again, one tha
 undefined operation, and another reader, such as a property, a constraint or a ghost update.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.fuzz.generate import indented

@@ -1,7 +1,5 @@
 """Random specs that `choose` among values of a random type, and mix options and sequences of different bounds."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

@@ -1,7 +1,5 @@
 """Random small protocols with any wanted combination of features, which all act on the same few fields and messages."""
 
-from __future__ import annotations
-
 from collections.abc import Set
 from random import Random
 

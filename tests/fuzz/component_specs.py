@@ -5,8 +5,6 @@ the members of its roles, at top level or in a role, so that a captured name sho
 and must get no guard and no fairness from the component. Some have the names of groups of steps.
 """
 
-from __future__ import annotations
-
 import re
 from random import Random
 

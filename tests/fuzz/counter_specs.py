@@ -1,7 +1,5 @@
 """Random claims about the sizes and sums of sets that differ in a few elements."""
 
-from __future__ import annotations
-
 from random import Random
 
 SETS = (

@@ -3,8 +3,6 @@
 The thresholds are near those of real protocols, so that many claims are true and many are false by one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

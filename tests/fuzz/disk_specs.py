@@ -1,7 +1,5 @@
 """Random specs whose role has a disk: buffered fields, syncs, messages that wait, and restarts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

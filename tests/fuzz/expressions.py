@@ -3,8 +3,6 @@
 A form has holes. `<T>` is an expression of type T. `@T` declares a name, `@` repeats it, and `<T+>` can read it.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import count
 from random import Random

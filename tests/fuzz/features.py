@@ -1,7 +1,5 @@
 """The constructs that are counted in pairs, and how each is recognised in the typed form or in a result."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from enum import StrEnum
 from typing import Protocol

@@ -1,7 +1,5 @@
 """Random specs whose formulas stress generated text: long ones for TLA+, and quantified ones for SMT-LIB."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.fuzz.generate import SET_OF_NODES, Writer, indented

@@ -4,8 +4,6 @@ Spec `n` of a seed is always the same text. Most operations are guarded, so that
 have undefined operations and integers out of range, because the engines must also find the same errors.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from random import Random

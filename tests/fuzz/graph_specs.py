@@ -1,7 +1,5 @@
 """Random specs that change a graph, with claims about `reach` of which many are true in small graphs only."""
 
-from __future__ import annotations
-
 from random import Random
 
 _SUCCESSORS = (

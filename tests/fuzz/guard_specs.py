@@ -5,8 +5,6 @@ have what keeps a vote alive: a guard that opens again, an assignment or an unde
 `sent`, and a second reader.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import takewhile
 from random import Random

@@ -1,7 +1,5 @@
 """Random specs with assertions, and with proofs whose hints are chosen without regard to what is true."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from random import Random
 

@@ -1,7 +1,5 @@
 """Random specs with fairness, limits, liveness properties and rankings."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """Random specs with sparse maps. Their key types are small, so the same spec with total maps can be explored too."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.fuzz.generate import indented

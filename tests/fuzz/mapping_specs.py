@@ -1,7 +1,5 @@
 """Random specs that refine a spec in `abstract/`. Their mappings compute the images, and are right only sometimes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

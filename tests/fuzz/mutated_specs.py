@@ -1,7 +1,5 @@
 """Mutants of the specs of the gallery and the manual, in small instances, with features that they do not have."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """Random protocols of clients and a single database, with several networks, and steps that look at messages."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.fuzz.generate import indented

@@ -3,8 +3,6 @@
 Some steps need three nodes, and the instance has two. So a claim can be true in small instances and false in others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

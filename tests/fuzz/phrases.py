@@ -1,7 +1,5 @@
 """Random types, expressions and formulas of the specification language. They are well typed, but have no purpose."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from random import Random

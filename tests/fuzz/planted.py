@@ -4,8 +4,6 @@ A planted fault undoes the fix of a wrong verdict: it replaces text in functions
 spec in `found/` that shows it. Faults outside of the engines, such as a stale cache, have ordinary tests.
 """
 
-from __future__ import annotations
-
 import inspect
 import textwrap
 from collections.abc import Iterator
@@ -54,7 +52,7 @@ class Edit:
             raise ValueError(f"`{self.right}` must occur once in `{self.function.__qualname__}`")
         bare = source[source.index("def ") :].replace(self.right, self.wrong)  # without decorators
         made: dict[str, FunctionType] = {}
-        exec(f"from __future__ import annotations\n{bare}", self.function.__globals__, made)
+        exec(bare, self.function.__globals__, made)
         return made[self.function.__name__].__code__
 
 

@@ -1,7 +1,5 @@
 """Planted faults in the reduced search: in each reduction, in the analyses that they rely on, and in the summaries."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Nodes move through rounds, repeat messages, refuse old ones, and count answers. 
 reduction: `sent` in each polarity, shared state, steps on two nodes, and operations that may be undefined.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

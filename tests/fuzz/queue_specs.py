@@ -1,7 +1,5 @@
 """Random specs whose properties, constraints and steps read the order of the messages in queues."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.fuzz.combined_specs import combined_text

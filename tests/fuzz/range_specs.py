@@ -1,7 +1,5 @@
 """Random specs whose ranges have computed bounds, with the declarations in any order."""
 
-from __future__ import annotations
-
 from random import Random
 
 BOUNDS = ("Most", "Most - 4", "size(Spare)", "size(Spare) + 1", "size(Node)", "room")

@@ -1,7 +1,5 @@
 """The pairs of features that the language refuses, and those that an engine does not decide, each with its reason."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Set
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """Random requests and replies on each kind of network, with rankings that are right unless a flaw was drawn."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.fuzz.generate import indented

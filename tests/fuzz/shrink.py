@@ -1,7 +1,5 @@
 """Shrinking of failing specs: remove declarations, lines and parts of formulas as long as the failure remains."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

@@ -3,8 +3,6 @@
 The work of each question is limited by the solver's own count of steps, as ever.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from typing import Any

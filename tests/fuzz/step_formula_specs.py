@@ -1,7 +1,5 @@
 """Random specs with parts of steps, several fairness conditions, recurrences, and formulas about steps."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.fuzz.combined_specs import text_with

@@ -1,7 +1,5 @@
 """The random specs of other generators, with guards and choices after effects, and with assertions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from random import Random

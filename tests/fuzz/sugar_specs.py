@@ -3,8 +3,6 @@
 They also compare records, and leave out the fields of messages and patterns.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 

@@ -1,7 +1,5 @@
 """Random specs with initial predicates, constraints, messages in transit, fair choices and all forms of liveness."""
 
-from __future__ import annotations
-
 from random import Random
 
 

@@ -1,7 +1,5 @@
 """Each engine decides each pair of features that it supports, and no check leaves anything out in silence."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 One program has many actions, so that one compilation tests many expressions.
 """
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 from random import Random

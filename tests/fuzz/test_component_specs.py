@@ -1,7 +1,5 @@
 """A random spec has the same states and verdicts as the component of a component, also in the export."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """Damaged specs, from the text to the verdict: every input gives a verdict or diagnostics, with limited work."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Random hints prove nothing false, and the comparison would notice if they did."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """The comparison of engines finds planted faults, which would cause wrong verdicts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

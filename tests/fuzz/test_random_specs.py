@@ -1,7 +1,5 @@
 """All engines agree on random specs, and on specs for which they once disagreed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

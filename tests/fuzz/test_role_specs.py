@@ -1,7 +1,5 @@
 """The engines agree on random specs whose roles verify messages, read shared state, or have slow steps."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.fuzz.accounts import Engine, Pair

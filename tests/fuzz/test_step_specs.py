@@ -1,7 +1,5 @@
 """The engines agree on specs with guards after effects, with assertions, and with formulas about steps."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.fuzz.accounts import Engine, Pair

@@ -1,7 +1,5 @@
 """The engines agree on random specs with short forms."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.fuzz.campaign import Campaign

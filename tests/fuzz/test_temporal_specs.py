@@ -1,7 +1,5 @@
 """Random specs with initial predicates, constraints, messages in transit and all forms of liveness."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from itertools import product

@@ -1,7 +1,5 @@
 """A spec with a union of types behaves like the same spec with a written enum."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Watched values of variables that a trace leaves out, against a random walk that has kept them."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Random specs for proofs on bags, queues and rounds, with many types of nodes and fields, and many ways to send."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.fuzz.generate import indented

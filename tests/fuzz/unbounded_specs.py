@@ -1,7 +1,5 @@
 """Random specs with an unbounded type, and their comparison with a wide range."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

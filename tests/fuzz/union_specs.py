@@ -1,7 +1,5 @@
 """Random specs with a union of types, each with a twin that has a written enum and no `type`."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """Random specs with queues, division, folds, subsets, unions, graphs, recursion and `forall` statements."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

@@ -4,8 +4,6 @@ They share no code with the checker, so an equal number of states confirms the c
 integers, frozensets and tuples; -1 represents none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations, permutations, product
 from typing import Any

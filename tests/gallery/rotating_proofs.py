@@ -3,8 +3,6 @@
 They are the project's settings for `quorate ci`, with a `skip`, for a file in a directory beside `specs/`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys

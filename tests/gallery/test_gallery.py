@@ -1,7 +1,5 @@
 """The gallery in specs/README.md is up to date."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

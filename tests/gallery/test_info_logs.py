@@ -1,7 +1,5 @@
 """The specs in `specs/logs` accept good logs of ZooKeeper and etcd, and reject planted faults."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace

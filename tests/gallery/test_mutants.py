@@ -7,8 +7,6 @@ that test takes only the deepest mutant of each spec, unless the variable `QUORA
 Mutants of fairness need no files: each `fair` is removed in turn.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

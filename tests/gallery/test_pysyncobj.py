@@ -1,7 +1,5 @@
 """The case study of PySyncObj."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Each commit checks all instances and the main proofs of the gallery, and each other proof is in some rotation."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The specs in `specs/`: form, expectations and independent counts. `quorate ci` checks their instances."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

@@ -4,8 +4,6 @@
 MBeans. s3 commits up to 0x10000000c and is killed. s2 leads epoch 2, and s3 joins it with a DIFF of six transactions.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Syntax highlighting distinguishes keywords from names as the parser does, and all editors get the same grammar."""
 
-from __future__ import annotations
-
 import importlib
 import json
 import tomllib

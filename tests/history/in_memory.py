@@ -1,7 +1,5 @@
 """The check of operations that a test has made, without a file."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Answers about small histories are compared with a search through all orders, which is too simple to be wrong."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Histories from files to answers: both notations, the reported part, and errors."""
 
-from __future__ import annotations
-
 import heapq
 import json
 import random

@@ -1,7 +1,5 @@
 """The workloads of Maelstrom that have no transactions."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.history.check import check_history
 

@@ -3,8 +3,6 @@
 The objects here are written again in the simplest way, so that the comparison also covers their specifications.
 """
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Transactions: the names of anomalies, and the answers compared with a search through all executions."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Callable, Hashable, Sequence

@@ -1,7 +1,5 @@
 """Features do not depend on the names of nodes, and on everything else in their aspects."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """Hunts: what they find, that a seed repeats them, and that they claim nothing else."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 

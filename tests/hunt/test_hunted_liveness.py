@@ -1,7 +1,5 @@
 """Hunts for liveness: stuck states and fair cycles are found by the rules of `check`, and nothing is cleared."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Each part of a strategy finds something that a hunt without it misses."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

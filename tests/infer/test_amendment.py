@@ -1,7 +1,5 @@
 """The edits that add lemmas and change `proof` lines: they touch nothing else, and never a base."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.infer.text.patch import Patch, Premises, make_patch
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """The candidates for lemmas: clauses that are false in a given state and true in sampled reachable states."""
 
-from __future__ import annotations
-
 import random
 import subprocess
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The search for lemmas: each kind of obligation, edits of a proved spec, wrong protocols, and random specs."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path

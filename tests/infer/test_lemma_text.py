@@ -1,7 +1,5 @@
 """Formulas as text: the text has the meaning of the formula, and reads like the lemmas of the spec."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """The search for whole proofs of liveness. Each design has a broken twin, which must stay unproved."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A number such as `N` in `Map[1..N, T]` grows like the size of a sort when a proof fails."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.failed_proofs.growing import ShortSearches
 from quorate.failed_proofs.suspects import find_refutation

@@ -1,7 +1,5 @@
 """If `infer --write` exits with 0, all files that it names are proved afterwards."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.cli import run
 

@@ -1,7 +1,5 @@
 """Constants of an instance: every part of a value must be valid for the constant's type."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.interpret.instance import instantiate
 from quorate.source import SpecError

@@ -1,7 +1,5 @@
 """Domains: sizes match the listed values, the order is total, and conversion for reports can be inverted."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

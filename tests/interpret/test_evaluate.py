@@ -1,7 +1,5 @@
 """Expressions agree with Python's operators on random formulas, which are generated in both languages."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from typing import Any

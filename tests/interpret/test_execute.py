@@ -1,7 +1,5 @@
 """Execution of statements: assignments, choices, and the conditions that disable a step."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.interpret.evaluation_errors import EvaluationError

@@ -1,7 +1,5 @@
 """`initially`, initial messages, and `any` inside of initial values."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from random import Random
 from textwrap import dedent

@@ -1,7 +1,5 @@
 """Instances: sizes, quorum families, constants and overrides, and the errors of invalid ones."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.instance import default_instance, find_instance, instantiate

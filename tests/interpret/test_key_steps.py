@@ -1,7 +1,5 @@
 """The key steps of a run are its dynamic slice, for specs and for modules."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter

@@ -1,7 +1,5 @@
 """Initial states with many candidates: sequences that are built item by item, and compiled tests."""
 
-from __future__ import annotations
-
 from itertools import islice
 from math import comb
 from random import Random

@@ -1,7 +1,5 @@
 """Traces: the action, node, received and sent messages of each step for every kind of network, and invalid runs."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.replay import NotARun, trace_from_states

@@ -1,7 +1,5 @@
 """Explanations of violated and reached properties: the values of quantified names, and the relevant facts."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.verdict import Clause, RecordValue, SetValue, Status, show
 

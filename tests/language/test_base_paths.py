@@ -1,7 +1,5 @@
 """`extends` and `refinement` can name a spec in another directory."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

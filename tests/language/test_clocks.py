@@ -1,7 +1,5 @@
 """Roles read shared time, and a guard that stops a clock is pointed out."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A component and the spec around it do not change the meaning of each other's lines, or the spec is refused."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.language.test_components import error_of, explore, load

@@ -1,7 +1,5 @@
 """A spec with components means the same as that spec written out, and bad use is an error with its place."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import fields
 

@@ -1,7 +1,5 @@
 """`spec X extends base`: inherited declarations, replacements, and errors."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

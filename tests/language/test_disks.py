@@ -1,7 +1,5 @@
 """Disks and restarts: their states, crashes within steps, proofs about them, and their errors."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The typed form of specs: variables, roles, steps, ghost state, properties and instances."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.language import ir
 from quorate.language import types as t

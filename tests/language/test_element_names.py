@@ -1,7 +1,5 @@
 """Names of elements are short and unique."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

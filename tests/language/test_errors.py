@@ -4,8 +4,6 @@ Below each line with errors, comments contain the expected diagnostic: carets un
 then hint and notes. `--update-golden` rewrites them.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The typed form of expressions: types are inferred in both directions, and all conversions are explicit."""
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import Path
 

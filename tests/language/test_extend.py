@@ -1,7 +1,5 @@
 """`extend` adds lines to inherited steps, and `require` in a role adds a guard to all of its steps."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.formatting.formatter import format_source
 from quorate.highlighting.rules import tokens

@@ -1,7 +1,5 @@
 """`fair handlers` and `fair Role` are short for one line for each step."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

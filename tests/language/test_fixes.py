@@ -3,8 +3,6 @@
 An example is the end of a spec. Indented lines continue the action `a`.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import re

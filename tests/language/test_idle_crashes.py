@@ -1,7 +1,5 @@
 """A crash that loses nothing means the same as one that resets a field which never changes."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.language.load import load_source
 from quorate.source import Source

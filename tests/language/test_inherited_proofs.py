@@ -1,7 +1,5 @@
 """`with proof`, `without …` and `private proof`: which parts of the proof of a base a spec inherits."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

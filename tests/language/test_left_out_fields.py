@@ -1,7 +1,5 @@
 """A `send` can leave out a field with a default, and a pattern the fields that it does not care about."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.formatting.formatter import format_source
 from quorate.language.canonical import canonical_form

@@ -1,7 +1,5 @@
 """Lint warnings: an example of each, and none for the specs of this repository."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.source import Severity
 

@@ -1,7 +1,5 @@
 """The typed form of liveness properties, fairness and rankings, and what engines make of them."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.language import ir
 from quorate.language.passes.pipelines import prepare_for_instance

@@ -1,7 +1,5 @@
 """The warning about a message that has very many possible lies."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.language.typed import loaded

@@ -1,7 +1,5 @@
 """Named arguments mean the same as those in order, and wrong names are errors."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.formatting.formatter import format_source
 from quorate.language.canonical import canonical_form

@@ -1,7 +1,5 @@
 """Names for types, and unions of types."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

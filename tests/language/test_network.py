@@ -1,7 +1,5 @@
 """The network as state: sending, receiving, losing and remembering messages, for each kind of network."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 import pytest

@@ -1,7 +1,5 @@
 """In a `breaking` network, what a node sends before a `sync` can arrive before it crashes there."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pytest

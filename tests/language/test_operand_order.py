@@ -1,7 +1,5 @@
 """Each construct evaluates its operands from left to right, so the end of an order hides no undefined operation."""
 
-from __future__ import annotations
-
 from itertools import combinations, permutations
 
 import pytest

@@ -1,7 +1,5 @@
 """When a `send` or a `forall` evaluates its operands: the same on every network, and on that of a proof."""
 
-from __future__ import annotations
-
 from itertools import pairwise, permutations
 
 import pytest

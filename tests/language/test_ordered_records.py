@@ -1,7 +1,5 @@
 """Records of ordered fields compare like the tuples of their fields."""
 
-from __future__ import annotations
-
 import operator
 from itertools import product
 

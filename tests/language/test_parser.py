@@ -1,7 +1,5 @@
 """The parser: syntax trees, source positions, and continuation lines."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Partitions and link failures: their effect in each network, which messages arrive, and proofs about them."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 import pytest

@@ -1,7 +1,5 @@
 """What a programmer writes first gets one error, whose hint makes the spec valid."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.language.load import load_source
 from quorate.source import Diagnostic, Source, SpecError, edited

@@ -1,8 +1,6 @@
 """Synchronous rounds: byzantine nodes do not delay others, and can send different messages to each; proofs about
 rounds."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import engine
 from quorate.interpret.instance import default_instance

@@ -1,7 +1,5 @@
 """A node can test that a message was sent, but cannot notice that one was not."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.language.typed import diagnostics

@@ -1,7 +1,5 @@
 """A single role has one node in instances, proofs, refinements and traces."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

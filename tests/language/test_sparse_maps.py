@@ -1,7 +1,5 @@
 """Maps with keys of any type: bags, growing functions, and their sparse form."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

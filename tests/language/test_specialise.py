@@ -1,7 +1,5 @@
 """The form of a spec for one instance: only ghost state that is read, and counters for limits."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """`after any`, guards after effects, assertions, and actions that have the name of a value."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Ranges as sets, cases of several enums and tested options. `tests/cases/sugar` has their verdicts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

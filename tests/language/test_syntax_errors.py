@@ -1,7 +1,5 @@
 """Syntax errors: code, place and message, and a diagnostic for every invalid text."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from pathlib import Path

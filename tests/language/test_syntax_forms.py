@@ -1,7 +1,5 @@
 """The trees of sequences, folds, unions, initial conditions, temporal forms and refinements; soft keywords."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

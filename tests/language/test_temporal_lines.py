@@ -1,7 +1,5 @@
 """A formula can continue on the next line after a temporal word."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.formatting.formatter import format_source
 from quorate.language.canonical import canonical_form

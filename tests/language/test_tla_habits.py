@@ -1,7 +1,5 @@
 """What a user of TLA+ writes first is valid, or gets an error whose fix is valid."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import parse

@@ -1,7 +1,5 @@
 """Unbounded types: the uses that are refused, the errors that lead to them, and their bound outside of instances."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -4,8 +4,6 @@ In the typed form, `some x` is a conversion to an option, `x!` reads an option, 
 for a node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """Checks that start in the editor."""
 
-from __future__ import annotations
-
 import time
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Definitions, renaming, completion and errors across components."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Completion, quick fixes, and syntax errors near an edit."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Sessions with modules of TLA+ and their configurations."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

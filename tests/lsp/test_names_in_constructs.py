@@ -1,7 +1,5 @@
 """Names in choices, views, single roles, networks for some messages, sparse maps and patterns of steps."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

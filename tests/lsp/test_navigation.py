@@ -1,7 +1,5 @@
 """Definitions, references and renaming."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import replace

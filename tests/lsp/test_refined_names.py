@@ -1,7 +1,5 @@
 """Definitions, renaming and completion across refinements, and in unions, folds and patterns of steps."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.lsp.completion import completions
 from quorate.lsp.rename import RequestRefused, apply_edits, rename

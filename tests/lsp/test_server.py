@@ -1,7 +1,5 @@
 """Sessions with the process `quorate lsp`, through a client that shares no code with it."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

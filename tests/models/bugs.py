@@ -4,8 +4,6 @@ Conformance checking or a check of the history must find each of them; the simul
 which it occurs. The name of a class describes what the faulty node does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any

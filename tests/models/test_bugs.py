@@ -1,7 +1,5 @@
 """Each bug occurs in its plans, while the correct model passes. The tests in `tests/conform` check that it is found."""
 
-from __future__ import annotations
-
 import pytest
 
 from models.protocols import PROTOCOLS

@@ -1,7 +1,5 @@
 """Clusters of processes under load, with kills, restarts and membership changes: no acknowledged operation is lost."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,8 +1,6 @@
 """The models execute scenarios that were generated from their specs. After each step, their state equals the spec's
 state."""
 
-from __future__ import annotations
-
 import inspect
 import random
 import re

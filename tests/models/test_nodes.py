@@ -1,7 +1,5 @@
 """Logs, the store, messages, and the journal of the models."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

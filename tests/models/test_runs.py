@@ -1,8 +1,6 @@
 """Simulated runs conform to their specs, and their histories to the store. Also tests the command that checks many
 runs."""
 
-from __future__ import annotations
-
 import pytest
 from click.testing import CliRunner
 

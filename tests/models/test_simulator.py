@@ -1,7 +1,5 @@
 """The models tolerate the faults of the simulator, and the simulator does inject them."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

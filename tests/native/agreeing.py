@@ -1,7 +1,5 @@
 """Helpers to compare engines: the results of two searches in a form that must be equal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace

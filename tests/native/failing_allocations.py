@@ -7,8 +7,6 @@ of JSON for each run, with the exit code and the output. No allocation fails in 
 stands for the number of the run.
 """
 
-from __future__ import annotations
-
 import contextlib
 import ctypes
 import io

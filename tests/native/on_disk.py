@@ -1,7 +1,5 @@
 """Helpers for tests of the search on disk. As a program, it runs the scenarios that need a process of their own."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import random

@@ -1,7 +1,5 @@
 """Affected properties: a step can only change those properties that read a variable that it writes."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.control_paths import control_paths_of

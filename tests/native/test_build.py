@@ -1,7 +1,5 @@
 """Compiler processes end with the search that started them, and a search can switch to optimised code."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import signal

@@ -1,7 +1,5 @@
 """Optimisation passes and printing of C, each tested separately. Optimised code must compute the same values."""
 
-from __future__ import annotations
-
 import operator
 import random
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """After a list was full, only the lists that need it get longer."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A search on disk or on shards has the answer of the search in memory, whatever happens to it in between."""
 
-from __future__ import annotations
-
 import errno
 import importlib.util
 import os

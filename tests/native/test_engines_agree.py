@@ -3,8 +3,6 @@
 For large instances, the two are compared up to a depth that depends on the number of states, not on time.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from dataclasses import replace

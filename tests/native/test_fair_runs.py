@@ -3,8 +3,6 @@
 The definition is applied to every set of states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from itertools import combinations, pairwise, permutations

@@ -1,7 +1,5 @@
 """Compiled code skips properties whose bits it has seen, and nodes that a step cannot affect. No answer changes."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

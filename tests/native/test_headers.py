@@ -1,7 +1,5 @@
 """Each C header includes what it uses, and declares what the including file must define."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

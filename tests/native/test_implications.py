@@ -1,7 +1,5 @@
 """Compiled code tests the cheap side of an implication first, unless one side can be undefined."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY

@@ -1,7 +1,5 @@
 """A generated model does not depend on the search: another kernel can use the same text."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Generated code grows like the text of a spec, and `check` accepts specs that are too large to expand."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """An element that passes the end of an order does not hide an undefined operation at another element of a loop."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import engine
 from quorate.conform.stepping.sparse_evaluation import NarrowEvaluator

@@ -3,8 +3,6 @@
 A wrong number of states shows that a fault ended the wrong step. The length of the run shows when the fault was found.
 """
 
-from __future__ import annotations
-
 from textwrap import indent
 
 import pytest

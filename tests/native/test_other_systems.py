@@ -1,7 +1,5 @@
 """The code in C with the compiler and the small stacks of macOS and Alpine."""
 
-from __future__ import annotations
-
 import resource
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The cached values of clauses are equal to newly evaluated ones."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The text of a program, which is its key in the cache, has no positions and grows as the spec does."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.native.compiler.program import generate
 from quorate.native.kernels import FIRST_CAPACITY

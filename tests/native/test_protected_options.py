@@ -1,7 +1,5 @@
 """A quantifier ends early only if tests protect all its options, and nothing moves out of such a test."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.guarded_definedness import GuardedDefinedness

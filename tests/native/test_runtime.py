@@ -4,8 +4,6 @@ All results of the search are compared with formulas. Results must not depend on
 or the form in which states are stored, so each test runs with several of these.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Each compiled "holds" is compared with the interpreter, which finds planted faults that are common."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import patch
 

@@ -3,8 +3,6 @@
 The sanitizers must be loaded before Python, so each test starts a new process. They end it at the first error.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The memo for the parts of a state does not change canonical forms, which files on disk contain."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.native.compiler.lower.functions import symmetry
 from quorate.native.compiler.program import generate

@@ -1,7 +1,5 @@
 """An undefined operation on constants leaves a value outside of its type. No code that uses it moves above its test."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler.optimise.folding import fold

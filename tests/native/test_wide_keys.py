@@ -1,7 +1,5 @@
 """Compiled code tests the keys of sparse maps by their shapes, and agrees with the interpreter."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.search.answer import ERROR
 

@@ -4,8 +4,6 @@ Each host has its own namespaces for the network, processes and mounts, and so i
 must start in a new network namespace, where a bridge joins the hosts. Nothing has a route to the outside.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

@@ -1,7 +1,5 @@
 """The answers that the playground gets from Python, without a browser."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import threading

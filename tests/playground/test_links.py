@@ -1,7 +1,5 @@
 """The "Try it" links of the documentation open complete specs."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

@@ -1,7 +1,5 @@
 """The playground in Chromium. Its web server ends after the page has loaded, so the tests run without a network."""
 
-from __future__ import annotations
-
 import fcntl
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Measures the CPU time of tests, prints it for each directory, and records it for budgets and rotations."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter, defaultdict
 from collections.abc import Generator, Iterable

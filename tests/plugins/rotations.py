@@ -4,8 +4,6 @@ A test runs for each commit if it is marked `every_commit` or is not recorded. T
 spread over the fewest rotations that bring its recorded cost for a commit down to `SHARE`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

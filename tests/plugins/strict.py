@@ -1,7 +1,5 @@
 """With the variable `QUORATE_STRICT_TESTS`, as in CI, an unexpected skip fails. So does an overlong quick tier."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable, Generator

@@ -4,8 +4,6 @@ The long tier can be split into shards for several machines, and `rotations.py` 
 `changes.py` adds the tests of changed files to a rotation.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from pathlib import Path

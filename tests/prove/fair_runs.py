@@ -1,7 +1,5 @@
 """A direct definition of fair runs on small state graphs, to compare with proofs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Planted faults between a spec and the solver's text. Each comes with a small spec whose formulas it changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

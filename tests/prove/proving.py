@@ -1,7 +1,5 @@
 """Helpers for tests of proofs: specs from text, specs without some lemma, and verdicts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import closing

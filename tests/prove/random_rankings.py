@@ -1,7 +1,5 @@
 """Random small specs with a liveness property and a ranking, as text."""
 
-from __future__ import annotations
-
 from random import Random
 
 _HEAD = """\

@@ -1,7 +1,5 @@
 """In formulas about an instance, the bound of a range has the value that it has in the interpreter."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.edits import replaced

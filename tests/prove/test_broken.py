@@ -1,7 +1,5 @@
 """Mutants of proved specs are not proved: the prover finds a counterexample to induction for each."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

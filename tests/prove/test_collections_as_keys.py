@@ -1,7 +1,5 @@
 """Proofs about maps whose keys are sets, sequences or maps."""
 
-from __future__ import annotations
-
 import pytest
 import quorate
 from quorate.verdict import Status

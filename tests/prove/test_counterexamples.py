@@ -1,7 +1,5 @@
 """Counterexamples to induction show the sets and quorums that they depend on."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.prove.failures import counterexample
 from quorate.prove.solver.grounding import Grounder

@@ -1,7 +1,5 @@
 """A counter that follows the size of a set is proved for every capacity."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

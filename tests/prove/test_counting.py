@@ -1,7 +1,5 @@
 """Proofs about the sizes of sets need no axiom, and accept no claim that is false by one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The interpreter tests each proof: it must catch a prover that proves everything, and stay within its time."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -1,7 +1,5 @@
 """A proof counts only if each planned obligation has a result of its own, and nothing cut short is cached."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

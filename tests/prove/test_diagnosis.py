@@ -1,7 +1,5 @@
 """What the prover says about an obligation that is undecided, or whose `from` may be too short."""
 
-from __future__ import annotations
-
 from itertools import combinations
 
 import pytest

@@ -3,8 +3,6 @@
 The states come from the solver, not from runs, so they can be unreachable, like those of counterexamples to induction.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The clauses that solvers get have the same meaning as their formulas."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from itertools import product
 from random import Random

@@ -1,7 +1,5 @@
 """Proofs of liveness are about orders without an end, so no ranking may be finite only because an order ends."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest import mock
 

@@ -1,7 +1,5 @@
 """Quorums are sets: those with the same members are equal, and others differ."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.prove.planning.obligations import plan_obligations
 from quorate.verdict import Assurance

@@ -1,7 +1,5 @@
 """`max` and `min` over values with Booleans, options and cases."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.source import SpecError
 from quorate.verdict import Assurance

@@ -1,7 +1,5 @@
 """A counterexample to induction writes the values of unions, and of enums with fields, as a spec does."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.prove.proving import verdict

@@ -1,7 +1,5 @@
 """What a failed proof or a cut search says: no more than was established, and briefly."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.prove.instance import bounded_check
 from quorate.report.text import proof

@@ -1,7 +1,5 @@
 """Bounded model checking and k-induction agree with the explorer and report their scope."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Hints in proofs: each changes what the solver gets, and none lets it prove something false."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Queries that share a solver do not share their premises."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

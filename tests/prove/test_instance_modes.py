@@ -3,8 +3,6 @@
 Each spec here once had a wrong or unhelpful result.
 """
 
-from __future__ import annotations
-
 import threading
 
 import pytest

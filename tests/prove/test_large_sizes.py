@@ -1,7 +1,5 @@
 """Assumptions that only a large instance satisfies do not make a proof vacuous."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.verdict import Assurance
 

@@ -3,8 +3,6 @@
 Each proved design has broken twins, which `check` refutes, and which the same ranking must not prove.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

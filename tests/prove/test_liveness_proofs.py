@@ -1,7 +1,5 @@
 """Proofs of liveness properties by rankings."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.prove.liveness.plan import add_liveness_obligations
 from quorate.prove.planning.obligations import plan_obligations

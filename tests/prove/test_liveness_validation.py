@@ -1,7 +1,5 @@
 """The validation of liveness obligations: it notices planted faults, and accepts the real formulas."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """A proof says when its assumptions allow only tiny sizes, or the image of a refinement never changes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

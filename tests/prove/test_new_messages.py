@@ -1,7 +1,5 @@
 """Proofs about the messages that a step adds: with a set as a field, or to the outbox of a `fifo` network."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.verdict import Assurance
 

@@ -1,7 +1,5 @@
 """Proofs about operands that can fail, and about initial states that depend on the messages in transit."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.verdict import Assurance, Status
 

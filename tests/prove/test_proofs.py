@@ -1,7 +1,5 @@
 """The proofs of the specs succeed with every seed, and fail without any of their lemmas."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Proofs of small specs: results, dependencies, vacuity, the cache, interrupts and solver processes."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """A ranking whose proof fails is tested on instances, which shows whether a lemma can help."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

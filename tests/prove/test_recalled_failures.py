@@ -1,7 +1,5 @@
 """Failures are printed as they are found, and a second run recalls them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`prove --recheck` passes only if the second solver confirms each proof of the first."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """An unsupported construct costs only the properties that need it, and these are never proved."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.cli import run
 from quorate.report.text.proof import report

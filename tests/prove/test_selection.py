@@ -1,7 +1,5 @@
 """`--only`: which obligations a pattern selects, and that a part of a proof never passes for the whole."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """The spec of a proof must simulate the declared one: faults that are planted in its elaboration cause an alarm."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest.mock import patch
 

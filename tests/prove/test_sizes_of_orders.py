@@ -1,7 +1,5 @@
 """A proof of liveness does not use the size of an endless order, and says which types it takes as endless or finite."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.verdict import Assurance
 

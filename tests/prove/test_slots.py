@@ -1,7 +1,5 @@
 """Slots make finite scopes smaller. They find counterexamples and premises, but never clear an obligation."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 import pytest

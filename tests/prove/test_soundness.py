@@ -1,7 +1,5 @@
 """Regression tests for unsound proofs: specs that are false or undefined on an instance, but were once proved."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A name in a spec never means anything else in the logic, nor in the text that solvers read."""
 
-from __future__ import annotations
-
 from itertools import product
 from typing import get_args
 

@@ -1,7 +1,5 @@
 """Proofs on the declared network: mutants of the proved cases in `cases/transit/`, and faults in the encoding."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

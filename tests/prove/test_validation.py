@@ -1,7 +1,5 @@
 """The formulas of a proof are validated against the interpreter: planted faults cause an alarm, and only they do."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Fields that no step can read any more are reset, lies are not states, and no verdict changes."""
 
-from __future__ import annotations
-
 import pytest
 import quorate
 from quorate.reduction import dead_fields

@@ -3,8 +3,6 @@
 With `QUORATE_THOROUGH`, this takes all specs and mutants, and not only a few.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

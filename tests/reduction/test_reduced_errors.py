@@ -1,7 +1,5 @@
 """The reduced search reports the undefined operations and values out of range that a plain search reports."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import engine
 from quorate.verdict import Outcome

@@ -1,7 +1,5 @@
 """The reduced engine as users see it: its verdicts, its counterexamples, and when it is chosen."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The analyses: which kinds of messages are exact, which variables are local, and which ghost fields matter."""
 
-from __future__ import annotations
-
 from textwrap import dedent, indent
 
 import pytest

@@ -1,7 +1,5 @@
 """Guards that read `sent`: when their messages are dropped, and when their steps can be delayed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from textwrap import indent
 

@@ -1,7 +1,5 @@
 """Links, constraints on each node and limits of zero stay out of the centre, and no verdict changes."""
 
-from __future__ import annotations
-
 import pytest
 import quorate
 from quorate.reduction.counters import without_idle_counters

@@ -1,7 +1,5 @@
 """Pairs of an abstract and a refining spec, from text."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from textwrap import dedent
 

@@ -1,7 +1,5 @@
 """An abstract step that is undefined or leaves a range on its way justifies no step, whatever its result would be."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.verdict import Assurance
 

@@ -1,7 +1,5 @@
 """Refinements between random specs mean what their definition says, in every engine."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

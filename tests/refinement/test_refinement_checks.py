@@ -1,7 +1,5 @@
 """Refinements on instances: steps, initial states, inherited properties, and the explanation of a violation."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.report.text.exploration import render_result
 from quorate.report.text.style import Style

@@ -1,7 +1,5 @@
 """Errors in refinements, and the files that they depend on. The pages of the codes have the simplest cases."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

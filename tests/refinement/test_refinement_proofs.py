@@ -1,7 +1,5 @@
 """Refinements in proofs: abstract invariants are lemmas only if they and the refinement are proved."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from textwrap import dedent

@@ -1,7 +1,5 @@
 """Helpers for tests of formats: external readers and schemas, and a report for each outcome."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A strict HTML parser for tests: every element must be closed where it was opened, and scripts are kept separate."""
 
-from __future__ import annotations
-
 from html.parser import HTMLParser
 
 VOID = {"meta", "input", "br", "hr", "link", "img"}

@@ -1,7 +1,5 @@
 """Handmade verdicts for tests of reports: a run of Paxos, and small ones for single features."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.verdict import (

@@ -1,7 +1,5 @@
 """Marks for messages that arrive again or late."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

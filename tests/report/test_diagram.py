@@ -1,7 +1,5 @@
 """The space-time diagram: the ends of each message's arrow, the lane of each step, and connected arrows."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from quorate.report.html.diagram import COLORS, MAX_IDLE_LANES, NOWHERE, build_diagram, message_paths, step_lanes

@@ -1,7 +1,5 @@
 """A text has each step at most once and folds rounds that repeat. All reports have the same key steps."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

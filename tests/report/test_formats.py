@@ -1,7 +1,5 @@
 """Every format, for every outcome, is read by an external reader or validated against its schema."""
 
-from __future__ import annotations
-
 import json
 import re
 import xml.etree.ElementTree as ET

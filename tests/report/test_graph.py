@@ -1,7 +1,5 @@
 """Drawings of state graphs: merging by variables, DOT, layout, and the page."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The trace page without a browser: complete, self-contained, equal to the trace, and safe against injected HTML."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -4,8 +4,6 @@ These tests need Chromium and its driver (Debian: `chromium`, `chromium-driver`)
 tests in `test_html.py` need no browser and always run.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Counterexamples of liveness properties: every format says that steps repeat forever, or that the run stops."""
 
-from __future__ import annotations
-
 import json
 import re
 import xml.etree.ElementTree as ET

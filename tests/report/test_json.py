@@ -1,7 +1,5 @@
 """Verdicts as JSON: they are equal after decoding, fit the published schema, and invalid documents are refused."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 from pathlib import Path

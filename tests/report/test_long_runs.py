@@ -1,7 +1,5 @@
 """The story of a run: the values that its clause reads, and for a long run its key steps, its nodes and its order."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

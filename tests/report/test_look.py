@@ -1,7 +1,5 @@
 """Layout: wrapped text is complete and fits the width, and colour is optional."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 from quorate.report.text.style import Style, flow_items, paint_answer, printable, table, wrap

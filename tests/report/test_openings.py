@@ -1,7 +1,5 @@
 """The page of `ci` opens with a summary, and that of `infer` with the lemmas."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

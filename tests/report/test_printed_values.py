@@ -1,7 +1,5 @@
 """A printed value can be pasted into an expression about the instance, where it means the same value."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

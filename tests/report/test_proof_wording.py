@@ -1,7 +1,5 @@
 """Reports of `prove` and `infer` name each failure once, with its cause, and say what is left to do."""
 
-from __future__ import annotations
-
 import pytest
 import quorate
 from quorate.infer.answers import find_lemmas

@@ -1,7 +1,5 @@
 """Differences between values: as precise as possible while short, and empty for equal values."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.report.text.state_changes import Change, brief_text, diff_values
 from quorate.verdict import BagValue, MapValue, RecordValue, SeqValue, SetValue, ShownValue

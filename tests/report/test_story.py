@@ -1,7 +1,5 @@
 """Traces as text: complete golden texts, and single features on small traces."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

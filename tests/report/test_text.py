@@ -1,7 +1,5 @@
 """The wording of verdicts: each assurance has its own sentence, and `holds` always has its scope."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

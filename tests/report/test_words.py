@@ -1,7 +1,5 @@
 """Each verdict and each row begins with its word, the word never says too much, and the manual lists all of them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

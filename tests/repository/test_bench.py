@@ -1,7 +1,5 @@
 """The smallest benchmarks run, and have the expected results."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The recipes of docs/ci.md do what they say: each is checked by the schema of its system, and its commands are run."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Each word of the language has an explanation and an example in the manual, for `explain` and for editors."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

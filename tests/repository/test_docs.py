@@ -1,7 +1,5 @@
 """README and `docs/` are correct: their specs are loaded and explored, and their commands print what the pages show."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

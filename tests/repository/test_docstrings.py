@@ -1,7 +1,5 @@
 """Each exception that a docstring names exists."""
 
-from __future__ import annotations
-
 import builtins
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The recipes for editors: their data can be read, and Vim formats a spec when it is saved."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

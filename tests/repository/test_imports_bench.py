@@ -1,7 +1,5 @@
 """The benchmark of imports selects models, compares answers and edits modules as it says."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

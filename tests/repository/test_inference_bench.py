@@ -1,7 +1,5 @@
 """The cases of the benchmark of the search for lemmas are specs, and have the parts that they should."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 import pytest

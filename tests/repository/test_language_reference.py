@@ -1,7 +1,5 @@
 """`quorate explain reference` has the whole language in one text, and the comments in its traps are true."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

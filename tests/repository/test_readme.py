@@ -1,7 +1,5 @@
 """The README's test command is the one that CI runs, and the README leads to every page."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The files around the code agree with it and with each other, and the documentation site is complete."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """No test falls between tiers, shards or rotations, and CI accepts no unexpected skip."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """The checker on one page, `docs/toy_checker.py`, gives the answers of the real one."""
 
-from __future__ import annotations
-
 import re
 import runpy
 from functools import partial

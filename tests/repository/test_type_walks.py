@@ -1,7 +1,5 @@
 """A recursive function over types must not silently skip a kind of type, such as one that is added later."""
 
-from __future__ import annotations
-
 import ast
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Helpers for tests of exploration: specs from text, and their verdicts."""
 
-from __future__ import annotations
-
 from textwrap import dedent
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Random specs with fair steps and liveness properties, as text."""
 
-from __future__ import annotations
-
 from random import Random
 
 

@@ -1,7 +1,5 @@
 """A clause is about all values in the domains of its names, also those outside of the ranges in their types."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import engine
 from quorate.export.tla import export

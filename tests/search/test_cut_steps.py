@@ -1,7 +1,5 @@
 """Formulas about steps, together with the shortcuts of a search and with fairness."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.verdict import Status
 

@@ -1,7 +1,5 @@
 """Liveness when the first fair run of an instance is fair only because an order ends."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.verdict import Status

@@ -1,7 +1,5 @@
 """Runs that only the bounds of an instance end: they use ever more ballots, timeouts, crashes or messages."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import EVALUATOR, engine
 from quorate.report.formats.json import verdict_from_json, verdict_to_json

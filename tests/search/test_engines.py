@@ -1,7 +1,5 @@
 """The choice of an engine, and the wording of its verdict, follow from what it preserves and accepts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The steps that a counterexample shows are a fair run, also if other steps have the same effect."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import engine
 from quorate.interpret.replay import NotARun

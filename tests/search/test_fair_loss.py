@@ -1,7 +1,5 @@
 """Fair-lossy links: a protocol makes progress if it repeats its messages, and only then."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

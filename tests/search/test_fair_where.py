@@ -1,7 +1,5 @@
 """`fair where` takes no fairness from rounds, and no duplicates from a crash within a handler."""
 
-from __future__ import annotations
-
 from quorate.export.tla import export
 from quorate.language.passes.links import has_state_dependent_fairness
 

@@ -1,7 +1,5 @@
 """The first line that the note of a liveness violation suggests leads towards the goal."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Advice on fairness is tested before it is given, and each of these tests follows it."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Specs that tell many elements of an order apart. Each property is true with a long order, so no run violates it."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.search.liveness.disproving.unbounded import ends
 from quorate.verdict import Status

@@ -1,7 +1,5 @@
 """Ghost state never disables a step. All engines report an undefined ghost update as a fault."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Related steps of a counterexample are adjacent, and a run with several violations is shown once."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import pairwise
 from random import Random

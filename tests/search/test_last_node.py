@@ -1,7 +1,5 @@
 """An order of nodes really ends: a step that passes the last node does not count as enabled."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import engine
 from quorate.cli import run

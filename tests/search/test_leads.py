@@ -1,7 +1,5 @@
 """Livelocks far from the initial states: compiled searches and hunts hand over the runs that may lead to them."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import EVALUATOR, engine
 from quorate.hunt.hunt import hunt

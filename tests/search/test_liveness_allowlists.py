@@ -1,7 +1,5 @@
 """The analyses of liveness step aside for a construct that is not on their lists."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Liveness properties of instances: fairness, assumptions, bounds, and the runs that violate them."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Literal
 

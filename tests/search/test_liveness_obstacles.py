@@ -1,7 +1,5 @@
 """An open liveness result names its obstacle and a fix, and a run that is stuck names the messages that it ignores."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.search.liveness import diagnosis
 from quorate.search.liveness.proving import over_approximation

@@ -1,7 +1,5 @@
 """A liveness property holds on all fair runs only if no bound of the instance can hide a violation."""
 
-from __future__ import annotations
-
 import json
 from unittest.mock import patch
 

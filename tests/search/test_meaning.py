@@ -1,7 +1,5 @@
 """Deadlocks, constraints and removed history mean the same in each engine."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The steps that are generated for networks and faults mean what the manual says, also in combination."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import engine
 from quorate.verdict import Status

@@ -1,7 +1,5 @@
 """An undefined operation is reported only in a formula or a step that a search evaluates."""
 
-from __future__ import annotations
-
 import pytest
 import quorate
 from quorate.search.options import Options

@@ -1,7 +1,5 @@
 """Synchronous rounds end in spite of faults, and faults can still lose each message in each round."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.engines import engine
 from quorate.check.steering.saved_runs import run_from_trace

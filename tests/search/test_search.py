@@ -1,7 +1,5 @@
 """Breadth-first search of plain Python models: counts, shortest runs, and the results of incomplete searches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Random simulation: reproducible walks, valid runs, and verdicts that do not claim more than a sample shows."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`assuming slow`: from some point on, a slow step is enabled only if no other fair step is."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.check.steering.saved_runs import run_from_trace
 from quorate.export.tla import export

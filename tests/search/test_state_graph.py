@@ -1,7 +1,5 @@
 """The state graph has all states and steps of a search, and marks violations."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Constraints with `old` and `taken`, and `taken` in step properties."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

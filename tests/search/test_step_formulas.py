@@ -1,7 +1,5 @@
 """Parts of steps, several fairness conditions, `assuming always eventually`, and `old` in liveness."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.verdict import Status
 

@@ -1,7 +1,5 @@
 """A spec and a module with the same steps have the same state graph."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

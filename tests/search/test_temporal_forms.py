@@ -1,7 +1,5 @@
 """Constraints, messages in transit, fair choices, and `eventually always`, `initially` and `taken` in clauses."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.export.tla import export
 from quorate.prove.instance.induction import prove_instance

@@ -1,7 +1,5 @@
 """Verdicts of exploration: the status of properties, the scope, expectations, vacuity, and checks of engines."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """A view merges states, and is an assumption of the verdict unless it is shown to hide nothing."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 

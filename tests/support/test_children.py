@@ -1,7 +1,5 @@
 """The protocol with a child process is the same however the child is started."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -1,7 +1,5 @@
 """Limits of control groups, as containers and batch systems set them, and the affinity of the process."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

@@ -1,7 +1,5 @@
 """The stack for deeply nested definitions. Each test has its own process, because a fault would end it."""
 
-from __future__ import annotations
-
 import platform
 import subprocess
 import sys

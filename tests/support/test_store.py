@@ -1,7 +1,5 @@
 """The store of all caches: damage, failed writes, and the deletion of old entries."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

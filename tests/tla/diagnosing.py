@@ -1,7 +1,5 @@
 """Loads small models for their errors and warnings."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from quorate.source import Diagnostic, SpecError

@@ -1,7 +1,5 @@
 """Makes a reference evaluator from texts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from quorate.source import Source

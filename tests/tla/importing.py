@@ -1,7 +1,5 @@
 """Writes small models, and checks them as the command does."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import NamedTuple

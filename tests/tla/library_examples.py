@@ -1,7 +1,5 @@
 """Constant expressions with their values, for each operator of the library of TLA+ modules and each built-in one."""
 
-from __future__ import annotations
-
 ALSO_EXTENDED = ("Integers", "Sequences", "FiniteSets", "TLC")
 """An example can use these modules in addition to its own."""
 

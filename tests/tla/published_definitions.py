@@ -4,8 +4,6 @@ Run `python -m tests.tla.published_definitions FILE...` for a new version. First
 an operator with Java code has the value of that code. A definition that is only a placeholder, as in `Json`, has not.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

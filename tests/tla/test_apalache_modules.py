@@ -1,7 +1,5 @@
 """The modules of Apalache have the meaning that its files give them in TLC, and a user's copy has its own."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

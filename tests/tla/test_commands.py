@@ -1,7 +1,5 @@
 """`import`, and modules in `check` and `hunt`, as a user runs them."""
 
-from __future__ import annotations
-
 import html
 import json
 import pickle

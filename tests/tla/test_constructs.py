@@ -1,7 +1,5 @@
 """Each supported construct of TLA+ gets TLC's result."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

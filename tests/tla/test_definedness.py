@@ -1,7 +1,5 @@
 """What TLC cannot evaluate is not folded away. Each model fails only beyond the states that the import compares."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """An action that certainly changes a variable and leaves it `UNCHANGED` is an error. Other conflicts are warnings."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A run with an undefined operation is one of the module, and ends where TLC would stop."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A configuration in the file of a module, and the settings and nested modules that get an error."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

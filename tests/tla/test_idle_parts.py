@@ -1,7 +1,5 @@
 """The warnings of TLC and SANY about parts of a model that check nothing."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """An `EXCEPT` on a field that its record never has is an error, and no correct design gets that error."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Modules that TLC rejects, and for which a guessed meaning could hide a violation."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A module for whose levels SANY refuses it gets a warning, and a module that SANY accepts gets none."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The library's operators have the values that TLC gives them."""
 
-from __future__ import annotations
-
 import os
 import re
 from importlib.resources import files

@@ -1,7 +1,5 @@
 """Forms whose plain translation would mean something else. Each has its meaning in TLA+, or is refused at its place."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from pathlib import Path
 

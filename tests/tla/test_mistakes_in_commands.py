@@ -1,7 +1,5 @@
 """Each command reports an `EXCEPT` that changes nothing, a disabled action, and a primed variable without a value."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Names that TLC resolves in another way than TLA+ does. Each is refused, and a similar model has TLC's count."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

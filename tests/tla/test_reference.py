@@ -1,7 +1,5 @@
 """The reference evaluator of TLA+: names, steps, temporal formulas and errors."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

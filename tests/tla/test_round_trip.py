@@ -1,7 +1,5 @@
 """`export` and then `import` or a direct check keep the states and the violations of a spec."""
 
-from __future__ import annotations
-
 import pytest
 from quorate.export.tla import export
 from quorate.interpret.overrides import with_overrides

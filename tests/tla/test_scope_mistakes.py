@@ -1,7 +1,5 @@
 """A module for whose names SANY refuses it gets a warning, and a module that SANY accepts gets none."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

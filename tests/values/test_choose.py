@@ -1,7 +1,5 @@
 """`choose` with symmetry reduction, in proofs, in traces and in TLC. `choices.spec` has its order."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

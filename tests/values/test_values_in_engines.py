@@ -3,8 +3,6 @@
 The invariants of the specs beside this file state the right values.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 

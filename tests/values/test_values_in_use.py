@@ -1,7 +1,5 @@
 """What users see of the operations on values: faults, counterexamples, proofs, refusals and traces."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 The package `quorate` exports the public names. All others may change.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path

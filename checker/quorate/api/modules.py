@@ -1,7 +1,5 @@
 """A module of TLA+ in the Python API. Its configurations are its instances."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,11 +1,9 @@
 """A spec in the Python API."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
@@ -24,7 +22,7 @@ if TYPE_CHECKING:
     from quorate.infer.results import RepairProgress
     from quorate.search.progress import Progress
 
-EngineName: TypeAlias = ir.EngineChoice
+type EngineName = ir.EngineChoice
 
 
 def spec_of(loaded: LoadedSpec) -> Spec:

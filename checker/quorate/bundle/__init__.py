@@ -4,8 +4,6 @@ They are at the top of the repository. `setup.py` copies them into the folder `f
 An editable installation has no such folder, and reads the checkout.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 _HERE = Path(__file__).resolve().parent

@@ -4,8 +4,6 @@ A paragraph, list item or table row explains the *forms* in the comment at its e
 spec uses a form if it has these words in this order. The example is from the nearest spec with such a line.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

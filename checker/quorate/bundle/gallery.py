@@ -1,7 +1,5 @@
 """The example specs in `specs`, in groups by subject."""
 
-from __future__ import annotations
-
 import os
 import re
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """The pages of the manual, and their text for a reader who has a terminal but no checkout."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Container

@@ -1,7 +1,5 @@
 """The whole language as one text, for `quorate explain reference` and for `llms.txt` of the site."""
 
-from __future__ import annotations
-
 import posixpath
 
 from quorate.bundle import constructs

@@ -3,8 +3,6 @@
 The searches and proofs of modules all go through `decide_with_algorithm`, so each caller gets one result about both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from dataclasses import replace
 

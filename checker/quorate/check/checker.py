@@ -1,7 +1,5 @@
 """The interface through which the commands, the API, `ci` and pytest check one instance of a spec or of a module."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from contextlib import AbstractContextManager
 from typing import TYPE_CHECKING, Protocol

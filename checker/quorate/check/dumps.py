@@ -1,7 +1,5 @@
 """The states that a check has kept, as lines of JSON."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """The engines by name, and the automatic choice between them."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -9,7 +7,7 @@ from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import partial
 from math import inf
-from typing import TYPE_CHECKING, TypeAlias, get_args
+from typing import TYPE_CHECKING, get_args
 
 from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.metered import MeteredInterpreter
@@ -44,7 +42,7 @@ WORK_BEFORE_COMPILER = 3_000_000
 _BY_INTERPRETER = "the interpreter, which is about 100 times slower than compiled code"
 _BY_EVALUATOR = "the plain search without compiled code, which uses one thread and is slower"
 
-OnBoundary: TypeAlias = Callable[[Problem], None]
+type OnBoundary = Callable[[Problem], None]
 """A callback between the brief stages and the compiled one. It ends the search if it raises one of `STOPS`."""
 
 

@@ -1,7 +1,5 @@
 """Options of a check that exclude each other, for any instance of a spec or of a module."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from quorate.source import Diagnostic, SpecError

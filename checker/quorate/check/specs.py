@@ -1,7 +1,5 @@
 """The `Checker` for an instance of a spec."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace

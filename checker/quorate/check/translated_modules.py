@@ -1,7 +1,5 @@
 """Checks a module of TLA+ as the spec that it is translated to."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """The verdict of a job with the warnings of its search, and their entry in the cache."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

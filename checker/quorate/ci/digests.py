@@ -1,7 +1,5 @@
 """Digests of files, for keys of the cache."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

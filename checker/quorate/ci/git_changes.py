@@ -3,8 +3,6 @@
 The paths can be directories: submodules, nested repositories, and symbolic links to directories.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

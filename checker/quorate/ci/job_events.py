@@ -1,9 +1,5 @@
 """The events of a job that runs in its own process, and its possible answers."""
 
-from __future__ import annotations
-
-from typing import TypeAlias
-
 from quorate.ci.checked import JobVerdict
 from quorate.ci.jobs import Job
 from quorate.search.progress import Progress
@@ -24,7 +20,7 @@ class JobInterrupted:
     """The job was interrupted before it had an answer."""
 
 
-JobAnswer: TypeAlias = "JobVerdict | SpecError | Crash | Overrun | JobInterrupted"
+type JobAnswer = JobVerdict | SpecError | Crash | Overrun | JobInterrupted
 
 
 @frozen
@@ -51,4 +47,4 @@ class JobFinished:
     answer: JobAnswer
 
 
-JobEvent: TypeAlias = "JobStarted | JobProgress | JobPostponed | JobFinished"
+type JobEvent = JobStarted | JobProgress | JobPostponed | JobFinished

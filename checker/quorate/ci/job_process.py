@@ -1,7 +1,5 @@
 """The process of one job, which sends its progress and its answer to the parent."""
 
-from __future__ import annotations
-
 import os
 import signal
 from contextlib import suppress

@@ -3,8 +3,6 @@
 A result is a success only if the answer has the required assurance and meets all expectations.
 """
 
-from __future__ import annotations
-
 import glob
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Jobs, each of which explores an instance or proves a spec."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, field, replace
 from os.path import abspath, realpath
 from pathlib import Path

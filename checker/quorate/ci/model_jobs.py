@@ -1,7 +1,5 @@
 """Plans the jobs for the models of TLA+."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import lru_cache

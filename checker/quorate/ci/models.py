@@ -1,7 +1,5 @@
 """The models of a project: its modules of TLA+, each with the configurations that are its instances."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

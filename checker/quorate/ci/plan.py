@@ -3,8 +3,6 @@
 Loading a spec can take longer than checking it, so the outline of each spec is cached.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterable, Iterator, Sequence

@@ -7,8 +7,6 @@ The jobs share the memory. If they need too much, the largest continues alone, a
 No job gets a lower limit because of the others, since a limit can change its answer.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence

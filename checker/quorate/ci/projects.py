@@ -4,8 +4,6 @@ A file belongs to the nearest settings above it. Settings that a run finds at or
 their own directory.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -3,8 +3,6 @@
 A guess that could hide a violation is only a comment, which the user can turn into a setting.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

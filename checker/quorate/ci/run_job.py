@@ -1,7 +1,5 @@
 """Runs one job in this process: explores an instance or proves a spec, within the limits of the job."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """The saved proofs that `quorate ci` refuses, because it would otherwise prove less than a project expects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 

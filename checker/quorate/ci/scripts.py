@@ -3,8 +3,6 @@
 No script is run or fully parsed. A variable can have any name that a script mentions, so no pair is missed.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence

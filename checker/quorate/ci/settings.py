@@ -3,8 +3,6 @@
 Unknown settings are errors. msgspec does not check them, because its messages have no suggestion or fix.
 """
 
-from __future__ import annotations
-
 import os
 import posixpath
 from collections.abc import Callable, Iterable, Mapping

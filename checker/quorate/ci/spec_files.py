@@ -1,7 +1,5 @@
 """The files of specs in directories."""
 
-from __future__ import annotations
-
 import glob
 import os
 import re

@@ -1,7 +1,5 @@
 """The arguments of the running command, with changes, for advice that can be pasted."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection, Sequence
 

@@ -1,7 +1,5 @@
 """The options of `quorate check` for a search on disk, and the command that resumes such a search."""
 
-from __future__ import annotations
-
 import functools
 import shlex
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 They are documented in `quorate explain exit-codes`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import IntEnum
 

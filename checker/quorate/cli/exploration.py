@@ -1,7 +1,5 @@
 """The common part of `check`, `hunt` and `simulate`: searches each instance of each file, and prints the verdicts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from typing import TYPE_CHECKING

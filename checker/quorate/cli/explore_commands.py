@@ -1,7 +1,5 @@
 """The commands of `quorate explore`: each calls a method of the session and prints the result."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import field, replace

@@ -1,7 +1,5 @@
 """The work of `quorate infer`: searches for lemmas, prints them, and writes them."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -1,7 +1,5 @@
 """Ctrl-C, and the SIGTERM that `timeout` and CI systems send. Both become a KeyboardInterrupt."""
 
-from __future__ import annotations
-
 import signal
 import sys
 import time

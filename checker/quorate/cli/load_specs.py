@@ -1,7 +1,5 @@
 """Loads the specs and modules that a command names, and collects the errors of all files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING

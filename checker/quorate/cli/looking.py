@@ -1,7 +1,5 @@
 """The searches of `check` beyond its instances. They begin when all verdicts are printed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

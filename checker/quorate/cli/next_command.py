@@ -1,7 +1,5 @@
 """The one command to try after a result that is not a success. It goes to stderr, like all advice."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

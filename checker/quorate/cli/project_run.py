@@ -1,7 +1,5 @@
 """The work of `quorate ci`: plans the jobs of its projects, and runs those that have no cached verdict."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

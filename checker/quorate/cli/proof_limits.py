@@ -1,7 +1,5 @@
 """`--time-limit` and `--memory` for a proof, whose work is spread over this process and those of the solvers."""
 
-from __future__ import annotations
-
 from quorate.support import machine, processes
 from quorate.support.budget import Budget, Limit, Stopped, Stopwatch
 

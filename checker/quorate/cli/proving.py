@@ -1,7 +1,5 @@
 """The work of `quorate prove`: proves specs, and prints their verdicts."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace

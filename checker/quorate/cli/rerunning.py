@@ -8,8 +8,6 @@ that the run has read.
 The imports are most of a small check's time. It watches the files that a run has passed to `files.open_stored`.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import json

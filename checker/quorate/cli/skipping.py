@@ -1,7 +1,5 @@
 """The options of `check` that skip deadlocks or liveness, which can take much longer than the other properties."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Arguments shared by `conform` and `generate`: a spec, its sizes and constants, and limits of the search."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Collection
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """The options that steer a search: `--from`, `--run`, `--via` and `--waypoints`."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable
 from dataclasses import replace

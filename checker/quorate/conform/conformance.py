@@ -3,8 +3,6 @@
 A short trace is checked as a whole. A long one is read once and checked piece by piece, in constant memory.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace

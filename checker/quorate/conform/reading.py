@@ -1,7 +1,5 @@
 """Adds to an answer the signs that a text log or a map file was not read as it was meant."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

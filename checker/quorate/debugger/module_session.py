@@ -1,7 +1,5 @@
 """A run of a module of TLA+ that a person extends step by step. Its expressions are in TLA+."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping

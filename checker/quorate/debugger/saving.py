@@ -1,7 +1,5 @@
 """Writes the run of a session into its instance, as a scenario."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 A `Session` does not read commands or print. So tests and editors can use it in the same way as `quorate explore`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
 from functools import cached_property

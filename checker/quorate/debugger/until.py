@@ -1,7 +1,5 @@
 """The search of `until`: from one state of a run to the nearest state in which a condition is true."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.check.engines import engine, has_compiler

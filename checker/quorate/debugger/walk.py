@@ -1,7 +1,5 @@
 """A run that a person extends, and a position in it. The sessions for specs and for modules share it."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from contextlib import AbstractContextManager

@@ -10,8 +10,6 @@ The first two digits are the group: 01 syntax; 02 names; 03 types; 04 roles, net
 11 TLA+.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from importlib.resources import files

@@ -1,11 +1,9 @@
 """The actions of a spec as TLA+ formulas about the state before and after a step."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import Literal, TypeAlias, assert_never
+from typing import Literal, assert_never
 
 from quorate.bounds import Limit
 from quorate.export.expressions import LimitValue, TlaExpressions, TlaScope
@@ -32,7 +30,7 @@ from quorate.language.ir import build
 from quorate.language.traverse import rewrite_bottom_up, statements
 from quorate.support.frozen import frozen
 
-Formula: TypeAlias = list[str]
+type Formula = list[str]
 """The lines of a formula."""
 
 

@@ -1,7 +1,5 @@
 """The comments of a spec, as comments of the declarations in TLA+."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from itertools import chain, takewhile

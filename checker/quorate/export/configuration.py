@@ -1,7 +1,5 @@
 """The configuration of an instance for TLC: the values of the constants, and the properties to check."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.export.comments import comment_lines

@@ -1,7 +1,5 @@
 """The values of constants. A configuration of TLC can contain only simple ones, so the module defines the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import assert_never
 

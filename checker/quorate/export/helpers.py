@@ -3,8 +3,6 @@
 So TLC reports an error where an operation of the spec is undefined.
 """
 
-from __future__ import annotations
-
 import re
 
 HELPERS = {

@@ -3,8 +3,6 @@
 TLC takes the values of a variable from the first conjunct `x = e` or `x \\in S`. Later conjuncts only test them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from functools import reduce

@@ -1,7 +1,5 @@
 """The first comment of an exported file, which names its module and has its checksum."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The text of a TLA+ module, section by section."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The names of a TLA+ module. TLA+ has reserved words, and no name can hide another one."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Quantifiers around temporal formulas. TLC needs constant sets for them, which do not depend on a variable."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import cached_property

@@ -8,11 +8,8 @@ actions that allow it can take turns. But a run can avoid an action in `taken` o
 allow its steps. It must then be fair without that action.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TypeAlias
 
 from quorate.export.actions import ActionTranslator, Formula, conjunction
 from quorate.export.expressions import TlaScope
@@ -39,7 +36,7 @@ from quorate.language.analyses.liveness import fairness_representatives, is_abou
 from quorate.language.ir import build
 from quorate.language.passes.fair_copies import with_fair_copies
 
-Avoided: TypeAlias = Mapping[str, ir.Expr | None]
+type Avoided = Mapping[str, ir.Expr | None]
 """Some steps: for the qualified name of an action, a condition on its parameters and the step, or None for all."""
 
 

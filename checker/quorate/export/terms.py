@@ -3,8 +3,6 @@
 Parentheses are added when an expression is built, and are part of it. So it means the same on one line as on several.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Export of a spec to TLA+: modules, and a configuration of TLC for each instance."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 

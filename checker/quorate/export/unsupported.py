@@ -1,7 +1,5 @@
 """The error for a construct that cannot be exported."""
 
-from __future__ import annotations
-
 from quorate.source import Diagnostic, Span, SpecError
 
 

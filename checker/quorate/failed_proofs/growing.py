@@ -3,8 +3,6 @@
 The work is counted in states and steps, so that the result does not depend on the machine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 

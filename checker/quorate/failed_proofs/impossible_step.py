@@ -1,7 +1,5 @@
 """The replay of a run of the prover's network on the declared one, up to the first step that is impossible there."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

@@ -4,8 +4,6 @@ After such a run, only a lemma about the messages in transit can complete the pr
 has a violation, with more messages in transit than the instance allows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """A short hunt for a violation of the properties that a proof has left open. No lemma helps against one."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 

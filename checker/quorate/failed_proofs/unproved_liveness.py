@@ -1,7 +1,5 @@
 """A short check of the liveness properties that a proof has left open. No ranking helps against a violation."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

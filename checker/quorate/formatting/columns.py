@@ -3,8 +3,6 @@
 Words and comments that are aligned in the old text remain aligned.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Formats the text of a spec."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from quorate.formatting.columns import Piece, assign_columns

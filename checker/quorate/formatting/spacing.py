@@ -1,7 +1,5 @@
 """The blanks between the lexemes of a line."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """A lexer for Pygments, which finds it through the entry point in `pyproject.toml`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, ClassVar
 

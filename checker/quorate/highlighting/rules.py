@@ -4,8 +4,6 @@ Most keywords can also be names. The parser decides this by its state, and these
 The keywords come from the grammar.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from functools import cache

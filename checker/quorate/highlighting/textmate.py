@@ -1,7 +1,5 @@
 """A TextMate grammar, which VS Code, JetBrains IDEs and other editors use for highlighting."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from quorate.highlighting.rules import Kind, TokenRule, rules

@@ -1,7 +1,5 @@
 """Checks a history for consistency levels."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

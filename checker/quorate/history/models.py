@@ -1,7 +1,5 @@
 """The names of the models and of the consistency levels."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from quorate.history.objects.bank import Bank

@@ -3,8 +3,6 @@
 An operation that failed had no effect and is left out. An operation without a known outcome has no end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The events of a history as operations of a model, with an error for each way in which they do not fit it."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Hashable, Iterable, Iterator
 from operator import attrgetter

@@ -4,8 +4,6 @@ Two values are equal here only if they are equal in the file. Python treats `Tru
 cannot hash lists or dicts.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Hashable
 from enum import Enum

@@ -1,7 +1,5 @@
 """A hunt for safety and liveness properties. Their rounds alternate in a fixed order, so a seed repeats it."""
 
-from __future__ import annotations
-
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The rounds of `runtime/liveness.c`: walks that sample the states of the fair runs, and the search for such a run."""
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Iterator
 from ctypes import byref, c_uint32, c_uint64, pointer

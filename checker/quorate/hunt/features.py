@@ -16,8 +16,6 @@ With *lengths*, a sequence counts only by its length, and its positions can have
 kinds of items, nearly every log is new, and these features crowd out all others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from enum import IntEnum, IntFlag

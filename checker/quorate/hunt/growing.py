@@ -1,7 +1,5 @@
 """Instances with more elements, in which a hunt can find what the declared ones are too small for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 The method is a swarm of searches like Go-Explore. The docstring of the package has the references and the terms.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ It has the graphs of `search.liveness.check`, but each round samples only a part
 the runs that it finds. As in `rounds`, results count in order, so a seed repeats the hunt on any number of threads.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
@@ -13,7 +11,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from random import Random
-from typing import TypeAlias
 
 from quorate.hunt.fair_walker import FairRound, FairWalker
 from quorate.hunt.rounds import (
@@ -78,7 +75,7 @@ MAX_RUNS = 16
 
 _UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
 
-_Outcome: TypeAlias = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]], list[TruncatedRun]]
+type _Outcome = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]], list[TruncatedRun]]
 
 
 class _FairGraph:

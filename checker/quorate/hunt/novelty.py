@@ -1,7 +1,5 @@
 """The novelty search of `runtime/`: walks that start from states with rare features."""
 
-from __future__ import annotations
-
 import ctypes
 from abc import abstractmethod
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ on its seed, and neither on the number of threads nor on their speed. Rounds get
 archive, and they start afresh, because the time to a bug varies widely between seeds.
 """
 
-from __future__ import annotations
-
 import random
 from abc import ABC, abstractmethod
 from collections import Counter, deque

@@ -1,7 +1,5 @@
 """A hunt of a fixed length in an instance that should be correct. If it finds nothing, it passes as a sample."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -4,12 +4,9 @@ Edits of a run seldom remove a whole detour, such as a further crash and the ele
 starts from the states of the run and may take fewer costly steps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from random import Random
-from typing import TypeAlias
 
 from quorate.hunt.novelty import NoveltyWalks
 from quorate.hunt.strategies import Strategy, usual_strategy
@@ -31,10 +28,10 @@ MAX_OFFERS = 20_000_000
 """The limit on the work for one run, in enabled steps that the model lists. Its time follows these more than the steps
 that are taken, and unlike time, they are the same whenever a seed is repeated."""
 
-OnStop: TypeAlias = Callable[[Cause], None]
+type OnStop = Callable[[Cause], None]
 """Called when the work is stopped. The result is then the shortest run so far."""
 
-OnLength: TypeAlias = Callable[[int], None]
+type OnLength = Callable[[int], None]
 """Called from time to time with the steps of the shortest run so far. It can end the work with one of `STOPS`."""
 
 

@@ -5,12 +5,9 @@ turns with several, and draw their details at random. Coarse features come first
 walks get far. Each strategy continues with finer features when its own run out, and ends with whole states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import IntEnum
 from random import Random
-from typing import TypeAlias
 
 from quorate.hunt.features import Aspect, StateLeaf
 from quorate.language.analyses.expressions import Analysis
@@ -115,7 +112,7 @@ def facts_of(problem: Problem, layout: Layout, leaves: Iterable[StateLeaf]) -> M
     return ModelFacts(aspects, frozenset(goal_fields & aspects.keys()), are_rare)
 
 
-ViewChoice: TypeAlias = Callable[[ModelFacts, Random], tuple[FeatureView, ...]]
+type ViewChoice = Callable[[ModelFacts, Random], tuple[FeatureView, ...]]
 
 
 # A view of few fields has few features, so walks get far. One of more fields distinguishes more situations.

@@ -1,7 +1,5 @@
 """The structures of `runtime/`, for ctypes."""
 
-from __future__ import annotations
-
 import ctypes
 from ctypes import POINTER, c_char_p, c_uint32, c_uint64
 

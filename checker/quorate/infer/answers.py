@@ -1,7 +1,5 @@
 """A search for lemmas as the commands and the API offer it: formulas go in and come out as text."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace

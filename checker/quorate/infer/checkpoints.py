@@ -1,7 +1,5 @@
 """The times at which a search proves and reports what it has, so that it can end at any moment without a loss."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from math import inf

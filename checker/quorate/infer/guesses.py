@@ -3,8 +3,6 @@
 The file has formulas, or declarations with `lemma` and `define`. A guess is only a candidate, so none is trusted.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

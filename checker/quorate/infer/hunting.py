@@ -1,7 +1,5 @@
 """The hunt beside a search for lemmas. Most specs that get this far are correct, so it has a fifth of the time."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from quorate.failed_proofs.growing import ShortSearches

@@ -4,8 +4,6 @@ Each proposed `proof` is written into the spec, and the search for lemmas then r
 at which it was stuck joins the sample for the next proposal. A proof that is not completed changes nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import cast

@@ -1,7 +1,5 @@
 """The ranges that a search sets aside, so that one which is false for some size does not block the properties."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 

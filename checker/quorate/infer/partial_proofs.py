@@ -1,7 +1,5 @@
 """The proof of an unfinished search: the properties and the new lemmas that are proved so far."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

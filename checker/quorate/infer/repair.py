@@ -5,8 +5,6 @@ The prover says what fails, and the search adds what is missing. They take turns
 The method is inductive strengthening. The docstring of the package has the references.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace

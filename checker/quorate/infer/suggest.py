@@ -3,13 +3,10 @@
 A suggestion is true in all explored states, but it is not proved, and it may need lemmas of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
-from typing import TypeAlias
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
@@ -29,7 +26,7 @@ from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 
 _SECONDS = 10.0  # for one obligation
 _BRIEF_SECONDS = 8.0  # for the first suggestion, with its sample
-_Progress: TypeAlias = Callable[[ProofProgress], None]
+type _Progress = Callable[[ProofProgress], None]
 _LIMITS = AttemptLimits(effort=0, counterexamples=30, max_failures=0)
 
 

@@ -1,7 +1,5 @@
 """The verdicts of the prover and the explorer about a spec with a patch. Only these are reported."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from enum import Enum, auto

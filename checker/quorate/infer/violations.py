@@ -1,7 +1,5 @@
 """The search for a run that violates a property. No lemma helps against one, so this search comes first."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 

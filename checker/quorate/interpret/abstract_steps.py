@@ -1,7 +1,5 @@
 """The steps of an abstract spec that come closest to the image of a step which breaks a refinement."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import islice

@@ -1,7 +1,5 @@
 """The steps that connect two given states. A replay finds them without listing all successors of each state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from quorate.interpret.closures import Env

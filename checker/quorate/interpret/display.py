@@ -1,7 +1,5 @@
 """Conversion between the explorer's values and those of reports, which have element names instead of positions."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

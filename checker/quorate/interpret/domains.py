@@ -3,13 +3,11 @@
 Values are plain Python objects (see `Value`). The size of a domain is known before it is listed.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import field, replace
-from typing import Any, TypeAlias, assert_never
+from typing import Any, assert_never
 
 from quorate.language import types as ty
 from quorate.language.analyses.type_sizes import MAX_TYPE_SIZE
@@ -23,7 +21,7 @@ from quorate.support.frozen import frozen_by_identity
 # None. Records and messages are tuples of their fields; maps are tuples of their values, in the order of the keys; sets
 # are frozensets; sequences are tuples; bags are sorted tuples of (message, count); queues are tuples of (kind,
 # message). An enum with fields is a record, see `ir.UnionDecl`.
-Value: TypeAlias = Any
+Value = Any
 
 MAX_VALUES = 10**6
 """A domain with more values than this is never listed."""
@@ -351,7 +349,7 @@ def all_subsets(items: Sequence[Value]) -> Iterator[frozenset[Value]]:
         yield frozenset(item for i, item in enumerate(items) if mask >> i & 1)
 
 
-_RangeChecker: TypeAlias = Callable[[Value], tuple[int, int, int] | None]
+type _RangeChecker = Callable[[Value], tuple[int, int, int] | None]
 
 
 def _check_optional(inner: _RangeChecker) -> _RangeChecker:

@@ -3,8 +3,6 @@
 The explorer turns both into results, so they never reach the user as exceptions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Literal

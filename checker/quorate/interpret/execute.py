@@ -3,10 +3,8 @@
 `Executor` compiles statements to Python closures; the interpreter runs them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
@@ -17,10 +15,10 @@ from quorate.language import types as ty
 from quorate.support.frozen import frozen
 
 # The state while a body runs: a copy that the statements change in place.
-WorkingState: TypeAlias = list[Value]
+type WorkingState = list[Value]
 
 # One outcome of a body: the new state and the bound names, or the exception that stopped the step.
-BodyEnd: TypeAlias = tuple[WorkingState, Env] | CutOff | EvaluationError
+type BodyEnd = tuple[WorkingState, Env] | CutOff | EvaluationError
 
 
 @frozen
@@ -40,7 +38,7 @@ class BranchingCode:
     run: Callable[[WorkingState, Env], Iterator[BodyEnd]]
 
 
-CompiledBody: TypeAlias = StraightCode | BranchingCode
+type CompiledBody = StraightCode | BranchingCode
 
 
 class Executor:

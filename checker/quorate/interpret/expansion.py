@@ -1,7 +1,5 @@
 """The steps from one state, as a model gives them to a search."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

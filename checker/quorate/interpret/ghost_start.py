@@ -1,7 +1,5 @@
 """The check that the ghost variables of an instance exclude no initial state of its protocol."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.interpret.instance import instantiate

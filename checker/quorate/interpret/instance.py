@@ -3,12 +3,10 @@
 A constant without a value in the instance is *open*: every value that satisfies the assumptions is explored.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, TypeAlias, assert_never
+from typing import Any, assert_never
 
 from quorate.interpret.closures import Eval
 from quorate.interpret.display import element_name, to_value, with_numbered_nodes
@@ -107,13 +105,13 @@ def default_instance(spec: ir.Spec) -> ir.InstanceDecl:
     return ir.InstanceDecl(DEFAULT_NAME, spec.span, (), (), (), (), ())
 
 
-Computed: TypeAlias = Callable[[Domains], Value]
+type Computed = Callable[[Domains], Value]
 """Computes the value of a constant from the domains of the instance. The value must be of the constant's type."""
 
-Given: TypeAlias = ir.Expr | ir.Entries | ir.OfSize | Computed
+type Given = ir.Expr | ir.Entries | ir.OfSize | Computed
 """How the value of a constant is given."""
 
-_EvaluatorFactory: TypeAlias = Callable[[Domains, Mapping[str, Eval]], Evaluator]
+type _EvaluatorFactory = Callable[[Domains, Mapping[str, Eval]], Evaluator]
 
 
 def instantiate(

@@ -3,15 +3,13 @@
 It defines the meaning of a spec; all other engines are compared with it. It does not search.
 """
 
-from __future__ import annotations
-
 import itertools
 import operator
 import random
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import cached_property
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.bounds import Bound, Constraint, EndOf
 from quorate.interpret.closures import Env, Eval
@@ -32,7 +30,7 @@ from quorate.support.frozen import frozen
 
 # The values of `spec.variables`, in order, then the number of the valuation, which is an interpretation of the
 # constants.
-State: TypeAlias = tuple[Value, ...]
+State = tuple[Value, ...]
 
 
 @frozen
@@ -65,16 +63,16 @@ class FailedStep:
 
 
 # The outcome of a step: the new state, or the exception that stopped it.
-_Outcome: TypeAlias = list[Value] | CutOff | EvaluationError
+type _Outcome = list[Value] | CutOff | EvaluationError
 
 # Receives each outcome of an action: the number of the action, the outcome, and the bound names.
-_Emit: TypeAlias = Callable[[int, _Outcome, Env], None]
+type _Emit = Callable[[int, _Outcome, Env], None]
 
 # The most results that are cached for one clause.
 _MAX_CACHED = 1 << 14
 
 # Runs an action from a state for each choice of its parameters.
-_ActionRunner: TypeAlias = Callable[[State, Env, _Emit], None]
+type _ActionRunner = Callable[[State, Env, _Emit], None]
 
 
 class Interpreter:

@@ -1,7 +1,5 @@
 """An interpreter that counts its work, and gives up at a limit. Unlike a limit on time, this one is reproducible."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property, partial
 from typing import Any

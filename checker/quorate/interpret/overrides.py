@@ -3,8 +3,6 @@
 `instance` checks later whether the changed instance can be explored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 

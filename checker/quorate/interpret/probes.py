@@ -1,7 +1,5 @@
 """Short runs that estimate the size of an instance. Their seed is fixed and their work is counted."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from itertools import count

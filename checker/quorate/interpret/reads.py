@@ -1,7 +1,5 @@
 """The parts of a state that decide the value of a formula: `s1.log[2]`, and not all of `log`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

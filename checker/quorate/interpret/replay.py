@@ -3,8 +3,6 @@
 A run that the spec does not allow raises `NotARun`, so a bug in an engine cannot produce a false counterexample.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from itertools import chain, pairwise

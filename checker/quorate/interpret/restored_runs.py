@@ -3,12 +3,9 @@
 No step depends on these variables, so the same steps can be taken again with them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import islice
-from typing import TypeAlias
 
 from quorate.interpret.closures import Eval
 from quorate.interpret.connecting import steps_of
@@ -28,7 +25,7 @@ from quorate.verdict.values import stored_node
 
 _MAX_STARTS = 10_000  # initial states that are tried, if a variable that is left out has several initial values
 
-Columns: TypeAlias = Mapping[str, Sequence[Value]]
+type Columns = Mapping[str, Sequence[Value]]
 """For some variables, the value in each state of a run."""
 
 

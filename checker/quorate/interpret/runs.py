@@ -1,7 +1,5 @@
 """A run of the interpreter, and how one is found from what an engine or another instance knows of it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from itertools import pairwise
 

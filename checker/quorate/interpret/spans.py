@@ -1,7 +1,5 @@
 """Spans of the source, in the forms that verdicts use."""
 
-from __future__ import annotations
-
 from quorate.source import Span
 from quorate.verdict import Place
 

@@ -3,8 +3,6 @@
 They are evaluated after the search or the proof, so they cannot change a verdict or a count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

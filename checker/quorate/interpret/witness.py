@@ -1,7 +1,5 @@
 """Explanations of why a clause is true or false: the values of its quantified names, and the facts that decide it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """A form of the parts of a spec in which only their meaning counts. It serves to compare them, and for digests."""
 
-from __future__ import annotations
-
 from dataclasses import fields, is_dataclass
 
 from quorate.language import ir

@@ -4,11 +4,9 @@ Native code and the prover share this lowering. The interpreter does not use it,
 not depend on the sizes of an instance.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field, replace
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.bounds import Constraint, Limit
 from quorate.language.analyses.expressions import Analysis, has_range
@@ -95,10 +93,10 @@ class Check:
     is_ghost: bool = False
 
 
-Branch: TypeAlias = tuple[str, Span]
+type Branch = tuple[str, Span]
 """A branch that was taken: the text of its condition or negated condition, and its position."""
 
-Item: TypeAlias = Guard | Bound | Define | Choose | Check
+type Item = Guard | Bound | Define | Choose | Check
 
 
 @frozen
@@ -186,7 +184,7 @@ class _PathState:
     is_ghost: bool = False
 
 
-_Unfinished: TypeAlias = tuple[tuple[Statement, ...], _PathState]
+type _Unfinished = tuple[tuple[Statement, ...], _PathState]
 """Statements that are left to execute, and the progress before them."""
 
 

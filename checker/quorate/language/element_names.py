@@ -1,7 +1,5 @@
 """The names of elements in instances and traces: `a0`, `a1`, … for a sort `Acceptor`, or an order with a role."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """Warnings about valid specs that probably contain a mistake."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import prod
 

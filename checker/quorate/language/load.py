@@ -1,7 +1,5 @@
 """Loads a spec file: parses, composes, elaborates and checks it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property

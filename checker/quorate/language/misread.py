@@ -1,7 +1,5 @@
 """Errors for specs that have a meaning, but not the one that their text suggests. A property could hold by accident."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language import ir

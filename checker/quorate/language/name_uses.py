@@ -1,16 +1,14 @@
 """The uses of names, as the elaborator resolves them. They are also recorded in a spec with errors."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, field
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from quorate.language.syntax import tree as s
 from quorate.language.types import Type
 from quorate.source import Span
 
-Namespace: TypeAlias = Literal["name", "step", "property", "instance", "spec", "local", "element"]
+type Namespace = Literal["name", "step", "property", "instance", "spec", "local", "element"]
 
 
 class Entity(NamedTuple):

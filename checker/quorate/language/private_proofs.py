@@ -3,8 +3,6 @@
 It elaborates a file again, so it is made before a proof, and not each time that a file is loaded.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The scenarios of a loaded spec. They are not in the typed form, because no engine or pass may depend on them."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from quorate.language import ir

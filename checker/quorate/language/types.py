@@ -3,8 +3,6 @@
 The classes are defined in `ir`, because the bounds of a `Range` are expressions, and are used from here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import assert_never

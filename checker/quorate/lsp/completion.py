@@ -1,7 +1,5 @@
 """Completion. An unknown name is put at the cursor, and the elaborator reports which names it allows there."""
 
-from __future__ import annotations
-
 import re
 import string
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Syntax errors near an edit. They are found without reading the rest of the file, so they can be shown at once."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """The index of one spec: its diagnostics, and the meaning of each name in it and in its bases."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

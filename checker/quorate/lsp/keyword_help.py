@@ -1,7 +1,5 @@
 """The keyword or built-in name at a position, with its explanation from the manual."""
 
-from __future__ import annotations
-
 import re
 
 from quorate.bundle.constructs import Construct, construct_on_line

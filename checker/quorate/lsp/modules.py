@@ -3,8 +3,6 @@
 `quorate lint` runs as a process, because loading a module evaluates its assumptions, which can take any time.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The declarations of one file, from its syntax tree."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from itertools import takewhile

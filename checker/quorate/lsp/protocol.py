@@ -1,7 +1,5 @@
 """Conversions to and from the types of the Language Server Protocol."""
 
-from __future__ import annotations
-
 import os
 from bisect import bisect_right
 from collections.abc import Iterable, Mapping

@@ -1,15 +1,11 @@
 """References to a name, in the bases of a spec and in the specs that extend them."""
 
-from __future__ import annotations
-
-from typing import TypeAlias
-
 from quorate.lsp.index import Index
 from quorate.lsp.workspace import Workspace
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
-Start: TypeAlias = tuple[str, int, int]
+type Start = tuple[str, int, int]
 
 
 @frozen

@@ -1,7 +1,5 @@
 """Renaming. The changed specs are elaborated again, to check that each name keeps its meaning."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path

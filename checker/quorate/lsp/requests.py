@@ -1,7 +1,5 @@
 """The answers to requests about a document. None of them changes the state of the server."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property

@@ -4,8 +4,6 @@ Only the event loop changes this state. One worker thread elaborates snapshots o
 errors in the meantime.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import logging

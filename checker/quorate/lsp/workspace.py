@@ -1,7 +1,5 @@
 """The specs at one moment: the texts in the editor, and otherwise the files on disk."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Mapping
 from contextlib import suppress

@@ -5,8 +5,6 @@ be cached, a library exists only as long as this process uses it. A prebuilt lib
 the cache, and needs no compiler.
 """
 
-from __future__ import annotations
-
 import ctypes
 import importlib.util
 import os

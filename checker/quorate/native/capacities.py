@@ -4,8 +4,6 @@ They are a guess from a probe, or from the states so far. A wrong guess costs on
 ends any search. Stored states cannot move to the next program: their hashes and canonical forms depend on the layout.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import field
 

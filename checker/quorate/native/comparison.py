@@ -5,8 +5,6 @@ With a view, some state with the same view must be stored. If the view may hide 
 states and of the successors of stored states, so a run ends there.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import closing

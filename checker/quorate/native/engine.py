@@ -4,8 +4,6 @@ If a state does not fit into the lists of the program, the program is generated 
 ignored.
 """
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Callable
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Each such state must have the same steps in the same fairness groups, the same bounds, and the same true formulas.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.interpret.evaluation_errors import EvaluationError

@@ -1,7 +1,5 @@
 """The formulas of liveness properties as goals of a compiled model: one for each choice of the names of a clause."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Iterator, Sequence
 from random import Random

@@ -1,7 +1,5 @@
 """The limits of the search for fair runs in C, and the errors for reaching them."""
 
-from __future__ import annotations
-
 from quorate.native.library import FairStatus, NativeFairGraph, Search, SearchEnd
 from quorate.search.capabilities import Unavailable
 from quorate.support.budget import Limit, Stopped, stop_for

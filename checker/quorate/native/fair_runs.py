@@ -4,8 +4,6 @@ The search ignores the other properties of the instance. All formulas become goa
 of the names that a clause binds. Symmetry reduction does not rename the chosen elements.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, nullcontext
 from dataclasses import dataclass, replace

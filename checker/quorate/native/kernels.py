@@ -1,7 +1,5 @@
 """Shared code for compiling and loading the engines in C."""
 
-from __future__ import annotations
-
 import ctypes
 import itertools
 import os

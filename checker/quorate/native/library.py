@@ -3,8 +3,6 @@
 The structures and functions correspond to those in runtime.h. They pass numbers and bytes, and do not depend on a spec.
 """
 
-from __future__ import annotations
-
 import ctypes
 import threading
 from array import array

@@ -1,7 +1,5 @@
 """What Python needs to know about a model in C (model.h) to read its results, and this for a generated one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import cache, cached_property
 from typing import Protocol

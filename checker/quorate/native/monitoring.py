@@ -1,7 +1,5 @@
 """The settings, the progress and the results of a search in C, for any model."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -4,8 +4,6 @@ Optimising takes several times as long as a typical search. A fresh machine of a
 a cache that lasts should get it. So the cache counts the seconds in which the quick code has run.
 """
 
-from __future__ import annotations
-
 import ctypes
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`search.reporting.spread` for the packed states of a compiled search, which spread.h counts."""
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Iterable
 

@@ -3,8 +3,6 @@
 The interpreter takes the steps again. For each step, it looks for a next state with the expected canonical form.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import chain
 

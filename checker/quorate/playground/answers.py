@@ -1,7 +1,5 @@
 """The answers to the requests of the page. This module runs in a web worker, and both directions are JSON."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """Links that open a spec in the playground. `playground/src/link.js` reads and writes the same format."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

@@ -1,7 +1,5 @@
 """The Markdown extension that adds "Try it" links to the documentation site. `zensical.toml` names it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

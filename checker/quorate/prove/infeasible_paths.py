@@ -4,8 +4,6 @@ A path is infeasible only if an unbounded query is unsatisfiable. A finite scope
 satisfies the conditions, the unbounded query is not needed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """The invariants that a spec inherits through its refinements: they are proved in the abstract specs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 

@@ -12,8 +12,6 @@ A true proof can be vacuous. So it has *side conditions*, which only a `witness`
 and each liveness property applies to some run.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
@@ -21,7 +19,7 @@ from dataclasses import field, replace
 from enum import Enum, auto
 from graphlib import CycleError, TopologicalSorter
 from itertools import product
-from typing import Protocol, TypeAlias, assert_never
+from typing import Protocol, assert_never
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -178,10 +176,10 @@ class _State(Enum):
     ANY = auto()
 
 
-_Moment: TypeAlias = _State | int
+type _Moment = _State | int
 """The states of a goal. An integer is the identity of a control path, and stands for the states after it."""
 
-_Clause: TypeAlias = tuple[str, int]
+type _Clause = tuple[str, int]
 
 
 def _moment(o: Obligation) -> _Moment:

@@ -1,7 +1,5 @@
 """The `assume` about constants, such as `N >= 0`, that proves a failed obligation. A lemma may do so too."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TypeGuard

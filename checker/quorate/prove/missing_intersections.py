@@ -1,7 +1,5 @@
 """The advice to assume that sets of sets intersect, if a proof fails and they do in each instance."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The assumptions that a proof seems to need, by its unsat cores and a few short queries. No proof trusts this."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from typing import cast

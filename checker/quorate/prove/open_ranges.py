@@ -5,8 +5,6 @@ include those of the spec, so what the kernel accepts of it holds in each state 
 nothing about a spec with wider types, because parameters, quantifiers and `any` keep their declared ranges.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A brief look at a spec before its proof, for a tool that writes the spec. The proof trusts nothing of it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import cast

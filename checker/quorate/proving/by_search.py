@@ -1,7 +1,5 @@
 """The proof of a module without constants by a complete search. Such a module has only one instance."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from math import inf

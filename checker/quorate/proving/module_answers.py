@@ -1,7 +1,5 @@
 """The results of a search for lemmas in a translation, in the words of its module."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.proving.translation import ModuleTranslation

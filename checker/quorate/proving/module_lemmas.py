@@ -5,8 +5,6 @@ the text of the lemmas, and with the assumptions that these seem to need. So no 
 printer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Chooses among the assumptions under which the translation of a module was proved."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 

@@ -4,8 +4,6 @@ Such a counter stays at zero, and its bound disables each step that it counts. A
 same, so the result has the same states, steps, undefined operations and bounds.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.bounds import Limit

@@ -4,8 +4,6 @@ There, a constraint is a guard of each action that can change it. So that proble
 also with a cut step at its end, and perhaps more.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.bounds import Constraint

@@ -17,8 +17,6 @@ same steps in both, after which the field is equal or still dead. So the states 
 findings, actions and bounds. Fields are reset one after the other, because each can be in the gate of the next.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import takewhile

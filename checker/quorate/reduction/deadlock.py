@@ -5,8 +5,6 @@ it finds one, nothing is known. Each variable that the conditions read costs tim
 states. So random runs suggest which variables are enough.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -5,8 +5,6 @@ is always defined. It need not be true in all such states: a guard that cannot b
 false.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

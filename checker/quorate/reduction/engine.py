@@ -4,8 +4,6 @@ declared one.
 The search is a form of decoupled search. The docstring of the package has the references.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

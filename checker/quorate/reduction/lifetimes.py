@@ -18,8 +18,6 @@ A state without messages that fail a test therefore has the same steps and findi
 the successors. The docstring of the package has the rest of the argument.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 from functools import partial

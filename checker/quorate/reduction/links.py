@@ -9,8 +9,6 @@ be false on them, and because they are taken. They are enabled at least when the
 a step may not be real. With `partitions <= 0`, all links work in each state, whatever observes them.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.bounds import Limit

@@ -9,8 +9,6 @@ bounds.
 The second problem of `cut_steps` gets weaker guards from it: a node can go on after another one has left a constraint.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

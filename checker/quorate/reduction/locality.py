@@ -1,9 +1,6 @@
 """Locality: the variables that each step uses only at its own node. All other variables are in the *centre*."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -76,7 +73,7 @@ def _owner(action: ir.ActionDecl, accesses: Sequence[MapAccess]) -> int | None:
     return min(sorted({access.at for access in accesses if access.at is not None}), key=lost, default=None)
 
 
-_Names: TypeAlias = Mapping[int, int]
+type _Names = Mapping[int, int]
 """The bound names that are known to equal a parameter of the action, each with the position of this parameter."""
 
 

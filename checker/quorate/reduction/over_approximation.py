@@ -4,8 +4,6 @@ It has all runs of the declared problem, and perhaps more. So what it lacks is a
 what it finds counts only if it can be replayed there.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.bounds import Limit

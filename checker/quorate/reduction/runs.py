@@ -1,7 +1,5 @@
 """Runs of the reduced search in the interpreter: slicing, and replay on the declared network."""
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The division of a problem into nodes and the centre, and advice about what keeps the centre large."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from quorate.interpret.spans import span_text

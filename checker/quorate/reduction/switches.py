@@ -5,8 +5,6 @@ definition reads only with the other value. Only parts that are never evaluated 
 states, steps, undefined operations and bounds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -13,8 +13,6 @@ The messages of the first state count as sent in step 0. An action outside of th
 so its messages neither overtake nor are overtaken.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterable

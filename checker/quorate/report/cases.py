@@ -4,8 +4,6 @@ A violation is a `failure`. If the answer is unknown, the case is an `error` who
 that is not a success has at least one case that is not a success.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Literal

@@ -3,8 +3,6 @@
 It follows from the trace, which names its key steps, and from the parts of the state that the clause reads.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

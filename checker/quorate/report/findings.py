@@ -3,8 +3,6 @@
 SARIF files, annotations and code-quality reports are lists of findings. A result that is not a success always has one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from hashlib import blake2b

@@ -4,8 +4,6 @@ A variable holds messages if it has records with a receiver, or if its name says
 the ends of the messages, or the keys of other functions of which each step changes only the entry for one argument.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 A result is a verdict with its file and instance, or the reason why there is no verdict.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable
 from typing import Literal

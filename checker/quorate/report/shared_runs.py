@@ -1,7 +1,5 @@
 """Violations that one run shows, so that a report has this run only once."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import zip_longest

@@ -3,8 +3,6 @@
 Saved verdicts and runs of all releases have the names, and no field with their parts. So their wording is a format.
 """
 
-from __future__ import annotations
-
 from quorate.verdict import ObligationResult, RecordValue, Step
 
 _DENIALS = {

@@ -1,7 +1,5 @@
 """Scenarios as JSON: steps have the form of trace events, with all fields of the node after the step."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import assert_never

@@ -4,13 +4,10 @@ The goals are each action, each control path of an action, each `reachable`, and
 is breadth-first, so it finds shortest runs. Random `walks` can follow them.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
-from typing import TypeAlias
 
 from quorate.conform.stepping.action_bodies import statements
 from quorate.conform.stepping.single_step import BlockedStep, Driver, TakenStep
@@ -28,7 +25,7 @@ from quorate.support.budget import STOPS, UNLIMITED, Budget, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Cut
 
-Scenario: TypeAlias = CoveringRun[State, TakenStep]
+type Scenario = CoveringRun[State, TakenStep]
 
 
 @frozen

@@ -1,7 +1,5 @@
 """Scenarios of a module of TLA+: shortest runs that cover the actions, and random walks."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from functools import lru_cache, partial

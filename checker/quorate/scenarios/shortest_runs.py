@@ -1,7 +1,5 @@
 """The runs of a breadth-first search to its goals, without those that are a prefix of another one."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from typing import NamedTuple
 

@@ -1,19 +1,17 @@
 """Random runs, which reach what shortest ones do not: steps that overwrite a value, and messages that come late."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from itertools import zip_longest
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.search.walks import Walks
 from quorate.support.budget import Budget
 
 type _Moves[State, Step] = Callable[[State, int], Sequence[tuple[Step, State]]]
 type _Run[State, Step] = tuple[tuple[State, ...], tuple[Step, ...]]
-Counting: TypeAlias = Callable[[int, int], None]
+type Counting = Callable[[int, int], None]
 
 _FRESH_SHARE = 0.25  # the share of runs that begin in an initial state
 

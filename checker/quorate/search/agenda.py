@@ -1,7 +1,5 @@
 """The agenda of an instance or a proof: all that must be decided. It does not depend on an engine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from quorate.interpret.spans import span_place

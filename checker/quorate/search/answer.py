@@ -1,7 +1,5 @@
 """The result of a search by any engine: why it ended, its counts, and its findings. Its input is a `Problem`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum
 from typing import TYPE_CHECKING, Any

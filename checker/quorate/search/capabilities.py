@@ -3,8 +3,6 @@
 The choice of an engine and the wording of its verdicts follow from these values.
 """
 
-from __future__ import annotations
-
 from enum import Flag, auto
 
 

@@ -3,8 +3,6 @@
 The interpreter replays each run that an engine reports. A verdict never claims more than the search has covered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The results of a check that are known before its verdict. Its reports of progress carry them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 

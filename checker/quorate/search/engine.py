@@ -1,7 +1,5 @@
 """The interface of engines. `quorate.check.engines` has the engines by name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """How much of a state space a search has covered, which limits the claims of its verdict."""
 
-from __future__ import annotations
-
 from quorate.search.answer import Answer, End, ReducedAnswer
 from quorate.search.options import Options
 from quorate.support.frozen import frozen

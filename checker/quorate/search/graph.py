@@ -3,8 +3,6 @@
 Unlike a search, it keeps every step, so it is only for small state spaces. It uses no view and no symmetry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable
 
 from quorate.search.answer import DEADLOCK, ERROR, TooManyStates

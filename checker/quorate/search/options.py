@@ -1,7 +1,5 @@
 """The limits and options of a search, of a spec or of a module."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from typing import TYPE_CHECKING, Literal

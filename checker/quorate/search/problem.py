@@ -1,7 +1,5 @@
 """The input of a search: an instance, and the goals to look for. Its result is an `Answer`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Literal

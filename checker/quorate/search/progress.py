@@ -1,10 +1,7 @@
 """What an engine reports while it searches."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TypeAlias
 
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.frozen import frozen
@@ -85,7 +82,7 @@ class WorkProgress(Progress):
     used: float = 0.0
 
 
-OnProgress: TypeAlias = Callable[[Progress], None] | None
+type OnProgress = Callable[[Progress], None] | None
 
 
 def stage_progress(progress: OnProgress, stage: str, *, is_brief: bool = False) -> OnProgress:

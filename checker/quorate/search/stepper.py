@@ -3,8 +3,6 @@
 `interpreted/stepping.py` implements it for specs, and `tla/direct/walks/graphs.py` for modules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Hashable, Iterable, Iterator, Sequence
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """The visited set of a plain search that has ended, for callers that want the states themselves."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from quorate.interpret.interpreter import Interpreter, State

@@ -7,8 +7,6 @@ that no walk can take: the steps that change nothing, and those that a constrain
 A violation comes with a real run, though rarely a shortest one. Walks without a violation prove nothing.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence

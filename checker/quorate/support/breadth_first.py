@@ -1,7 +1,5 @@
 """Breadth-first traversal of a graph that the caller discovers as it goes. It knows nothing of states or properties."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator
 
 

@@ -3,23 +3,21 @@
 Work that can give a partial result catches `STOPS`, and reports their cause. All other work lets them pass.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import field, replace
 from math import inf
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from quorate.support import machine
 from quorate.support.frozen import frozen
 from quorate.support.machine import memory_used
 
-Limit: TypeAlias = Literal["time", "memory", "superseded"]
+Limit = Literal["time", "memory", "superseded"]
 """Work is *superseded* if other work has given the answer."""
 
-Cause: TypeAlias = Literal[Limit, "interrupted"]
+Cause = Literal[Limit, "interrupted"]
 
 
 class Stopped(BaseException):

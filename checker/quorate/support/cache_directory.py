@@ -7,8 +7,6 @@ files.
 platformdirs is not used, because it would replace only four lines, and the manual fixes the place on each system.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from functools import cache

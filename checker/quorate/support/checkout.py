@@ -3,8 +3,6 @@
 Errors quote their files, so a link or a setting must not make a secret an input. SECURITY.md states these rules.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

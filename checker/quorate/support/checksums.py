@@ -1,7 +1,5 @@
 """Checksums in the files that Quorate writes and users can edit. They show whether a text is as it was written."""
 
-from __future__ import annotations
-
 import re
 import zlib
 

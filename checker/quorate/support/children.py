@@ -8,23 +8,21 @@ A `ModuleChild` is a new Python. A `ForkedChild` (`forks.py`) starts faster, but
 threads.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any
 
 from quorate.support import processes
 from quorate.support.frozen import frozen
 from quorate.support.lost_interrupts import repeat_lost_interrupts
 
 if TYPE_CHECKING:
-    from multiprocessing.connection import Connection
+    pass
 
-Pipe: TypeAlias = "Connection"
+type Pipe = Connection
 
 _EXIT_SECONDS = 15.0
 """The time that a process has to exit, once it is killed or has closed its pipe."""

@@ -1,7 +1,5 @@
 """Digests of texts and of this program, for the keys of caches."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """Children that are forked from this process, so that they have its imports. `children.py` has their protocol."""
 
-from __future__ import annotations
-
 import os
 import signal
 from collections.abc import Callable, Sequence

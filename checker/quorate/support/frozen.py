@@ -4,8 +4,6 @@ A command imports about 300 such classes. To compile six methods for each would 
 method is compiled when it is first used.
 """
 
-from __future__ import annotations
-
 from dataclasses import MISSING, Field, FrozenInstanceError, dataclass, field, fields
 from typing import Any, dataclass_transform
 

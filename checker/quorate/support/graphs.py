@@ -1,7 +1,5 @@
 """Algorithms on directed graphs whose nodes are numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 

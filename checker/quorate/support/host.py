@@ -4,8 +4,6 @@ Z3's version comes from `importlib.metadata` only as a last resort, because that
 The command that installs a package depends on the environment, because no fixed one works with pip, uv and pipx.
 """
 
-from __future__ import annotations
-
 import shlex
 import shutil
 import sys

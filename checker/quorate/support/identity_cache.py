@@ -1,7 +1,5 @@
 """Memoisation by the identity of an argument, for large values that share their parts."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 _MAX_ENTRIES = 1 << 16

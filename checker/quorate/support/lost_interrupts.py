@@ -1,7 +1,5 @@
 """Interrupts that arrive in `__del__`, or in a callback of `weakref` or `ctypes`, where Python discards exceptions."""
 
-from __future__ import annotations
-
 import sys
 from types import FrameType
 

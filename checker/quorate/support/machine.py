@@ -3,8 +3,6 @@
 On Linux, `/proc` is read without psutil, whose import would slow down each small check.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import re

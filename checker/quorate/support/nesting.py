@@ -1,7 +1,5 @@
 """The limit of nesting that Python's stack sets: how to raise it, and how error messages name it."""
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections.abc import Iterator

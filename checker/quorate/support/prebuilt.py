@@ -4,8 +4,6 @@ A name has a digest of the file's sources, so an edit of them is never served st
 code, and are never written after the installation.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 DIRECTORY = Path(__file__).parents[1] / "prebuilt"

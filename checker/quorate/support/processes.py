@@ -4,8 +4,6 @@ The working directory may be a checkout of untrusted changes. Python adds it to 
 some tools read files from it. So child processes are started in a way that does not load code from there.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import os
@@ -16,9 +14,8 @@ import threading
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
-from typing import TypeAlias
 
-Process: TypeAlias = "subprocess.Popen[str]"
+type Process = subprocess.Popen[str]
 
 PIPE, NOWHERE = subprocess.PIPE, subprocess.DEVNULL
 

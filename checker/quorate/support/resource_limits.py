@@ -3,8 +3,6 @@
 Engines check their own limits and return partial results. The limits here apply to everything else.
 """
 
-from __future__ import annotations
-
 import errno
 import signal
 import threading

@@ -4,8 +4,6 @@ An entry is a file with its content, followed by a digest of its name and conten
 linkers and loaders ignore it there. It detects damage, not forgery: `cache_directory` decides whom to trust.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Durations and sizes with units, such as `90s`, `5m` and `2G`, for options and settings."""
 
-from __future__ import annotations
-
 import re
 
 _BYTES = {"": 1, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30, "t": 1 << 40}

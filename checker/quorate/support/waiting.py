@@ -1,7 +1,5 @@
 """Reports of a wait, such as for another program, from code that has no progress callback."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextvars import ContextVar
 

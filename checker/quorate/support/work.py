@@ -1,7 +1,5 @@
 """A limit on work. Work is counted and not timed, so a test does the same on every machine."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The items of an agenda: what a check must decide. `search.agenda` derives them, and a verdict settles them."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from quorate.support.frozen import frozen

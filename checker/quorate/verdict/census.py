@@ -1,7 +1,5 @@
 """The statistics of searches."""
 
-from __future__ import annotations
-
 from quorate.support.frozen import frozen
 from quorate.verdict.trace import Clause, Place
 

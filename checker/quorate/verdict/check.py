@@ -4,8 +4,6 @@ The outcome is read from a *checklist*, which says how far the results settle ea
 result is open, so no engine can pass by leaving something out. Each case in which this is only a warning is listed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import field
 from typing import assert_never

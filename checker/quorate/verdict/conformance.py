@@ -1,7 +1,5 @@
 """The verdict about a recorded run."""
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """The result of `check --coverage`: the branches that steps took, and how much each variable adds to the states."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from quorate.support.frozen import frozen

@@ -1,7 +1,5 @@
 """The stretches of a long run in which the same few steps repeat, so that a report and a slice can skip them."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 
 from quorate.support.frozen import frozen

@@ -1,7 +1,5 @@
 """The verdict about the operations of clients."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Literal
 

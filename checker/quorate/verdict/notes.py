@@ -3,8 +3,6 @@
 Verdicts and results have notes as texts. Such a text remembers its notes until it is stored in a file.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import Enum, auto
 

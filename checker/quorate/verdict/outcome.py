@@ -1,9 +1,7 @@
 """The status of a property, the assurance of a verdict, and the outcome of a command."""
 
-from __future__ import annotations
-
 from enum import Enum
-from typing import Literal, TypeAlias
+from typing import Literal
 
 
 class Status(Enum):
@@ -51,7 +49,7 @@ class Outcome(Enum):
     SKIPPED = "skipped"
 
 
-Cut: TypeAlias = Literal["", "time", "memory", "disk", "states", "interrupted", "superseded"]
+Cut = Literal["", "time", "memory", "disk", "states", "interrupted", "superseded"]
 """Only a part of a check is `superseded`, by another engine. No reported verdict has this cut."""
 
 

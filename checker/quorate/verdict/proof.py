@@ -1,7 +1,5 @@
 """The parts of a verdict that only proofs have."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from quorate.support.frozen import frozen

@@ -1,7 +1,5 @@
 """The result of a search for the lemmas that a proof lacks."""
 
-from __future__ import annotations
-
 from dataclasses import field
 
 from quorate.support.frozen import frozen

@@ -1,7 +1,5 @@
 """Runs and state graphs, with the places in the spec that they refer to."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 from typing import Literal

@@ -1,7 +1,5 @@
 """Translations of PlusCal that may not be those of their algorithms."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from quorate.support.frozen import frozen

@@ -1,11 +1,9 @@
 """Values of the language and of TLA+ as reports show them, and their form in JSON."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable
-from typing import Any, TypeAlias, assert_never
+from typing import Any, assert_never
 
 from quorate.support.frozen import frozen
 
@@ -108,7 +106,7 @@ class TlaFunction(MapValue):
 
 
 # Elements of sorts, enumerators and model values are their names; elements of orders are plain integers; none is None.
-ShownValue: TypeAlias = bool | int | str | RecordValue | SetValue | BagValue | SeqValue | MapValue | TlaLiteral | None
+ShownValue = bool | int | str | RecordValue | SetValue | BagValue | SeqValue | MapValue | TlaLiteral | None
 
 
 def field_name(key: ShownValue) -> str | None:

@@ -3,8 +3,6 @@
 Reports add the scope or the reason, but never choose the word. Files for programs have the statuses themselves.
 """
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 from quorate.verdict.check import COMPLETE, PropertyResult, Verdict, scope_of_holding

@@ -1,7 +1,5 @@
 """Steered searches: saved runs, waypoints, and what their verdicts claim."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Comparison of the problems with a smaller centre, which the reduced search solves, with the declared one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Proofs about sizes, compared with all states of one to six nodes. All variables of the spec are sets of nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 from dataclasses import replace
 from itertools import combinations_with_replacement

@@ -1,7 +1,5 @@
 """The reset of dead fields, tested with the interpreter as a bisimulation."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 from quorate.interpret.interpreter import State

@@ -1,7 +1,5 @@
 """Comparison of the reduced search's argument against deadlocks with the interpreter."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.bounds import EndOf

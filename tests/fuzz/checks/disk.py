@@ -1,7 +1,5 @@
 """Comparison of the search on disk with the interpreter."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Comparison of the evaluator with the interpreter."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.check.engines import EVALUATOR

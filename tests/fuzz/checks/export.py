@@ -1,7 +1,5 @@
 """Comparison of the exported TLA+ module with the interpreter."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Hints: an obligation that is proved with them has no counterexample without them."""
 
-from __future__ import annotations
-
 from contextlib import closing
 
 from quorate.prove.failures.counterexample import confirm_counterexample

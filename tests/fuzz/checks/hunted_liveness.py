@@ -1,7 +1,5 @@
 """Comparison of the hunt for liveness with the search of all fair runs by the interpreter."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import count
 

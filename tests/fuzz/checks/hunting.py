@@ -1,7 +1,5 @@
 """Comparison of the walks in compiled code with the exhaustive search of the interpreter."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import patch
 

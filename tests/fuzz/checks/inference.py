@@ -1,7 +1,5 @@
 """Inference: what a search for lemmas reports agrees with the states of instances of several sizes."""
 
-from __future__ import annotations
-
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions, RepairProgress
 from quorate.verdict import Status

@@ -1,7 +1,5 @@
 """Model-guided instantiation. Proofs use it only for hard obligations, so this check gives it all of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 

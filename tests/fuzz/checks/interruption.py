@@ -1,7 +1,5 @@
 """Interruption: a proof that is cut at an obligation is never "proved", then or from the cache."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections import Counter

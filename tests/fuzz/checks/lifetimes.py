@@ -3,8 +3,6 @@
 A comparison of whole searches seldom notices a lost step, because another order of steps often has the same result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Comparisons for liveness properties: between engines, between bounds, and between proofs and instances."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

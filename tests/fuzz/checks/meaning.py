@@ -1,7 +1,5 @@
 """Deadlocks, constraints and errors, against their definitions. All engines share the code that this check avoids."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

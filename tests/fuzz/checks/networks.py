@@ -1,7 +1,5 @@
 """A single role is a sort with one element, and it does not matter which network is the default."""
 
-from __future__ import annotations
-
 import re
 
 from tests.fuzz.case import INCOMPLETE, Case, Finding

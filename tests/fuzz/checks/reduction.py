@@ -1,7 +1,5 @@
 """Comparison of the reduced search with the plain one, with each reduction alone and with all."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from itertools import product

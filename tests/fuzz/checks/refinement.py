@@ -1,7 +1,5 @@
 """Refinements of a variant of a random spec, or by a random mapping, compared with the definition of a refinement."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import chdir

@@ -1,7 +1,5 @@
 """Renaming: no verdict changes if the names of a spec are those that generated SMT-LIB, C or TLA+ uses for itself."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 Each check compares two ways to compute a result, and returns a finding if they disagree.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import fields, replace

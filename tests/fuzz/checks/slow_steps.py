@@ -1,7 +1,5 @@
 """The generated guard of a slow step agrees with the fairness that the interpreter sees."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import islice
 

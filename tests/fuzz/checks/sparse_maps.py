@@ -1,7 +1,5 @@
 """A spec with sparse maps behaves like the same spec with total maps."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """Steered searches: the engines agree, each run follows the route, and no verdict claims that a property holds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from random import Random

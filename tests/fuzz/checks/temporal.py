@@ -1,7 +1,5 @@
 """Comparisons with direct definitions of initial states and of fair runs, which use no solver, observer or group."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """The checks of compiled code, with the branches and calls that only large specs usually keep."""
 
-from __future__ import annotations
-
 from tests.fuzz.case import Case, Finding
 from tests.fuzz.checks import hunting, liveness, safety
 from tests.native.agreeing import nothing_expanded

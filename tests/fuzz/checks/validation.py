@@ -1,7 +1,5 @@
 """Validation: the formulas of a plan, and the solver's text, agree with the interpreter in arbitrary states."""
 
-from __future__ import annotations
-
 from quorate.language.analyses.transit import transit_variables
 from quorate.language.load import with_total_maps
 from quorate.prove.prove import build_full_plan

@@ -1,7 +1,5 @@
 """Variants: a spec is the same if an extension adds some lines of its steps."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

@@ -1,7 +1,5 @@
 """Searches under a random view, compared with the same instance without it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

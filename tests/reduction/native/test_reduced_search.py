@@ -1,7 +1,5 @@
 """The search over nodes and inboxes, against all states that the interpreter reaches."""
 
-from __future__ import annotations
-
 import re
 import signal
 import subprocess

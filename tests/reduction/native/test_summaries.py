@@ -1,7 +1,5 @@
 """Properties over all nodes, on a product of 7**14 elements, which no search can enumerate."""
 
-from __future__ import annotations
-
 import signal
 
 import pytest

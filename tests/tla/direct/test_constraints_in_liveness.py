@@ -1,7 +1,5 @@
 """A liveness result that depends on a constraint names it."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.tla.importing import direct_verdict_of, written

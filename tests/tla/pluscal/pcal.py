@@ -1,7 +1,5 @@
 """Runs `pcal`, the translator of the TLA+ tools, without a network, and compares its translations with Quorate's."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Random algorithms, each in both syntaxes. Names repeat between scopes, and some algorithms break a rule on labels."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import NamedTuple
 

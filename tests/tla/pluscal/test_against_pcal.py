@@ -1,7 +1,5 @@
 """Random algorithms have the translation of `pcal`. Needs a JDK and `TLA2TOOLS`, the path of `tla2tools.jar`."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from random import Random

@@ -1,7 +1,5 @@
 """Modules with PlusCal in the commands and the API, and `quorate pluscal`."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The translation of PlusCal: fixed cases with the output of `pcal`, errors, and laws of random algorithms."""
 
-from __future__ import annotations
-
 import re
 from itertools import batched
 from random import Random

@@ -1,7 +1,5 @@
 """The ways in which a design can depend on the size of a sort or an order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from quorate.language import ir

@@ -1,10 +1,7 @@
 """The larger instances of one that holds. They keep each size and limit that may be a claim of the design."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
-from typing import TypeAlias
 
 from quorate.check.beyond.dependence import has_fixed_count, observed_types
 from quorate.hunt.growing import AllowedSizes
@@ -22,7 +19,7 @@ from quorate.support.frozen import frozen
 BOUND_INCREMENT = 3
 """What is added to each order and limit. One hunt with all of them finds more than one hunt for each."""
 
-Settings: TypeAlias = Mapping[str, int | None]
+type Settings = Mapping[str, int | None]
 """Values for `--set`. None removes a limit."""
 
 

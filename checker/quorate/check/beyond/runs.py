@@ -1,7 +1,5 @@
 """Turns a violation in a larger instance into a run that can be shown, with the least settings that it needs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

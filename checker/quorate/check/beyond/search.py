@@ -1,7 +1,5 @@
 """The two searches beyond an instance that holds: a short look by counted work, and a long one for a given time."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The costs of the parts of a short look, in the units of `support.work`. `python -m bench.look` measures their sum."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.interpret.metered import MeteredInterpreter

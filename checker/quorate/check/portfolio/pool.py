@@ -1,7 +1,5 @@
 """Starts, suspends and stops the secondary engines, and keeps account of their time and memory."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace

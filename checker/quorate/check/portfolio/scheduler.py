@@ -1,7 +1,5 @@
 """The loop that gives time slices to the plain search and the secondary engines, as the `Policy` says."""
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from math import inf

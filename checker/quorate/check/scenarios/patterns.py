@@ -4,8 +4,6 @@ A misspelt name would fit no step, and so look blocked. So a line must have the 
 one action, and each node and argument in it must give a value of the instance to one choice of this action.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Reads the value of an argument as reports print it. Some forms, such as `[a0 -> 1, _ -> 0]`, are not expressions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import assert_never

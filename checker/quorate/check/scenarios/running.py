@@ -5,8 +5,6 @@ runs, and drops the others. `blocked` and `assert` must be true at the end of ea
 once a bound has cut a run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

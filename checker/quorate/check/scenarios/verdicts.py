@@ -1,7 +1,5 @@
 """Adds the scenarios of an instance to its agenda, and their results to the verdict of its search."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

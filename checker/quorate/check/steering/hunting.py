@@ -1,7 +1,5 @@
 """A hunt from the end of a saved run, through waypoints."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Collection, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Steering: a search from the end of a saved run through waypoints, with any engine, and its verdict."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 

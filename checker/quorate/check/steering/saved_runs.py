@@ -4,8 +4,6 @@ Steps are matched by name, and saved states only select between steps of the sam
 changed spec or a larger instance, and no state from a file is trusted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain

@@ -7,12 +7,9 @@ All waypoints are goals of one program, so it is compiled once. A search continu
 waypoint, up to `MAX_WITNESSES`, so the result does not depend on an engine's choice between them.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
-from typing import TypeAlias
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
@@ -27,8 +24,8 @@ from quorate.support.budget import Stopwatch
 from quorate.support.plurals import count
 from quorate.verdict import Assurance
 
-Solve: TypeAlias = Callable[[Problem, Options, OnProgress], Answer]
-_Run: TypeAlias = tuple[State, ...]
+type Solve = Callable[[Problem, Options, OnProgress], Answer]
+type _Run = tuple[State, ...]
 
 MAX_DEAD_ENDS = 16
 """The most attempts that may end with all states after a waypoint explored."""

@@ -1,7 +1,5 @@
 """Waypoints: conditions on a state that a run must satisfy one after the other, from their text to goals."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -4,8 +4,6 @@
 or `propose`, fits all steps that have its words and arguments.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The reasons why the steps of an action are disabled in a state."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Literal

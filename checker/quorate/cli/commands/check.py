@@ -1,7 +1,5 @@
 """`quorate check`: explores the instances of specs and prints their verdicts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """`quorate ci`: checks all instances and proofs of a project, and writes reports for CI systems."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """`quorate conform`: checks whether a recorded run is a behaviour of a spec."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import click

@@ -1,7 +1,5 @@
 """`quorate examples`: lists the gallery, or copies specs out of it."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from itertools import groupby

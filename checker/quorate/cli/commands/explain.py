@@ -1,7 +1,5 @@
 """`quorate explain`: prints an error code, a keyword, a topic or a page of the manual, or the list of all."""
 
-from __future__ import annotations
-
 import re
 from textwrap import indent
 

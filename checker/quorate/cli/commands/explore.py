@@ -1,7 +1,5 @@
 """`quorate explore`: takes steps of an instance by hand. The commands are in `explore_commands`."""
 
-from __future__ import annotations
-
 import io
 import sys
 from collections.abc import Iterator

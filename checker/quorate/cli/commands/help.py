@@ -1,7 +1,5 @@
 """`quorate help`: prints the text of `--help`."""
 
-from __future__ import annotations
-
 import click
 
 from quorate.cli.app import quorate

@@ -1,7 +1,5 @@
 """`quorate history`: checks the operations of clients for consistency."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import click

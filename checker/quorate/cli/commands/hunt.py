@@ -1,7 +1,5 @@
 """`quorate hunt`: searches for violations in instances that are too large to explore."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import click

@@ -1,7 +1,5 @@
 """`quorate import`: translates a TLA+ module to a spec."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """`quorate init`: starts a project with the files that the manual shows."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """`quorate pluscal`: writes the translation of an algorithm into its module."""
 
-from __future__ import annotations
-
 import os
 from itertools import count
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`quorate rerun`: repeats a command when a file that it read is saved."""
 
-from __future__ import annotations
-
 import os
 from contextlib import closing
 

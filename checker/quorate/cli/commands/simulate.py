@@ -1,7 +1,5 @@
 """`quorate simulate`: takes random walks through the instances of specs."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 import click

@@ -1,7 +1,5 @@
 """`quorate tlc`: checks a module with the command line, the exit codes and the output of TLC."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """Progress of `quorate ci` on stderr: a live line on a terminal, otherwise one line for each result."""
 
-from __future__ import annotations
-
 from quorate.ci.job_events import JobEvent, JobPostponed, JobProgress
 from quorate.ci.jobs import Job
 from quorate.cli.output.console import Console

@@ -1,7 +1,5 @@
 """The output of `quorate ci`: text, report files, and what the runner of GitHub Actions reads."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 

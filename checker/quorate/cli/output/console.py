@@ -4,8 +4,6 @@ Only this module prints. It removes escape sequences and commands for CI runners
 contain. A closed pipe is not an error.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

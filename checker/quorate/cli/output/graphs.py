@@ -1,7 +1,5 @@
 """State graphs written by `quorate check`, with limits on their size."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from quorate.cli.errors import check_variables, usage_error

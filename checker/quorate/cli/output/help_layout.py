@@ -1,7 +1,5 @@
 """The layout of help texts: options in groups, and no line break at the hyphens in their names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import click

@@ -4,8 +4,6 @@ The command line may be wrong, so its words are searched for the options, and on
 replaced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

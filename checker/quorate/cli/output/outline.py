@@ -1,7 +1,5 @@
 """The outline of a spec: its declarations with their types, without bodies, as text or JSON."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 

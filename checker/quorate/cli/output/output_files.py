@@ -1,7 +1,5 @@
 """Output files, and JSON on stdout. Each function raises SpecError if it cannot or must not write."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Shows what a module of TLA+ prints with `Print` and `PrintT`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 

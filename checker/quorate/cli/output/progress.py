@@ -3,8 +3,6 @@
 Short runs show no progress, and do not import the library for it.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Self

@@ -1,7 +1,5 @@
 """The observer of `quorate infer`: the progress of a search for lemmas, and its answers before its end."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace

@@ -3,8 +3,6 @@
 An earlier output is recognised by its beginning, so no name, link or spelling of a path exposes a file of the user.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Report files: one option for each format. All formats are generated from the same `Report`."""
 
-from __future__ import annotations
-
 import functools
 import os
 from collections.abc import Callable, Iterable

@@ -1,7 +1,5 @@
 """Edits of a spec file in place. All other bytes stay: a byte order mark, and the end of each line."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

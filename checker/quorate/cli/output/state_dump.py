@@ -1,7 +1,5 @@
 """`quorate check --dump`: writes the states of a search, and says which states they are."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Follows Java's class path, from which TLC can read modules, and code that replaces their operators."""
 
-from __future__ import annotations
-
 import os
 import re
 import zlib

@@ -1,7 +1,5 @@
 """Writes the files of `-dump` and `-dumpTrace`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The forms that the flags of TLC have in Quorate, for users who type them from habit."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from quorate.source import Diagnostic

@@ -1,7 +1,5 @@
 """Finds the module, its configuration and its libraries where TLC does. The settings of a project do not apply."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path

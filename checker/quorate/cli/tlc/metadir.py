@@ -4,8 +4,6 @@ Each search that needs the disk gets a new directory, as in TLC. A plain check b
 neither writes files nor waits for the code that does. If memory runs out, it starts again with a directory.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress

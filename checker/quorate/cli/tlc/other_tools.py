@@ -1,7 +1,5 @@
 """`pcal.trans` and `tla2sany.SANY`: the work of `pluscal` and of `lint`, with the output that their callers read."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Prints the messages of TLC, and the remarks of Quorate for which TLC has no message."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from typing import TextIO

@@ -1,7 +1,5 @@
 """What the warnings about a module mean for a command that stands in for TLC."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The earlier events that a rejected one conflicts with: the last ones that changed what it depends on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from typing import NamedTuple

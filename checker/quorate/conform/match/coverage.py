@@ -1,7 +1,5 @@
 """The claims of a trace that the search accepts without confirming them. Each makes the verdict "conforms in part"."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 

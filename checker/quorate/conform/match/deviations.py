@@ -1,7 +1,5 @@
 """The rejected events of a trace, grouped by kind: the same action, with the same guard or the same fields."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The differences between a step and an event, as sentences for the report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

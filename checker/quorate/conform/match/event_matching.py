@@ -1,7 +1,5 @@
 """Comparison of a step of the spec with an event: the fields after the step, and the messages that it sends."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 

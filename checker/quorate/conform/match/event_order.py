@@ -1,7 +1,5 @@
 """Causal order: merges the events of all nodes, with each message sent before it is received."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping

@@ -4,10 +4,7 @@ They are inferred from what the restart reads back. Each must be a step of the s
 similar to that. So a restart that has lost data is still rejected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import TypeAlias
 
 from quorate.conform.match.messages import Hypothesis, MessageMatcher
 from quorate.conform.resolve.actions import Candidate, message_parameter
@@ -16,8 +13,8 @@ from quorate.conform.stepping.single_step import TakenStep
 from quorate.interpret.domains import Value
 from quorate.interpret.interpreter import State
 
-_Attempt: TypeAlias = Callable[[State, Candidate, Mapping[int, Value]], Iterator[TakenStep]]
-_Losses: TypeAlias = Callable[[Hypothesis, tuple[str, int], list[int]], Iterable[Hypothesis]]
+type _Attempt = Callable[[State, Candidate, Mapping[int, Value]], Iterator[TakenStep]]
+type _Losses = Callable[[Hypothesis, tuple[str, int], list[int]], Iterable[Hypothesis]]
 
 
 class LostSteps:

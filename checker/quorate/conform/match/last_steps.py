@@ -1,7 +1,5 @@
 """The last accepted steps before a rejected event, in the form that reports use."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from quorate.conform.stepping.single_step import Driver, TakenStep

@@ -3,8 +3,6 @@
 If the network duplicates messages, a message can be received many times. Otherwise each copy is received once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from itertools import islice

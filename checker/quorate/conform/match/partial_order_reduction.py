@@ -4,10 +4,6 @@ Two steps commute if neither writes a variable that the other one reads or write
 unless they use the same link, or compete for a message. Actions at top level may use the fields of all nodes.
 """
 
-from __future__ import annotations
-
-from typing import TypeAlias
-
 from quorate.conform.match.trace_instance import EventKind, Survey, event_kind
 from quorate.conform.read.events import EventSource
 from quorate.conform.resolve.actions import message_parameter
@@ -20,7 +16,7 @@ from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.language.traverse import children, expressions, subterms
 from quorate.support.frozen import frozen
 
-VariableNames: TypeAlias = frozenset[str]
+type VariableNames = frozenset[str]
 _NONE: VariableNames = frozenset()
 
 

@@ -1,7 +1,5 @@
 """Explanations of rejected events: for each candidate action, the obstacle and the relevant values."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """States that are taken from the trace instead of computed: the first state, and the state after a deviation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace

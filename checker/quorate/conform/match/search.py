@@ -5,8 +5,6 @@ rounds, hidden steps, and missing events. The search tries the next event alone 
 fails. It visits each point once. So a result is a behaviour, and if there is no result, there is no behaviour.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

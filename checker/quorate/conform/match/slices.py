@@ -8,12 +8,9 @@ order of the slice passes, the trace is not a behaviour. If one passes, the slic
 A slice never accepts a trace.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import TypeAlias
 
 from quorate.conform.match.conflicts import cell_of, contradicted_cells
 from quorate.conform.match.successors import Successors
@@ -28,10 +25,10 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.language import ir
 
-_CellsByEvent: TypeAlias = dict[int, set[Cell]]
+type _CellsByEvent = dict[int, set[Cell]]
 """Cells, by the position of an event."""
 
-_Evidence: TypeAlias = tuple[tuple[int, set[Cell]], ...]
+type _Evidence = tuple[tuple[int, set[Cell]], ...]
 """Events, each with cells that refuted it but were not tracked."""
 
 

@@ -1,10 +1,7 @@
 """The runs that one event, or one step without an event, leads to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import replace
-from typing import TypeAlias
 
 from quorate.bounds import EndOf
 from quorate.conform.match.coverage import Coverage
@@ -37,12 +34,12 @@ from quorate.support.budget import Budget
 MAX_TRIED = 1000
 """How many failed attempts are kept for the explanation."""
 
-Attempt: TypeAlias = tuple[State, TakenStep | BlockedStep]
+type Attempt = tuple[State, TakenStep | BlockedStep]
 """A step that was tried, from a state."""
 
-_Ends: TypeAlias = tuple[tuple[ty.Type, Value], ...]
+type _Ends = tuple[tuple[ty.Type, Value], ...]
 
-_Choice: TypeAlias = tuple[int | str, ty.Type, Set[str], list[str]]
+type _Choice = tuple[int | str, ty.Type, Set[str], list[str]]
 """The uid of a parameter or the name of a pick, its type, and the growing and the unbounded types in that."""
 
 

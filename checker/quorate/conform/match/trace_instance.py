@@ -1,12 +1,10 @@
 """The first pass over a trace: it finds the elements, messages and gaps, and an instance that is large enough."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from itertools import count, islice
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.conform.match.event_order import ChannelBreaks
 from quorate.conform.read.events import Event, EventIndex, EventSource, Header, TraceFiles, TraceLine
@@ -28,7 +26,7 @@ from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.support.frozen import frozen
 from quorate.verdict import Hexadecimal
 
-EventKind: TypeAlias = tuple[tuple[int, ...], frozenset[str], frozenset[str]]
+type EventKind = tuple[tuple[int, ...], frozenset[str], frozenset[str]]
 """The actions that an event can be, and the variables that it mentions: first those of which it mentions only the part
 of its own node, then all others."""
 

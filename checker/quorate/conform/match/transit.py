@@ -1,11 +1,9 @@
 """Messages in transit: where the copies of a message are in the bags and queues of a state, and how they move."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations
-from typing import Final, TypeAlias
+from typing import Final
 
 from quorate.conform.match.event_matching import EventMatcher, SentMessages
 from quorate.conform.resolve.places import Selector, replace_at
@@ -19,7 +17,7 @@ from quorate.language import types as ty
 
 GONE: Final = -1
 
-Copy: TypeAlias = tuple[str, Value, int]
+type Copy = tuple[str, Value, int]
 """A sent message: its kind, its value, and its position in its queue. The position is 0 if the network has no queues,
 and GONE if the message is no longer in transit."""
 

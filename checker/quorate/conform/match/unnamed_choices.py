@@ -4,8 +4,6 @@ If steps only compare elements, then a few choices of single ones behave alike i
 the distance between elements of an order, then no choice must reach its end.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Mapping
 

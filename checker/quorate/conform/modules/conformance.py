@@ -1,7 +1,5 @@
 """The answer for a trace of a module of TLA+."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

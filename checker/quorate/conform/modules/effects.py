@@ -1,7 +1,5 @@
 """Compares what an event says about the variables with a step of the module."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The events of a trace with the names of a module. Whatever has no meaning for a module is refused here."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import NamedTuple
 

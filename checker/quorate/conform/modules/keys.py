@@ -1,7 +1,5 @@
 """Reads a key of a function that a trace writes in TLA+, such as `<<a, 1>>`."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """Finds the entries of a map file that name a part of an event, but do not apply to it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

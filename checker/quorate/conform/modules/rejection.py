@@ -1,7 +1,5 @@
 """Why no run of a module fits an event, and the run that comes closest."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Follows the events of a trace with the runs of a module that fit them, one run for each last state."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -1,19 +1,17 @@
 """Compares the JSON of a trace with the values of TLA+; see `docs/trace-format.md`."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from decimal import Decimal
 from functools import lru_cache
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.conform.modules.keys import key_as_json
 from quorate.conform.read.events import Json
 from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Value, entries, is_same
 
-_Index: TypeAlias = dict[frozenset[object], list[Value]]
+type _Index = dict[frozenset[object], list[Value]]
 _MAX_INDEXES = 64
 
 

@@ -1,7 +1,5 @@
 """Whether a rejection counts. A caveat is the reason why it does not, and makes the answer inconclusive."""
 
-from __future__ import annotations
-
 from collections.abc import Set
 from dataclasses import dataclass
 

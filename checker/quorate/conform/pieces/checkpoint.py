@@ -1,7 +1,5 @@
 """Checkpoints between the pieces of a trace: the state, and the latest messages by id."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 

@@ -3,8 +3,6 @@
 The instance is as large as the events require. If the check fails and a larger instance could help, it is repeated.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress

@@ -4,12 +4,10 @@ A portable value has the names of the trace for elements of sorts, its numbers f
 maps and sets over folded orders.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.conform.pieces.runs_of_keys import Fields, KeyRun, compact_runs, has_unknown, value_at_keys
 from quorate.conform.stepping.folding import FoldedOrder, UnknownValue
@@ -18,7 +16,7 @@ from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as ty
 
-_Convert: TypeAlias = Callable[[Value], Value]
+type _Convert = Callable[[Value], Value]
 
 
 class _Conversion:

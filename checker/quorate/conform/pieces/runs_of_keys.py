@@ -1,7 +1,5 @@
 """Run-length encoding of maps over an order without an end. Only the latest values of a run are remembered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import groupby
 from typing import NamedTuple

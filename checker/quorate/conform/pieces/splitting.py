@@ -1,7 +1,5 @@
 """Reads long logs in one pass, and cuts their events into pieces. A message is not received before it is sent."""
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 This module does not depend on the spec to which the trace belongs.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import time

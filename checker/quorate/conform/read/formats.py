@@ -1,7 +1,5 @@
 """Logs in the formats of other systems, which are translated while they are read."""
 
-from __future__ import annotations
-
 from quorate.conform.read.etcd.log import EtcdLog
 from quorate.conform.read.etcd.records import EVENT
 from quorate.conform.read.events import Adapter

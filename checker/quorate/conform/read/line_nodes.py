@@ -1,7 +1,5 @@
 """The node that wrote a line of a text log, if the pattern does not name it. Several nodes can share one file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The `[[lines]]` of a map file: a regular expression, and the event that a matching line of text stands for."""
 
-from __future__ import annotations
-
 import re
 import warnings
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The lines of a log: from a file, a compressed file, a pipe, or a file that is still being written."""
 
-from __future__ import annotations
-
 import os
 import select
 import stat

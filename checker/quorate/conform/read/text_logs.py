@@ -1,7 +1,5 @@
 """Ordinary text logs as a trace. Each file is searched once, and only its events are kept."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

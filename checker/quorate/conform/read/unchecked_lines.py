@@ -1,7 +1,5 @@
 """The lines of logs that a reader leaves out, so that the verdict can name them."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

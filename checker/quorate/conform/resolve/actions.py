@@ -1,7 +1,5 @@
 """The actions that an event can be, with the parameters and picks that it gives."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import field
 

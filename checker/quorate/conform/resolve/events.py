@@ -1,7 +1,5 @@
 """Resolution of events: the actions that an event can be, and its messages and values in terms of the spec."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property
 from typing import NamedTuple

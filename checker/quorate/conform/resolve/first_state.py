@@ -8,8 +8,6 @@ moments, so only these forms count as one state:
   the other variables, and list messages on different links.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import combinations
 

@@ -4,8 +4,6 @@ This module translates names and values without their types. Only `ValueReader` 
 translates the names of nodes within values.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterable, Iterator, Mapping

@@ -3,8 +3,6 @@
 Any other member is an error, or is named in the verdict. So a new member of `Event` is refused until it is listed here.
 """
 
-from __future__ import annotations
-
 from dataclasses import fields
 from enum import Enum, unique
 

@@ -1,7 +1,5 @@
 """The sorts whose elements are nodes, and different names in a trace that may mean the same element."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from quorate.conform.resolve.map_file import NameMap

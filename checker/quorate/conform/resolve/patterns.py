@@ -1,7 +1,5 @@
 """The messages that an event sends and receives, as far as it gives their fields."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 

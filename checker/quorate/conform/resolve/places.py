@@ -1,7 +1,5 @@
 """The places of the state that an event names, such as `log[3].term`, and their values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Final, Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """The statements of actions, through branches and procedures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from quorate.language import ir, traverse

@@ -4,12 +4,10 @@ A cell is the number of a variable, followed by keys of maps and at most one ele
 cells. A construct without a case of its own uses whole variables.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import compress, count
 from operator import is_not
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from quorate.conform.stepping.folding import surely_equal
 from quorate.conform.stepping.single_step import Driver
@@ -23,7 +21,7 @@ from quorate.language import types as ty
 from quorate.language.ir import build
 from quorate.language.traverse import children, expressions, free_uids, statements
 
-Cell: TypeAlias = tuple[Value, ...]
+type Cell = tuple[Value, ...]
 
 ANY: Final = object()
 """A key that is not known."""

@@ -5,11 +5,8 @@ count them, and a name that ranges over them is only compared and used as a key,
 name. Unused elements of a sort can be dropped if no step ranges over all of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
-from typing import TypeAlias
 
 from quorate.conform.stepping.action_bodies import deciding_statements
 from quorate.conform.stepping.trace_values import sorts_in
@@ -26,7 +23,7 @@ ALLOWED = Allowlist(
     groups.CORE | groups.SENT | groups.IN_TRANSIT | groups.ROUNDS | groups.FAULTS | groups.DISKS | groups.LIVENESS,
 )
 
-_Reasons: TypeAlias = Iterator[tuple[Collection[str], str]]
+type _Reasons = Iterator[tuple[Collection[str], str]]
 
 
 class FoldingAnalysis:

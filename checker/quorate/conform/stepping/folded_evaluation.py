@@ -4,8 +4,6 @@
 methods: tests for `none` by identity, and lookups by hash.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from quorate.conform.stepping.folding import FoldedOrder, UnknownValue, require_known

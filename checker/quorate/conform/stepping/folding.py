@@ -5,8 +5,6 @@ parts of this value that differ within the range are `UnknownValue`. A step can 
 or if it needs a single number from the range, it raises `UndecidedStep`. `foldable` says for which specs this is exact.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Mapping
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Evaluation that notices when a result depends on the number of elements that a trace does not name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 
 from quorate.conform.stepping.folding import surely_equal

@@ -1,7 +1,5 @@
 """Cells for slices that hold for every number of unnamed elements: what depends on this number reads `SIZES`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Set
 from typing import Final
 

@@ -5,12 +5,10 @@ begins with bounds of its variable, only the values between the bounds are tried
 value, only the values in existing messages are tried. A map that consists of slices of other maps is built from them.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache, partial
-from typing import TypeAlias, cast
+from typing import cast
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import MAX_VALUES, Domains, Value
@@ -42,9 +40,9 @@ class ValueList:
     evaluate: Callable[[StateValues, Env], Iterable[Value]]
 
 
-Candidates: TypeAlias = Interval | ValueList
+type Candidates = Interval | ValueList
 
-_MapSlice: TypeAlias = Callable[[StateValues, Env, int, int], tuple[Value, ...]]
+type _MapSlice = Callable[[StateValues, Env, int, int], tuple[Value, ...]]
 """Computes the values of a map for the keys from the first to the last position, which are both included."""
 
 

@@ -3,8 +3,6 @@
 A trace is read twice: first to find the elements of each sort (`ElementNames` grows), then to convert the values.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence

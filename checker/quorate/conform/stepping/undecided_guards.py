@@ -1,7 +1,5 @@
 """The guards that the map file lists under `undecided`: a log cannot show whether it is a fault if one is false."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from quorate.conform.stepping.single_step import BlockedStep, TakenStep

@@ -1,7 +1,5 @@
 """The sequential specification of accounts with transfers, as in Jepsen's bank test."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The interface of a sequential specification."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Container, Hashable, Sequence
 from copy import copy

@@ -1,7 +1,5 @@
 """The sequential specification of a counter."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections.abc import Hashable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The sequential specifications of lists and strings with `append`."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from bisect import bisect_left, bisect_right, insort
 from collections import Counter, defaultdict

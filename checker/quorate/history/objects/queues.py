@@ -5,8 +5,6 @@ Linearizability Proofs", 2013): a value is dequeued before it is enqueued, or tw
 dequeue finds nothing although the queue has some item during all of it.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Sequence

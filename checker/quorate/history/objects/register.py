@@ -1,7 +1,5 @@
 """The sequential specification of a register."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Sequence
 from math import inf

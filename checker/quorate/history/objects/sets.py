@@ -1,7 +1,5 @@
 """The sequential specification of a set that only grows, and a check of its linearizability without a search."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Container, Hashable, Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The sequential specification of a generator of unique ids."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 
 from quorate.history.objects.base import ObjectModel, ObjectState

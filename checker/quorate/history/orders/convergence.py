@@ -1,7 +1,5 @@
 """Eventual consistency of sets and counters: the last read of each client shows all adds."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """An inconsistent part of a history in words."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from operator import attrgetter
 

@@ -1,7 +1,5 @@
 """Decides a consistency level of single operations, and finds a small inconsistent part if it fails."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from quorate.history.objects.bank import Bank

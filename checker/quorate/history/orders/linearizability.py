@@ -8,8 +8,6 @@ Most stale reads of a register are found without a search (Gibbons and Korach, "
 one operation writes a value, the register holds that value during one interval, and no other value in that interval.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Sequence

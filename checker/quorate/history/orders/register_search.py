@@ -5,15 +5,13 @@ never returns to an earlier piece, which makes a failure in a later one inconclu
 overlap: the next one continues from a configuration well before the end.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Hashable, Sequence
 from itertools import accumulate
 from math import inf
 from operator import attrgetter, or_
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from quorate.history.objects.register import new_value
 from quorate.history.operations import Operation
@@ -25,7 +23,7 @@ _PIECE_SIZE = 1000
 _STEPS_PER_OPERATION = 30
 """The steps for each operation after which the search gives up."""
 
-_Configuration: TypeAlias = tuple[int, Hashable]
+type _Configuration = tuple[int, Hashable]
 """The remaining operations, and the value of the register."""
 
 

@@ -8,8 +8,6 @@ The search does not branch if an operation can safely be next: it never changes 
 Otherwise it prunes choices that make the result of a later operation impossible (`Lookahead`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Protocol
 

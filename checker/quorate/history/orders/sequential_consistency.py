@@ -4,8 +4,6 @@ The definition is from Lamport, "How to Make a Multiprocessor Computer That Corr
 (1979). Sequential consistency is not local, so all keys are searched together.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from graphlib import CycleError, TopologicalSorter

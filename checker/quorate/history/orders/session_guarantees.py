@@ -7,8 +7,6 @@ write" becomes "a client has seen the write". Each value of a key must be writte
 unknown which write a read saw.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """A small inconsistent part of an inconsistent history."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import replace

@@ -7,8 +7,6 @@ A map at the top level is a record: it loses its tag (`#jepsen.history.Op{…}`)
 Jepsen prints with Clojure's `prn`, so this also reads `#'var`, `#:namespace{…}` and `#<object>`.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Hashable, Iterator

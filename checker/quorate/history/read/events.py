@@ -3,8 +3,6 @@
 Events are produced one at a time, because a long history has millions and only its operations need to be kept.
 """
 
-from __future__ import annotations
-
 import heapq
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence

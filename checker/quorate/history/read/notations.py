@@ -1,7 +1,5 @@
 """The three notations of a history: JSON, Jepsen's EDN and Jepsen's text logs. Each is read one record at a time."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Hashable, Iterator

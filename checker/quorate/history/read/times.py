@@ -1,7 +1,5 @@
 """Times that are written as text."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from decimal import Decimal

@@ -5,8 +5,6 @@ commit is used. With snapshots, the cycles are those without two adjacent rw edg
 snapshot isolation forbids (Cerone and Gotsman, "Analysing Snapshot Isolation", 2016).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 

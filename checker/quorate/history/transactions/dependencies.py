@@ -5,8 +5,6 @@ A transaction without a known outcome counts as committed if one of its writes w
 loses no execution, because its reads are unknown, and no other transaction needs its writes.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import pairwise, takewhile

@@ -1,7 +1,5 @@
 """Anomalies in words, with one example for each name."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from quorate.history.transactions.dependencies import Dependency, FoundAnomaly

@@ -1,7 +1,5 @@
 """Read uncommitted: a read can show writes that are rolled back later."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Sequence
 from graphlib import CycleError, TopologicalSorter

@@ -5,8 +5,6 @@ and the level holds if these orders have no cycle (Biswas and Enea, "On the Comp
 Consistency", 2019). A read of a list sees the transactions of all its elements.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from typing import Any
 

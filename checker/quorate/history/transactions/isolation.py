@@ -1,7 +1,5 @@
 """Checks transactions for an isolation level."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Isolation levels, with the names that Elle uses."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum, auto
 from typing import Literal, NamedTuple

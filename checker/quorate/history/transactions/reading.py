@@ -1,7 +1,5 @@
 """Transactions, from events whose value is a list of reads and writes."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from itertools import chain
 from operator import attrgetter

@@ -3,8 +3,6 @@
 Each positive answer is confirmed here. This module does not use dependencies.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 from typing import Any

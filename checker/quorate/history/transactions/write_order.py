@@ -9,8 +9,6 @@ Most databases nearly respect real time. So the search begins with this order as
 small. If a contradiction depends only on hints, these are dropped. Hints do not change the answer.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import count, pairwise

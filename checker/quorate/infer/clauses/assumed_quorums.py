@@ -1,7 +1,5 @@
 """Quorums that a spec does not declare, but gives as a constant set of sets with an assumption, as TLA+ modules do."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """Blocks: states of an instance in the tables that circuits read."""
 
-from __future__ import annotations
-
 import bisect
 import ctypes
 import itertools

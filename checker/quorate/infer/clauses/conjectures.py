@@ -1,7 +1,5 @@
 """The results of a search for clauses."""
 
-from __future__ import annotations
-
 from dataclasses import field
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """When an expression is defined, as a formula. Only the values of options and the items of sequences are considered."""
 
-from __future__ import annotations
-
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis

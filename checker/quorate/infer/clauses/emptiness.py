@@ -1,7 +1,5 @@
 """Plain forms of a clause that compares two sets only to say that they are empty."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

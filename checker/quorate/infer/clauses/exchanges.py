@@ -3,8 +3,6 @@
 The steps do not show these facts, because no guard tests that a message is absent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import permutations, product
 

@@ -3,13 +3,10 @@
 If each kind has the majorities, all kinds are alike, and clauses that confuse them are true in the sample.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Mapping
 from dataclasses import replace
 from itertools import combinations_with_replacement, permutations, product
-from typing import TypeAlias
 
 from quorate.interpret.evaluate import Evaluator
 from quorate.interpret.evaluation_errors import CutOff, EvaluationError
@@ -22,7 +19,7 @@ QUORUMS = 3
 TRIES = 48
 """The random choices of which the best is taken."""
 
-_Families: TypeAlias = Mapping[str, tuple[frozenset[int], ...]]
+type _Families = Mapping[str, tuple[frozenset[int], ...]]
 
 
 def sparse_families(instance: Instance, chance: random.Random) -> tuple[tuple[str, ir.Listed], ...]:

@@ -1,11 +1,9 @@
 """Circuits over tables, and the symbolic values that are made of their gates. runtime/circuit.h evaluates them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from enum import IntEnum
 from functools import partial, reduce
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.infer.clauses.large_numbers import encode_number
 from quorate.infer.clauses.tables import NoTableFormError, Subsets, TableLayout, Tables, is_scalar
@@ -43,10 +41,10 @@ class Gate(IntEnum):
     GREATEST = 18  # register, domain, body: the greatest element for which it is true, or else 0
 
 
-Wires: TypeAlias = Any
+Wires = Any
 """A symbolic value: a gate for a scalar, a tuple for a record, a function for a map, or one of the classes below."""
 
-Test: TypeAlias = Callable[[Wires], int]
+Test = Callable[[Wires], int]
 
 
 @frozen_by_identity

@@ -5,15 +5,12 @@ differ in their sizes, one has a quorum with a single member, and in others the 
 the spec, whose author may know constants and quorums that make the protocol work.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from itertools import chain, combinations, islice, product
-from typing import TypeAlias
 
 from quorate.infer.clauses.assumed_quorums import find_assumed_quorums
 from quorate.infer.clauses.blocks import MAX_ELEMENTS, LoadedCircuit
@@ -39,7 +36,7 @@ MAX_NUMBERS = 64
 LARGE_NUMBER = 20
 """Larger constants are scaled down, so that random walks reach the bounds that depend on them."""
 
-_Family: TypeAlias = tuple[tuple[int, ...], ...]
+type _Family = tuple[tuple[int, ...], ...]
 
 
 @frozen

@@ -4,8 +4,6 @@ If a spec has such literals, a cell keeps only the order of a large number among
 literals are exact, as for a limit of 500 or a sentinel of -1000, while sums of large numbers have no meaning.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Reachable states of one instance, from random walks in compiled code."""
 
-from __future__ import annotations
-
 import ctypes
 import random
 from collections.abc import Iterable, Iterator, Sequence

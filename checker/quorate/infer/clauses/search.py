@@ -1,7 +1,5 @@
 """The search for the cheapest cubes that a state satisfies and no sampled state does, in all templates by turns."""
 
-from __future__ import annotations
-
 import ctypes
 import weakref
 from collections.abc import Callable, Iterator, Sequence

@@ -1,13 +1,10 @@
 """The source of candidate clauses for one spec."""
 
-from __future__ import annotations
-
 import itertools
 import random
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cache, cached_property
-from typing import TypeAlias
 
 from quorate.infer.clauses.arithmetic.columns import Columns
 from quorate.infer.clauses.arithmetic.quantities import Quantities
@@ -85,7 +82,7 @@ LARGE_SPEC_NODES = 400
 LARGE_SPEC_INSTANCES = 2
 """The number of instances of such a spec."""
 
-_Key: TypeAlias = str
+type _Key = str
 """The `key` of the clause that negates a cube."""
 
 

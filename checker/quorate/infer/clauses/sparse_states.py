@@ -1,7 +1,5 @@
 """Compiled code stores a map with compound keys as a set of entries, while proofs and tables have total maps."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 

@@ -3,8 +3,6 @@
 The states are sampled ones with random changes. A wrong guess only drops a candidate, or keeps a needless one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 
 MIN_VIOLATIONS = 6

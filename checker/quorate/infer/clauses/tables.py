@@ -6,8 +6,6 @@ of other values is a map from *slots* to options. A bag has a slot for each copy
 messages of one kind in all queues are such a bag, in which the places are those in the queues.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import assert_never

@@ -4,8 +4,6 @@ A variable for a message stands for one copy. That makes no difference to a prem
 stronger. Like all circuits, these only select candidates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container
 from functools import partial
 from typing import assert_never

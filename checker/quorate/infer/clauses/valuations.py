@@ -1,7 +1,5 @@
 """Random values of the constants that satisfy the assumptions. There are often too many values to list them."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from typing import assert_never

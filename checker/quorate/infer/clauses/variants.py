@@ -4,8 +4,6 @@ Most of a solver's counterexample is arbitrary, and violates many true clauses t
 missing is false in the variants too, and these others are not.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Candidates for the sets of a ranking: the elements with a property, and numbers as sets that are as large."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import cached_property

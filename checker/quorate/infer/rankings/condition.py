@@ -1,7 +1,5 @@
 """The condition of `while`: a formula that stays true from the premise to the goal, and is true in few other states."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import reduce
 from operator import or_

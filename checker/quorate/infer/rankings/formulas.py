@@ -1,7 +1,5 @@
 """Constructors for the formulas in a ranking."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

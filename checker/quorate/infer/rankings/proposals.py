@@ -1,7 +1,5 @@
 """Proposes the proof of a liveness clause, and another one after each counterexample."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

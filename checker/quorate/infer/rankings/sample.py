@@ -3,8 +3,6 @@
 A set of moves is an integer with one bit for each move, so a few operations test a candidate on the whole sample.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -12,7 +10,7 @@ from functools import cache, partial
 from itertools import islice
 from operator import itemgetter
 from random import Random
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -25,11 +23,11 @@ from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
 
-Moves: TypeAlias = int
-Element: TypeAlias = tuple[Value, ...]
-Members: TypeAlias = Mapping[Element, tuple[Moves, Moves]]
+Moves = int
+Element = tuple[Value, ...]
+Members = Mapping[Element, tuple[Moves, Moves]]
 """For each element, the moves before which it is in a set, and those after which it is."""
-_Gather: TypeAlias = Callable[[bytearray], Sequence[int]]
+type _Gather = Callable[[bytearray], Sequence[int]]
 
 MAX_ELEMENTS = 200
 _ENOUGH_MOVES = 8_000  # of one instance; the further values for the names of the clause are left out

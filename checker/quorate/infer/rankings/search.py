@@ -4,8 +4,6 @@ A set that no remaining move enlarges may come next, and the moves that shrink i
 possible, so no choice has to be taken back. Sets with more conditions are tried only if no simpler one is left.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple

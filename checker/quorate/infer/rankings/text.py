@@ -1,7 +1,5 @@
 """The text of a `proof` of liveness."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from quorate.infer.rankings import formulas as f

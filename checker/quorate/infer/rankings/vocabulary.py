@@ -4,8 +4,6 @@ They come from the types of the variables, from the property, and from the guard
 All use the same few names for each type, so two formulas about the same elements have the same free names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import combinations

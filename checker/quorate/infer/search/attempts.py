@@ -1,7 +1,5 @@
 """The attempts of a search, in their order."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.infer.search.strengthening import AttemptLimits, StrengtheningSearch

@@ -1,7 +1,5 @@
 """The fallbacks of a search for the obligations that the prover leaves open."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

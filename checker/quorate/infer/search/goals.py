@@ -1,11 +1,8 @@
 """The goals of a search: obligations of the spec, and those of the clauses that might become lemmas."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import field
 from functools import cache, cached_property
-from typing import TypeAlias
 
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.language import ir
@@ -21,7 +18,7 @@ from quorate.prove.logic.values import NotInLogic
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.support.frozen import frozen_by_identity
 
-Premise: TypeAlias = Conjecture | str
+type Premise = Conjecture | str
 """A formula that a goal may use besides its facts: a new clause, or a property that its `proof` does not name yet."""
 
 

@@ -3,8 +3,6 @@
 They need no further clause. So a goal that follows from them is done, even if cheaper clauses would suffice too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from math import inf
 

@@ -4,8 +4,6 @@ A counterexample adds the clauses that exclude it to the *pool* of its scope. As
 Tripakis, 2022), clauses that exclude more counterexamples are preferred.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable
 from itertools import islice

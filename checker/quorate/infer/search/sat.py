@@ -4,8 +4,6 @@ A search asks thousands of easy queries. Glucose answers them in this process, a
 Z3. Its answers only select candidates, so no proof depends on it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pysat.solvers import Glucose4  # type: ignore[import-untyped]

@@ -1,7 +1,5 @@
 """Decides goals in one finite scope: the result is a counterexample, or the cheapest premises that suffice."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ Some protocols take steps only if several constants fit together, which random v
 values with which a short run violates a clause. They are only a proposal: the interpreter samples their valuation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The sizes of the finite scopes in which a search works."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import replace

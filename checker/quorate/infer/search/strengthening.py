@@ -9,8 +9,6 @@ it prefers the clauses of the pool that are inductive already.
 No choice is final: a support comes from an unsatisfiable core, and a clause that keeps failing is withdrawn.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing

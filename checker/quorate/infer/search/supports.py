@@ -1,14 +1,11 @@
 """The premises that each goal needs in each scope."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, MutableMapping
-from typing import TypeAlias
 
 from quorate.infer.search.goals import InductionGoal, Premise
 from quorate.infer.search.scopes import ScopeSolver
 
-GoalInScope: TypeAlias = tuple[InductionGoal, ScopeSolver]
+GoalInScope = tuple[InductionGoal, ScopeSolver]
 
 
 class Supports(MutableMapping[GoalInScope, frozenset[Premise]]):

@@ -1,7 +1,5 @@
 """The state of an unfinished search: the clauses that are inductive already, and the goal that blocks the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import closing
 

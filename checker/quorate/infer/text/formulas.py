@@ -1,7 +1,5 @@
 """The text of a clause, on one line or broken into several, with the names that the spec uses for variables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from quorate.infer.text.implications import Implication, to_implication

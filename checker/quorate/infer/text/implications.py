@@ -4,8 +4,6 @@ A disjunction has many equivalent forms of this kind. People write facts that ho
 and few negations.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ A bare word, such as `Voted`, says that something is true, present or not empty.
 its negation in the name, so that no name says the opposite of its lemma.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import count

@@ -1,7 +1,5 @@
 """The style of a spec's author: the names of variables for each type, and the definitions that properties call."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The change of a spec's text that adds lemmas, as a value: the edits, and the spec that results from them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import field, replace

@@ -3,8 +3,6 @@
 A declaration of a base is changed by a `replace` in the spec's own file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from collections.abc import Set as AbstractSet

@@ -1,7 +1,5 @@
 """Whether a formula of `initially` is defined for all unknown values. Its parts that read none are evaluated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ If n items have at least c different values, the first k have at least c - (n - 
 first k. The formula itself is still tested.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from quorate.interpret.closures import Env

@@ -4,8 +4,6 @@ For each length, the formulas are split into conjuncts that read fixed positions
 sequences, and lacks only those that a later step would reject without reaching an undefined operation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 Only steps that cannot fail are left for later. So an undefined formula is an error before any search starts.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 import random

@@ -8,8 +8,6 @@ Native code gets the solutions as a table. It enumerates the variables that no f
 of the plan itself if they have many candidates.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass

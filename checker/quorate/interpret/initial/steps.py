@@ -1,10 +1,7 @@
 """Plans for solving the formulas `initially`: steps that give values to parts of a state or test them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from quorate.interpret.closures import Env, Eval
 from quorate.interpret.domains import Value
@@ -12,10 +9,10 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
 
-Values: TypeAlias = tuple[Value, ...]
+type Values = tuple[Value, ...]
 """A state in which some cells are still None."""
 
-Place: TypeAlias = tuple[int, ...]
+type Place = tuple[int, ...]
 """The number of a variable, then the positions of an entry or field in it."""
 
 
@@ -77,7 +74,7 @@ class Solve:
     after: Callable[[Values, Tries], Iterable[Values]]
 
 
-Step: TypeAlias = Enumerate | Filter | Solve
+type Step = Enumerate | Filter | Solve
 
 
 def run_plan(plan: Sequence[Step], start: Values, tries: Tries) -> Iterator[Values]:

@@ -3,18 +3,16 @@
 A bag is a tuple of (message, count), sorted by message. A queue is a tuple of (kind, message), with its head first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from itertools import dropwhile, islice
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.interpret.closures import Env, Eval, StateValues
 from quorate.interpret.domains import Value
 from quorate.language import ir
 from quorate.language import types as ty
 
-MessageCounts: TypeAlias = tuple[tuple[Value, int], ...]
+type MessageCounts = tuple[tuple[Value, int], ...]
 
 
 def _add_messages(bag: MessageCounts, messages: Iterable[Value], key: Callable[[Value], Any]) -> MessageCounts:

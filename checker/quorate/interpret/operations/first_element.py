@@ -1,7 +1,5 @@
 """`choose`: the first element of a set, in an order that depends only on the values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cmp_to_key, partial
 from typing import Any, assert_never

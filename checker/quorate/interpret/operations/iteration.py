@@ -1,7 +1,5 @@
 """Evaluation that repeats: folds, subsets, transitive closure and recursion."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 
 from quorate.interpret.closures import Env, Eval, StateValues

@@ -1,10 +1,7 @@
 """Partial operations: their values, and the errors (Q0601 to Q0610) that they raise where they are undefined."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
-from typing import TypeAlias
 
 from quorate.bounds import EndOf
 from quorate.interpret.closures import Env, Eval, StateValues
@@ -16,7 +13,7 @@ from quorate.source import Diagnostic, SpecError
 from quorate.verdict.check import FAILED_ASSERTION
 
 # A function from the tuple of a map or sequence, and a key, to the position of the key in the tuple.
-PositionOf: TypeAlias = Callable[[tuple[Value, ...], Value], int]
+type PositionOf = Callable[[tuple[Value, ...], Value], int]
 
 _MAX_BITS = 10_000
 _MAX_ITEMS = 10_000_000

@@ -8,8 +8,6 @@ one turn ahead if it changes a variable of the clause, and one more if it is not
 step.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator

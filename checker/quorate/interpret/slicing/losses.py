@@ -4,8 +4,6 @@ The run is repeated without the step that loses them. They would have helped if 
 then change what it depends on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Sequence
 from contextlib import suppress
 

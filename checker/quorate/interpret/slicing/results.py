@@ -1,12 +1,9 @@
 """The key steps of the runs of a spec. Finding them takes a counted amount of work, however long a run is."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import TypeAlias
 
 from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter, State
 from quorate.interpret.metered import MeteredInterpreter
@@ -23,7 +20,7 @@ _WORK = 2 * PER_SECOND
 _WORK_PER_STEP = _WORK // 20
 _WORK_FOR_LOSSES = _WORK // 4
 
-_Replayed: TypeAlias = Run | Sequence[State]
+type _Replayed = Run | Sequence[State]
 
 
 def add_key_steps(result: PropertyResult, interpreter: Interpreter, run: _Replayed) -> PropertyResult:

@@ -1,7 +1,5 @@
 """What the steps of a spec read: the statements of an action run again, and each expression says what decides it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import chain

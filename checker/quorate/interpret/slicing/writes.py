@@ -1,17 +1,14 @@
 """Which step of a run gave a part of the state its value. A part is an entry of a map or a sequence, or a member."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
-from typing import TypeAlias
 
 from quorate.verdict import BagValue, MapValue, SeqValue, SetValue, ShownValue, Trace
 from quorate.verdict.trace import ReadPart
 
-_Path: TypeAlias = tuple[ShownValue, ...]
+type _Path = tuple[ShownValue, ...]
 
 _MAX_CHANGES = 200  # within one part, from the latest one backwards
 _ABSENT = "(absent)"

@@ -1,7 +1,5 @@
 """The definition of a step that *changes the state*. Only such steps count for `taken`, constraints and fairness."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from quorate.language import ir

@@ -4,8 +4,6 @@ This is a heuristic for warnings and notes. A *clock* is a number that only tick
 that is used together with a duration. A *tick* is an action that only increases numbers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language import ir

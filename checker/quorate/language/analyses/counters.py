@@ -3,12 +3,10 @@
 A *counter* has an unbounded type, or an order that is not of nodes.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from enum import Enum, auto
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -28,7 +26,7 @@ class _Use(Enum):
     PRESENCE = auto()  # only whether it is `none`
 
 
-Place: TypeAlias = str | int | MessageField | _Use | ir.Const | ir.Read
+type Place = str | int | MessageField | _Use | ir.Const | ir.Read
 """A variable, the uid of a name, a field of all messages of a kind, or a constant with which a value is compared."""
 
 

@@ -1,7 +1,5 @@
 """The default value of a type, which a map has outside of its `keys`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import assert_never
 

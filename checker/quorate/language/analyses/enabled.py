@@ -3,8 +3,6 @@
 The formula is undefined, or passes the end of an order, only in states in which a step of the action does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import assert_never

@@ -4,8 +4,6 @@ A definition that evaluates another one twice takes twice as long, so a short sp
 any engine has. The first declaration that is too large is reported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from quorate.language import ir

@@ -4,11 +4,9 @@ A definition that uses another one twice doubles its size, so a short spec can b
 Searches do not expand it, and have only the limits of `evaluation_size`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language.analyses.liveness import liveness_formulas
@@ -27,14 +25,14 @@ MAX_PATHS = 5_000
 MAX_ANALYSED_OPERATIONS = 5_000
 """Operations of an expression that is expanded only to make a search faster."""
 
-UseCounts: TypeAlias = Counter[int | str]
+UseCounts = Counter[int | str]
 """The number of uses of each bound name (by uid) and variable in an expression. Other operations count as uses of
 "".
 """
 
 _ONE: UseCounts = Counter({"": 1})
 
-ValueSizes: TypeAlias = Mapping[int | str, int]
+type ValueSizes = Mapping[int | str, int]
 """The expanded size of the values of bound names (by uid) and of assigned variables."""
 
 

@@ -3,8 +3,6 @@
 Results are conservative. Nothing is evaluated, so they hold for instances of every size.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import cached_property, partial

@@ -3,8 +3,6 @@
 Both analyses list the forms that cannot fail. All others count as failing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -4,12 +4,10 @@ A solver cannot tell: each of its small structures is finite, and so is each ins
 lists the forms that show finiteness, and all other forms count as infinite.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -17,10 +15,10 @@ from quorate.language.analyses.expressions import Analysis, conjuncts
 from quorate.language.ir import build
 from quorate.language.traverse import free_uids, walk_parts
 
-_Part: TypeAlias = tuple[int | str, ...]
+type _Part = tuple[int | str, ...]
 """A part of the value of a name: its uid, then the names of fields."""
 
-_Fact: TypeAlias = tuple[ir.Expr, bool]
+type _Fact = tuple[ir.Expr, bool]
 """A formula with its truth value."""
 
 _FINITE = (ty.Bool, ty.Enum, ty.Sort, ty.Order, ty.Quorum, ty.Option, ty.Record, ty.Message, ty.Set, ty.Map, ty.Seq)

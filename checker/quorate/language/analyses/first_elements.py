@@ -3,8 +3,6 @@
 The interpreter has its own definition of this order, `interpret.operations.first_element`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import assert_never
 

@@ -3,8 +3,6 @@
 Ghost state must not restrict the runs. It would if its type were empty, or if `initially` had no solution for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

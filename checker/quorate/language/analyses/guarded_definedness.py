@@ -3,16 +3,13 @@
 Unlike the parts of a total expression, these parts are not defined alone. So they must stay in their order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import binders, children, free_uids
 
-Options: TypeAlias = frozenset[ir.Expr]
+type Options = frozenset[ir.Expr]
 """Options that are known to have a value."""
 
 

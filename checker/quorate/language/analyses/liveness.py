@@ -1,7 +1,5 @@
 """The formulas on which only liveness depends: those of liveness properties, their proofs, and fairness."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language import ir

@@ -4,8 +4,6 @@ The meaning is the whole typed form, apart from a list of parts that only serve 
 types and ghost variables are part of it as far as the rest uses them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from dataclasses import fields, replace

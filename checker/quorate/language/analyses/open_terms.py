@@ -4,8 +4,6 @@ A formula without open terms keeps its value if the order gets more elements. Pr
 livelocks both rely on this. A term is open unless its form shows that it is not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

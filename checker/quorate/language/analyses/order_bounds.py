@@ -4,8 +4,6 @@ The step is disabled after the last element of an order, see `ir.Next`. TLA+ has
 has these conditions as guards.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container
 from dataclasses import replace
 from typing import assert_never

@@ -3,8 +3,6 @@
 The prover has its own version of this rule, for formulas (`prove.logic.definedness`).
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Conditions about the ranges in a type: that a value is within them, and that some value is."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import assert_never
 

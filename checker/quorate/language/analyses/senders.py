@@ -1,7 +1,5 @@
 """A verdict's assumptions about the delivery of messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language import ir

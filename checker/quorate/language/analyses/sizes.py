@@ -1,7 +1,5 @@
 """The sizes of a spec: those of its sorts and orders, and numbers that take their place, as `N` in `Map[1..N, T]`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The messages in transit: where they are stored, and which of them an expression is about."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import cast

@@ -1,7 +1,5 @@
 """An estimate of the number of values of a type, before an instance is chosen."""
 
-from __future__ import annotations
-
 import math
 import operator
 from collections.abc import Callable

@@ -4,8 +4,6 @@ Liveness depends on the difference: a run can use up the ballots of an instance,
 other orders are like sorts, which are finite at any size.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 

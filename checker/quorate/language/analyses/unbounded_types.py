@@ -5,8 +5,6 @@ that stores a greater value is cut (`passes.unbounded`). Nothing else may depend
 instance is real, and each real finite run is one of all instances whose bounds are large enough.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

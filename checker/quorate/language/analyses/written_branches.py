@@ -1,7 +1,5 @@
 """The branches of each `if` that the user wrote. They come from the syntax tree, so no rewriting can lose one."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from quorate.language import ir

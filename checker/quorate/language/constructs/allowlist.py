@@ -1,11 +1,9 @@
 """Sets of constructs, and the search for a part of a spec that is not in such a set."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import MISSING, fields, is_dataclass
 from functools import cache, cached_property
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple, TypeAliasType, Union, get_args, get_origin
 
 from quorate.language import ir
 from quorate.language.traverse import is_position_field
@@ -146,9 +144,14 @@ def _forms_of_class(
 
 @cache
 def _literal_fields(owner: Any) -> tuple[str, ...]:
-    """The fields of a class whose type is a `Literal`, directly or through an alias in `ir`."""
-    annotations = {field.name: str(field.type) for field in fields(owner)} if is_dataclass(owner) else {}
-    return tuple(name for name, text in annotations.items() if "Literal[" in f"{text} {getattr(ir, text, '')}")
+    """The fields of a class whose type is a `Literal`, directly or through an alias."""
+    return tuple(field.name for field in fields(owner) if _is_literal(field.type)) if is_dataclass(owner) else ()
+
+
+def _is_literal(hint: object) -> bool:
+    if isinstance(hint, TypeAliasType):
+        return _is_literal(hint.__value__)
+    return get_origin(hint) is Literal or (get_origin(hint) is Union and all(map(_is_literal, get_args(hint))))
 
 
 def _other_fields(owner: Any) -> tuple[tuple[Form, object], ...]:

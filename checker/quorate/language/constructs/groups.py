@@ -5,8 +5,6 @@ and each engine and analysis adds this group to its list when it handles it. So 
 or uses their order: the analyses of orders know those that exist by name.
 """
 
-from __future__ import annotations
-
 from quorate.bounds import Constraint, Limit
 from quorate.language import ir
 from quorate.language.constructs.allowlist import constructs_of

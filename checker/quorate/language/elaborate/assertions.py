@@ -7,8 +7,6 @@ One with a name in an `after` block serves proofs. It becomes a ghost variable t
 that this is true. It adds no states: the variable is true until a violation.
 """
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.order_bounds import passed_orders

@@ -3,8 +3,6 @@
 An assignment to a part is translated to an assignment of the whole variable, with that part replaced.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import NoReturn
 

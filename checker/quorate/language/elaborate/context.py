@@ -3,8 +3,6 @@
 All mutable state of elaboration is here. It is discarded when the `Spec` is complete.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace

@@ -3,8 +3,6 @@
 A declaration with an error becomes a `BrokenName`, whose uses are not reported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from dataclasses import dataclass, field, replace
 from itertools import chain

@@ -5,8 +5,6 @@ network, even if it changes nothing there, so both have the same updates. The st
 steps of the spec, and get none.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """Elaboration of fairness: the first line of a step, and `fair` declarations for steps without a body in the file."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

@@ -3,8 +3,6 @@
 All choices read the same state, and the statement evaluates nothing for a choice for which `P` is false.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

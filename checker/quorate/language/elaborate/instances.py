@@ -1,10 +1,8 @@
 """Elaboration of `instance` blocks: sizes, quorum families, constants, limits and expectations."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
-from typing import NoReturn, TypeAlias, assert_never, get_args
+from typing import NoReturn, assert_never, get_args
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -25,7 +23,7 @@ from quorate.language.syntax import tree as s
 from quorate.language.traverse import subterms
 from quorate.source import Risky, Span
 
-Claims: TypeAlias = Sequence[ir.Property | ir.Liveness]
+type Claims = Sequence[ir.Property | ir.Liveness]
 LIMITS = ("crashes", "timeouts", "partitions", "messages")
 
 

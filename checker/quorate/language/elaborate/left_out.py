@@ -1,7 +1,5 @@
 """Inherited assignments to ghost variables that a spec leaves out, where the target of a line depends on types."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import types as t

@@ -1,7 +1,5 @@
 """Elaboration of liveness properties, their proofs, and the fairness of steps that are declared elsewhere."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count

@@ -1,7 +1,5 @@
 """Hints for steps that share state, which are written outside of their role with the node as a parameter."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from itertools import chain, count

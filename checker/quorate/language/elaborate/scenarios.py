@@ -1,7 +1,5 @@
 """Checks the names and assertions of the scenarios of an instance. Their steps are checked when they run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from quorate.language import ir

@@ -4,8 +4,6 @@ It resolves names, checks types, and translates networks and faults to state and
 file in one run: uses of a declaration that has an error are not reported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from typing import Literal, assert_never

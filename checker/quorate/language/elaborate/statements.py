@@ -3,8 +3,6 @@
 A node can crash at a `sync`, and the start of its step has then happened. So no guard or choice can follow a `sync`.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import assert_never

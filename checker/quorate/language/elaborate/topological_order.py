@@ -1,7 +1,5 @@
 """Topological order of definitions, and cycles among them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from graphlib import CycleError, TopologicalSorter
 

@@ -1,7 +1,5 @@
 """Types as they are written in a spec: names, constructors and ranges, and where values of a type can be used."""
 
-from __future__ import annotations
-
 from collections.abc import Container
 from dataclasses import replace
 from typing import assert_never

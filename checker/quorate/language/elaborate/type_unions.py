@@ -1,7 +1,5 @@
 """Elaboration of `type U = A | B`: an enum with a case for each member, whose only field has the same name."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Container
 

@@ -1,7 +1,5 @@
 """Elaboration of the line `view` of an instance."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import get_args
 

@@ -3,8 +3,6 @@
 Types and spans are taken from the operands.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Literal
 

@@ -1,10 +1,8 @@
 """The declarations of the typed form: variables, actions, properties and instances, and the `Spec` that has them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import field, replace
-from typing import Literal, TypeAlias, get_args
+from typing import Literal, get_args
 
 from quorate.language.ir.expressions import Binder, Expr, Type
 from quorate.language.ir.origins import HasOrigin, Origin
@@ -117,9 +115,9 @@ class ConstantDecl(Declared, HasOrigin):
     type: Type
 
 
-DeclaredKind: TypeAlias = Literal["state", "durable", "volatile", "ghost"]
-MessagesKind: TypeAlias = Literal["sent", "flying", "channels"]
-NetworkKind: TypeAlias = Literal[MessagesKind, "cut", "moved"]
+DeclaredKind = Literal["state", "durable", "volatile", "ghost"]
+MessagesKind = Literal["sent", "flying", "channels"]
+NetworkKind = Literal[MessagesKind, "cut", "moved"]
 
 
 @frozen
@@ -295,7 +293,7 @@ class ProcedureDecl(Declared):
     body: tuple[Statement, ...]
 
 
-MapOperation: TypeAlias = Literal["has", "at", "with", "key"]
+type MapOperation = Literal["has", "at", "with", "key"]
 
 
 @frozen
@@ -571,9 +569,9 @@ class ExpectUnreachable:
     span: Span = field(compare=False, repr=False)
 
 
-Expected: TypeAlias = ExpectStates | ExpectViolated | ExpectUnreachable
-EngineName: TypeAlias = Literal["auto", "plain", "reduced", "interpreter"]
-EngineChoice: TypeAlias = Literal[EngineName, "bmc"]
+type Expected = ExpectStates | ExpectViolated | ExpectUnreachable
+EngineName = Literal["auto", "plain", "reduced", "interpreter"]
+EngineChoice = Literal[EngineName, "bmc"]
 """The engines that a caller can choose. An instance cannot name `bmc`, which needs a depth."""
 
 

@@ -3,8 +3,6 @@
 Like a span, an origin does not change what a part means. So comparisons and allowlists ignore it.
 """
 
-from __future__ import annotations
-
 import enum
 from dataclasses import field
 

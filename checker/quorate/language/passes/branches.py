@@ -6,8 +6,6 @@ reads the flags after each step that completes, and forgets the new state. So th
 Copies of a text, as in a crash within a step, have the same position, and so they are one branch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import assert_never

@@ -1,7 +1,5 @@
 """The selection of the properties that a search checks."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """The constraints of an instance. As in TLC, what they cut off is checked, but neither counted nor explored."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Copies of actions, so that the searches for fair runs see one fairness condition for each action."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

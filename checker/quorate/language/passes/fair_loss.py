@@ -11,8 +11,6 @@ fairness does not force a message to arrive at a better time, or its duplicates 
 This defines the runs. Where it can, a search of all states uses the smaller model of `resending`.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

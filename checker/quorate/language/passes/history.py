@@ -1,7 +1,5 @@
 """The removal of history variables that nothing reads: ghost state, and sets of sent messages."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 from enum import Enum, auto

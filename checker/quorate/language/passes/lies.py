@@ -10,8 +10,6 @@ Otherwise it is left out. If nothing else limits the messages, it is added as a 
 beyond it.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import takewhile
 

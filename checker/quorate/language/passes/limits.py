@@ -1,7 +1,5 @@
 """The limits of an instance, such as `crashes <= 1` and `messages <= 4`, as counters and bounds of the actions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import reduce

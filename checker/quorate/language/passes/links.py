@@ -1,7 +1,5 @@
 """Variables for the messages in transit on fair-lossy links that duplicate. Each receiver has its own copy."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 

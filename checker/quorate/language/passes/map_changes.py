@@ -1,7 +1,5 @@
 """An equivalent form of the steps that change a map with unbounded keys, whose formulas in a proof stay small."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ They would multiply the states for all other clauses, so each such clause gets a
 observer, so this spec has the same fair runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 

@@ -10,11 +10,8 @@ The result is a spec again, so all engines share these passes. Three kinds of wo
   `slow_steps`). The limits come last, because the search for livelocks beyond them needs each part without them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from functools import partial
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
@@ -30,7 +27,7 @@ from quorate.language.passes.round_ends import with_round_ends
 from quorate.language.passes.unbounded import reject_ghost_cuts, with_bounds
 from quorate.language.passes.views import without_unread_history
 
-Pass: TypeAlias = Callable[[ir.Spec], ir.Spec]
+type Pass = Callable[[ir.Spec], ir.Spec]
 
 
 def prepare_for_instance(

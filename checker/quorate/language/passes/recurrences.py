@@ -7,8 +7,6 @@ If the goal is to take some steps, the tick is always enabled, and forms a fair 
 one of them is taken infinitely often. The bound names are parameters of the tick and of the copies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

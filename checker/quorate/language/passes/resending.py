@@ -11,8 +11,6 @@ states, which changes nothing else. `resending_preserves_verdict` lists the prop
 `search.liveness.resent` turns the runs back.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ Fairness of the steps of a round cannot say this, because ever new lies or cuts 
 the faults of the round. It is added here, for the fair runs alone.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

@@ -6,8 +6,6 @@ wrong: a timeout that never gets its turn would stay enabled, so a run of ever b
 If a bound hides whether another step is enabled, it cuts the slow step too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """Statements for the end of a body, which test the step that the body has taken."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

@@ -5,8 +5,6 @@ in place of `flying`, and has the same effect. Only the uses that are listed her
 proof keeps the declared network, and the reduced search refuses the spec.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -5,13 +5,11 @@ value of the bounds. Each test compares a bound with finitely many values that d
 bound passes it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 from itertools import dropwhile, pairwise, takewhile
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from quorate.bounds import Limit
 from quorate.language import ir
@@ -50,7 +48,7 @@ from quorate.language.traverse import (
 )
 from quorate.source import Diagnostic, SpecError
 
-_Conditions: TypeAlias = tuple[ir.Expr, ...]
+type _Conditions = tuple[ir.Expr, ...]
 
 _MAX_CONDITIONS = 256  # each `if` around an update can double them
 

@@ -5,8 +5,6 @@ states with one view have the same steps, to states with the same views, and agr
 of views is a bisimulation, and one state of each view is enough. This is also why unused ghost state can be removed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Finds and loads the abstract specs that the refinements of a file name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from os.path import abspath

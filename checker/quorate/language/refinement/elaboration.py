@@ -4,8 +4,6 @@ A refinement `R` becomes the step property `R`, the invariant `R.initially`, and
 lemma and liveness property `P` of the abstract spec. They read the *image* of each abstract variable, a definition.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

@@ -1,11 +1,9 @@
 """Elaboration of the lines of a `refinement`: what each type, constant and variable of the abstract spec stands for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import NoReturn, TypeAlias
+from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -29,7 +27,7 @@ from quorate.language.syntax import tree as s
 from quorate.language.traverse import walk_parts
 from quorate.source import Span
 
-_Mapped: TypeAlias = (
+type _Mapped = (
     ir.SortDecl | ir.OrderDecl | ir.QuorumDecl | ir.EnumDecl | ir.RecordDecl | ir.ConstantDecl | ir.VariableDecl
 )
 

@@ -1,7 +1,5 @@
 """The names of the properties that a refinement generates."""
 
-from __future__ import annotations
-
 
 def name_in_refinement(refinement: str, name: str) -> str:
     """The name that a declaration of the abstract spec has in the refining spec."""

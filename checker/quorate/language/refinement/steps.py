@@ -4,11 +4,9 @@ A choice that the state after the step determines is computed from this state. S
 sets: no engine enumerates them, and the solver does not have to guess one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -21,9 +19,9 @@ from quorate.language.ir import build
 from quorate.language.traverse import free_uids, rewrite_bottom_up, substitute
 from quorate.source import Span
 
-_Line: TypeAlias = ir.Let | ir.Pick | ir.Require
+type _Line = ir.Let | ir.Pick | ir.Require
 
-_Solution: TypeAlias = tuple[int, ir.Expr, tuple[ir.Expr, ...]]
+type _Solution = tuple[int, ir.Expr, tuple[ir.Expr, ...]]
 """The uid of a choice, the only value that it can have, and the conditions under which there is one."""
 
 

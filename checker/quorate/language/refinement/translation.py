@@ -1,7 +1,5 @@
 """Copies parts of an abstract spec into the spec that refines it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, is_dataclass, replace
 from typing import Any, cast

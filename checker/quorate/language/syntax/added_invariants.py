@@ -3,8 +3,6 @@
 They belong to the `Source` of the spec, so an engine that loads the spec again cannot lose them.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Container, Iterable

@@ -3,8 +3,6 @@
 Parameters, and the members of a role that the component keeps, have no qualifier. The spec can declare the same name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from quorate.language.syntax import tree as s

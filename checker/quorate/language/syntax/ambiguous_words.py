@@ -1,7 +1,5 @@
 """Errors for words that the grammar reads in one way, although a declaration suggests another."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language.syntax import tree as s

@@ -3,8 +3,6 @@
 This can change a base, or a protocol from within its private proof, although nothing says `replace`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.language.syntax import tree as s

@@ -1,7 +1,5 @@
 """Regroups long flat chains in halves, so that later stages can recurse over them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any

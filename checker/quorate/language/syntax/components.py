@@ -4,18 +4,15 @@ A component is a copy of a whole spec with qualified names. A bound type is repl
 a bound constant becomes a definition. The copy is then merged like a base, so later stages see a single file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import TypeAlias
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.qualified_names import Renaming
 from quorate.language.syntax.visible_names import declared_names
 from quorate.source import Diagnostic, Risky, Span, SpecError, most_similar, replacing
 
-_Named: TypeAlias = s.SortItem | s.OrderItem | s.QuorumItem | s.ConstantItem | s.EnumItem | s.RecordItem | s.TypeItem
+_Named = s.SortItem | s.OrderItem | s.QuorumItem | s.ConstantItem | s.EnumItem | s.RecordItem | s.TypeItem
 
 COPIED_ITEMS = (
     s.SortItem, s.OrderItem, s.QuorumItem, s.EnumItem, s.TypeItem, s.RecordItem, s.MessageItem, s.NetworkItem,

@@ -6,8 +6,6 @@ If there are two bases, the second is applied as if it extended the first. If bo
 spec must replace it again. The declarations of its components come before its own, so it can change them too.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -15,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from os.path import exists, normpath, realpath
 from pathlib import Path
-from typing import TypeAlias, cast
+from typing import cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.added_invariants import declare_invariants
@@ -37,7 +35,7 @@ from quorate.source import SUFFIXES, Diagnostic, Risky, Severity, Source, Span, 
 from quorate.support.frozen import frozen
 from quorate.support.nesting import stack_limit
 
-Reader: TypeAlias = Callable[[str], Source]
+type Reader = Callable[[str], Source]
 """Returns the text of a file. Raises SpecError if the file cannot be read."""
 
 MAX_COMPONENTS = 100  # of one spec, with those within components
@@ -331,8 +329,8 @@ def _apply_extension(base: s.File, file: s.File, extension: _Extension, problems
     return s.File(file.source, cast(tuple[s.Declaration, ...], items), base.broken | file.broken)
 
 
-AnyDeclaration: TypeAlias = s.Declaration | s.RoleDeclaration
-Key: TypeAlias = tuple[str, ...]
+type AnyDeclaration = s.Declaration | s.RoleDeclaration
+type Key = tuple[str, ...]
 
 
 @frozen

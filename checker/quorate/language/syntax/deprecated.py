@@ -5,12 +5,10 @@ A name is looked up in its own file and the bases of that file only. A deprecate
 ordinary one, so elaboration reports any other declaration of its name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from os.path import normpath
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.parser import parse_expression
@@ -32,8 +30,8 @@ class _Proof:
     step: tuple[s.Word, ...] | None = None
 
 
-_Name: TypeAlias = str | _Proof
-_Line: TypeAlias = s.DeprecatedItem | s.FormerNameItem
+type _Name = str | _Proof
+_Line = s.DeprecatedItem | s.FormerNameItem
 
 
 def resolve_deprecated_names(

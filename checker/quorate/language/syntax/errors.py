@@ -4,8 +4,6 @@ A `ParseFailure` records where the parser stopped and which tokens it would have
 recognises common mistakes. For all others it lists what was expected, and shows the syntax of the construct.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise

@@ -1,17 +1,14 @@
 """Steps and procedures with the lines that an `extend` adds to them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import takewhile
-from typing import TypeAlias
 
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic
 
-Step: TypeAlias = s.ActionItem | s.HandlerItem
-Body: TypeAlias = tuple[s.StatementTree, ...]
+Step = s.ActionItem | s.HandlerItem
+type Body = tuple[s.StatementTree, ...]
 
 
 def extend_step(base: Step, item: s.ExtendItem) -> Step:

@@ -1,7 +1,5 @@
 """The place of a syntax error, and what the parser would have accepted there."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from quorate.language.syntax.logical_lines import Lexeme

@@ -3,8 +3,6 @@
 The tables are used only for text that has an error, so a spec can still declare any of these words.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Idioms of TLA+ and of programs that are syntax errors here, with translations. Each fix is a whole valid text."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import accumulate, count, pairwise

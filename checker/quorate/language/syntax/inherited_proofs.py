@@ -3,18 +3,16 @@
 The parts that it does not inherit are removed from the files before these are merged, so their names are free again.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from os.path import normpath
-from typing import Any, TypeAlias, TypeGuard
+from typing import Any, TypeGuard
 
 from quorate.language.syntax import tree as s
 from quorate.source import Diagnostic, Risky, Severity, Source, did_you_mean
 
-LineageLookup: TypeAlias = Callable[[s.Word, Source], frozenset[str]]
+type LineageLookup = Callable[[s.Word, Source], frozenset[str]]
 """The paths of a base that a file names, and of all that this base extends."""
 
 

@@ -4,8 +4,6 @@ Errors at this level are reported here and repaired, so that the parser does not
 recognised by the parser, except for a few that decide where a line ends.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections import Counter

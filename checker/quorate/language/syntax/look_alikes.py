@@ -3,8 +3,6 @@
 Web pages and input methods produce them. The lexer reads each as its ASCII twin, so they cause no further errors.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ It finds all syntax errors in one run. Each declaration is parsed separately; if
 parsed separately. Names are resolved later, by the elaborator.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import re
@@ -14,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from pathlib import Path
-from typing import Any, TypeAlias, cast
+from typing import Any, cast
 
 import lark
 from lark import Lark, Token, UnexpectedToken
@@ -175,7 +173,7 @@ def _alphabetic_terminals(terminals: Iterable[str]) -> frozenset[str]:
 
 # --- units: lines that are parsed separately ---------------------------------------------------------------
 
-Unit: TypeAlias = list[LogicalLine]  # one line with its block; or an `if` with its `elif`s and `else`
+type Unit = list[LogicalLine]  # one line with its block; or an `if` with its `elif`s and `else`
 
 _INNER = {
     "item": dict.fromkeys(("action", "timeout", "procedure", "after", "extend"), "statement")

@@ -4,23 +4,19 @@ Bound names and the fields of records and messages stay as they are. So do the m
 keeps for itself, because the name of the role already distinguishes them.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import lru_cache
-from typing import Any, Literal, NamedTuple, TypeAlias, cast
+from typing import Any, Literal, NamedTuple, cast
 
 from quorate.language.syntax import tree as s
 from quorate.language.syntax.visible_names import ACTION_ANY, declared_names, single_role_marker
 from quorate.source import Source, Span
 
-_Names: TypeAlias = dict[str, str]
+type _Names = dict[str, str]
 
-Meaning: TypeAlias = Literal[
-    "value", "call", "handled", "member", "property", "definition", "step", "exception", "after dot"
-]
+type Meaning = Literal["value", "call", "handled", "member", "property", "definition", "step", "exception", "after dot"]
 """The kind of a name. A `value` is declared at top level or in the role around it, and can be a type or message."""
 
 MEANINGS: dict[type[s.Tree], dict[str, Meaning]] = {

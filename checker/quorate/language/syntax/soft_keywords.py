@@ -1,7 +1,5 @@
 """Soft keywords: words that are a keyword or a name, in a place where the grammar allows both."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate, chain, islice, takewhile

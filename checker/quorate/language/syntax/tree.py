@@ -3,11 +3,9 @@
 Every node has a span. The parser creates the tree and the elaborator reads it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import field
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from quorate.source import Source, Span
 from quorate.support.frozen import frozen
@@ -91,7 +89,7 @@ class UnboundedType(Tree):
     low: ExprTree | None
 
 
-TypeTree: TypeAlias = NamedType | GenericType | OptionType | RangeType | UnboundedType
+type TypeTree = NamedType | GenericType | OptionType | RangeType | UnboundedType
 
 # --- expressions ------------------------------------------------------------------------------------
 
@@ -221,7 +219,7 @@ class SentDomain(Tree):
     flying: bool = False
 
 
-DomainTree: TypeAlias = "TypeTree | ExprTree"  # `in Ballot`, `in Set[Vote]`, `in 1..N`, `in q`, `in sent M`
+type DomainTree = TypeTree | ExprTree  # `in Ballot`, `in Set[Vote]`, `in 1..N`, `in q`, `in sent M`
 
 
 @frozen
@@ -389,7 +387,7 @@ class Taken(Tree):
     steps: tuple[StepPattern, ...]
 
 
-ExprTree: TypeAlias = (
+type ExprTree = (
     Number | Name | Dot | Apply | Method | Subscript | Slice | Unary | BinaryOperation | Connective | Comparison
     | Conditional | Quantifier | SetFilter | SetImage | MapImage | SetDisplay | SeqDisplay | Extremum | Wildcard
     | Sent | SentDomain | Suffix | Is | SeqImage | Sum | Fold | Reach | Choose | Taken | MapDisplay | Labelled
@@ -513,7 +511,7 @@ class ExtensionStatement(Tree):
     inherited: tuple[StatementTree, ...]
 
 
-StatementTree: TypeAlias = (
+type StatementTree = (
     FairStatement | RequireStatement | LetStatement | PickStatement | AssignStatement | SendStatement | IfStatement
     | CallStatement | SyncStatement | SkipStatement | InheritedStatement | ExtensionStatement | ForallStatement
     | AssertStatement
@@ -926,7 +924,7 @@ class ByStrongLine(Tree):
     source: Word
 
 
-RankingLine: TypeAlias = DecreasesLine | WhileLine | LeastLine | ByStrongLine
+type RankingLine = DecreasesLine | WhileLine | LeastLine | ByStrongLine
 
 
 @frozen
@@ -1075,7 +1073,7 @@ class ScenarioBlock(Tree):
     lines: tuple[StepLine | AssertLine, ...]
 
 
-InstanceLine: TypeAlias = (
+type InstanceLine = (
     Setting | QuorumOfSize | QuorumListed | Limit | ExpectLine | CheckLine | AllowDeadlock | ConstraintLine | EngineLine
     | ViewLine | ViewWithoutLine | AllowUncheckedErrors | ScenarioBlock
 )  # fmt: skip
@@ -1109,10 +1107,10 @@ class FormerNameItem(Tree):
     present: Word
 
 
-RoleDeclaration: TypeAlias = (
+type RoleDeclaration = (
     VariableItem | HandlerItem | ActionItem | DefineItem | FaultItem | BufferedItem | WaitItem | GuardItem | ExtendItem
 )
-Declaration: TypeAlias = (
+type Declaration = (
     SpecHead | SortItem | OrderItem | QuorumItem | EnumItem | RecordItem | MessageItem | NetworkItem | ConstantItem
     | VariableItem | ActionItem | DefineItem | RoleItem | AfterItem | FairItem | PropertyItem | LivenessItem | ProofItem
     | InstanceItem | ReplaceItem | ExtendItem | InitiallyItem | FairChoiceItem | RefinementItem | FoldedItem

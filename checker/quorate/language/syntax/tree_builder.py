@@ -5,12 +5,10 @@ method. Both get the span of the rule and its parts: names as words, numbers, tr
 no keywords and no punctuation. A missing optional part is None. Methods check only what the grammar cannot express.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import fields, replace
-from typing import Any, TypeAlias, cast
+from typing import Any, cast
 
 from lark import Transformer, v_args
 
@@ -47,9 +45,9 @@ class _Hint:
     induction: tuple[s.Word, ...] = ()
 
 
-ParsedSymbol: TypeAlias = Leaf | Part | s.Tree | None
-Words: TypeAlias = tuple[s.Word, ...]
-Trees: TypeAlias = tuple[Any, ...]
+type ParsedSymbol = Leaf | Part | s.Tree | None
+type Words = tuple[s.Word, ...]
+type Trees = tuple[Any, ...]
 
 
 def _values_of_symbols(symbols: Iterable[ParsedSymbol]) -> Iterator[Any]:

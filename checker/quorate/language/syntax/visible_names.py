@@ -3,8 +3,6 @@
 Only these can hide the names that a block gets without writing them, such as the message `m` of a handler.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property

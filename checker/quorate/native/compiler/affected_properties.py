@@ -8,8 +8,6 @@ For the same reason, a property of each node (`local_properties`) is evaluated o
 the step changes nothing that the property reads for other nodes. The highest bits of the word contain this node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence, Set
 
 from quorate.language import ir

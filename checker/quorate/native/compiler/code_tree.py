@@ -5,13 +5,11 @@ evaluated from left to right. A name is visible from its declaration to the end 
 evaluated operand around it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import field, fields
 from functools import cache, reduce
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate import bounds
 from quorate.support.frozen import frozen, frozen_by_identity
@@ -164,10 +162,10 @@ class CachedValue(Node):
     movable: bool
 
 
-Term: TypeAlias = (
+type Term = (
     Name | Constant | Table | Bound | Operation | Bits | Part | Select | Exists | Filter | Block | CachedValue
 )  # fmt: skip
-Operand: TypeAlias = "Node | int"
+type Operand = Node | int
 
 # --- sources of loops -------------------------------------------------------------------------------
 
@@ -188,7 +186,7 @@ class Members(Node):
     width: int
 
 
-Source: TypeAlias = Range | Members
+type Source = Range | Members
 
 # --- statements -------------------------------------------------------------------------------------
 
@@ -277,10 +275,10 @@ class Return(Node):
     value: Term
 
 
-Statement: TypeAlias = (
+type Statement = (
     Let | Declare | StateCopy | Assign | Put | CallStatement | IfStatement | Loop | Attempt | Leave | Return
 )
-Body: TypeAlias = tuple[Statement, ...]
+type Body = tuple[Statement, ...]
 
 
 @frozen

@@ -1,7 +1,5 @@
 """The error for a construct that the compiler cannot translate."""
 
-from __future__ import annotations
-
 
 class UnsupportedError(Exception):
     """The native engine does not support something that the interpreter supports. The message is one clause."""

@@ -4,8 +4,6 @@ Many states have the same values in these bits. The search remembers recent valu
 for them again (footprints.h).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Set
 
 from quorate.language import types as ty

@@ -4,8 +4,6 @@ No literal of the language names an element, so the user need not declare symmet
 instance lists can distinguish elements. For such sorts, only the permutations that preserve these lists are used.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

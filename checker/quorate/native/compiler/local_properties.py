@@ -4,8 +4,6 @@ to this node. These parts are its entry in a map, and the messages that it sent.
 A step usually changes only the parts of the node that takes it. Then the property cannot become false for other nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

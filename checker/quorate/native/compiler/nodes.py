@@ -1,7 +1,5 @@
 """The nodes of an instance, numbered in one sequence. A walk lets only some of them take part in its steps."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from quorate.language import ir

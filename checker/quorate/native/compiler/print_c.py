@@ -3,12 +3,10 @@
 No result depends on the implicit conversions of C: the operands of each operator are converted to one type of 64 bits.
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.bounds import Bound
 from quorate.native.compiler import code_tree as c
@@ -167,7 +165,7 @@ def _cast_operands(type_: str, terms: Sequence[c.Term], texts: Sequence[str]) ->
     return [f"({type_}){first}", *others] if all(map(str.isdigit, converted)) else converted
 
 
-RowAddress: TypeAlias = tuple[str, str]
+type RowAddress = tuple[str, str]
 """A row as the arguments `words, start` of the functions in values.h."""
 
 

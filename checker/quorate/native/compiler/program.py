@@ -3,8 +3,6 @@
 The text is the key of the compiled library in the cache, so it must not mention positions in the spec.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -8,13 +8,11 @@ has code 0. Records and messages are numbers in mixed radix, and the first field
 bit masks over the codes of their items. Sequences have their length in the highest bits, then the first item.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import field, replace
 from functools import cached_property
 from math import prod
-from typing import TypeAlias, assert_never, cast
+from typing import assert_never, cast
 
 from quorate.interpret.domains import Domains
 from quorate.language import types as ty
@@ -144,7 +142,7 @@ class TaggedMessage(SizedShape):
         return max(bits(kind) for kind in self.kinds)
 
 
-Shape: TypeAlias = (
+type Shape = (
     EmptyShape
     | FiniteShape
     | Integer
@@ -158,7 +156,7 @@ Shape: TypeAlias = (
     | TaggedMessage
 )
 
-List: TypeAlias = Collection | Multiset | Queue
+List = Collection | Multiset | Queue
 """Shapes whose values are lists. Sets can also be bit sets."""
 
 BOOL = FiniteShape(ty.Bool(), 2)

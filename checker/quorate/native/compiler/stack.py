@@ -1,7 +1,5 @@
 """An estimate of the stack that generated code needs for its copies of states and its rows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 

@@ -3,8 +3,6 @@
 Here a packed state is one little-endian number. No variable crosses a word boundary, unless this makes states smaller.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Iterable
 from collections.abc import Mapping as Dictionary

@@ -6,8 +6,6 @@ the search began. Packed states are written in hexadecimal digits here, which ke
 msgspec is not used, because a compiled dependency would replace only the short `_from_json`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable

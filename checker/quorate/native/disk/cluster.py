@@ -1,7 +1,5 @@
 """Shards as actors of Ray. No other module uses Ray."""
 
-from __future__ import annotations
-
 import importlib
 import io
 import logging

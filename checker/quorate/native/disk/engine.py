@@ -1,7 +1,5 @@
 """The interface of the search on disk: opens the shards, and opens them again if one of them is lost."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence

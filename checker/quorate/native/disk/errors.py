@@ -1,7 +1,5 @@
 """The failures of a search on disk. Shards on other machines raise them as well, so they can be pickled."""
 
-from __future__ import annotations
-
 from quorate.search.answer import End
 
 

@@ -1,7 +1,5 @@
 """Moves the complete levels of a search in memory to disk. The level that it was expanding is expanded again."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

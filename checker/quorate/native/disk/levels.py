@@ -5,8 +5,6 @@ merged, and the states of earlier levels are removed. The rest is the next front
 and minima, so it does not depend on threads, shards, memory or checkpoints.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress

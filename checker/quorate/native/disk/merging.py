@@ -1,7 +1,5 @@
 """Merges of sorted files, divided into tasks for all threads of all shards."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

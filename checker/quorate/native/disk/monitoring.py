@@ -1,7 +1,5 @@
 """Runs the work of a search on disk with its progress and its limits, and says where its states are."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 

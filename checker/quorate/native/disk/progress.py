@@ -1,7 +1,5 @@
 """The progress of a search on disk, with estimates for the current level and for the whole search."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from quorate.native.disk.checkpoint import Manifest, total_rows

@@ -1,7 +1,5 @@
 """The counts and the traces of a search on disk. Traces are rebuilt backwards, and are the same as those of trace.h."""
 
-from __future__ import annotations
-
 import struct
 from functools import partial
 

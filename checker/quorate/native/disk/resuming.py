@@ -3,8 +3,6 @@
 The identity does not depend on the generated code or on the runtime, so a search survives an upgrade.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass, replace
 from functools import partial

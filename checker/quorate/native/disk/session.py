@@ -1,7 +1,5 @@
 """One search on open shards: begins or resumes it, in memory for as long as possible, and returns its answer."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from dataclasses import replace
 from functools import partial

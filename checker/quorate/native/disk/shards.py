@@ -4,8 +4,6 @@ Each part has an *owner*, which has all of its files. Before a checkpoint, the n
 levels. All shards store the checkpoint. So the search can continue without any one of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress

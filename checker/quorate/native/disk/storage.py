@@ -1,7 +1,5 @@
 """The options of a search on disk."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from quorate.support.frozen import frozen

@@ -1,7 +1,5 @@
 """The code of the evaluator, as nodes.h describes it, and what is known about each of its terms."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from enum import IntEnum
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 A *brief* search raises Unavailable as soon as generated code seems the faster way to its end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
 from dataclasses import replace

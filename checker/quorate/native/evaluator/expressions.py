@@ -1,7 +1,5 @@
 """Translation of expressions to the code of the evaluator. It follows `interpret.evaluate`, case by case."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property

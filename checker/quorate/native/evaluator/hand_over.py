@@ -1,7 +1,5 @@
 """The work after which a brief search hands over to generated code. The numbers are rough measurements."""
 
-from __future__ import annotations
-
 from quorate.interpret.instance import Instance
 from quorate.native.compiler import shapes as sh
 from quorate.native.compiler.errors import UnsupportedError

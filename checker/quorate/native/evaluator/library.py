@@ -1,7 +1,5 @@
 """Python interface of evaluator.h, with ctypes."""
 
-from __future__ import annotations
-
 import ctypes
 from array import array
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Translation of a problem to a program of the evaluator, and the form of its states; see program.h."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import accumulate, chain

@@ -3,8 +3,6 @@
 Each statement has the rest of its step as an operand (steps.h), so a body is translated from its end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property

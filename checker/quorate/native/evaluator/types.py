@@ -1,7 +1,5 @@
 """Types in the code of the evaluator, as types.h describes them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from enum import IntEnum
 from functools import cache

@@ -1,7 +1,5 @@
 """Conversion between the values of the interpreter and those of the evaluator, which heap.h describes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from functools import cache

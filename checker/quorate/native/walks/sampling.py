@@ -1,7 +1,5 @@
 """The walks of `simulate` in compiled code."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import replace
 

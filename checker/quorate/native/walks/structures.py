@@ -1,7 +1,5 @@
 """The structures of `runtime/walks/`, for ctypes."""
 
-from __future__ import annotations
-
 import ctypes
 from ctypes import POINTER, c_uint8, c_uint32, c_uint64, c_void_p
 

@@ -1,7 +1,5 @@
 """A model that is compiled for walks, and the searches of `runtime/walks/` on it. Several can run at once."""
 
-from __future__ import annotations
-
 import ctypes
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Mapping, Sequence

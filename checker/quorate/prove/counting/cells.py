@@ -4,8 +4,6 @@ The values of some enums and tests split a sort or an interval into *cells*. If 
 none, except for a few *points* such as the process that takes a step, its size is linear in those of the cells.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from enum import Enum, auto
 from functools import cache, lru_cache, partial

@@ -5,8 +5,6 @@ and B has at least j that A lacks, then `size(A) + j <= size(B) + i`. A query ge
 each pair of its sets, the empty set and the whole sort. Only sets of a sort or an enum get them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import permutations, product
 

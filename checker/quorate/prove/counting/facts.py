@@ -4,8 +4,6 @@ A solver picks the true ones from a list of candidates. Each then becomes an obl
 written and checked again like any other, and this search need not be trusted.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace

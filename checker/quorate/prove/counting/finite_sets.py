@@ -6,8 +6,6 @@
 The forms that call for them only choose among true facts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import cache, partial, reduce

@@ -5,8 +5,6 @@ this threshold is inside the sets". Both are exact, so they can be anywhere in a
 `facts` about these quorums: a missing fact can make a proof fail, but never succeed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import accumulate, combinations, count

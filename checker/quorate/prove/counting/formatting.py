@@ -1,7 +1,5 @@
 """Facts about sizes as text, in the syntax of the language."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from quorate.prove.counting.linear import ONE, LinearSum, linear_combination, to_linear_sum

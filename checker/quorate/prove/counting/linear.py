@@ -1,14 +1,11 @@
 """Integer terms as sums with literal factors."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TypeAlias
 
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.terms import Term
 
-LinearSum: TypeAlias = Mapping[Term, int]
+type LinearSum = Mapping[Term, int]
 """The factor of each summand, which is never zero. The literal part is the factor of `ONE`."""
 
 ONE = t.integer(1)

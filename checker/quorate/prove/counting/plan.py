@@ -1,7 +1,5 @@
 """Adds the facts about sizes to the plan of a proof, and reports those that the proof used."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Venn diagrams of sets that are given by formulas, and claims about their sizes as arithmetic."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import reduce
 from operator import and_, or_

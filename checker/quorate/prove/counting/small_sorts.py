@@ -1,7 +1,5 @@
 """What an assumption such as `size(Node) == 2` says about elements, which a solver cannot derive from the number."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 

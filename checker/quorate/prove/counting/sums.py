@@ -8,14 +8,11 @@ A sum over all integers also takes part with its terms shifted, as the positions
 The law is true for any points, constants and shifts, so their choice can only make a proof fail.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from enum import Enum, auto
 from functools import lru_cache, partial, reduce
 from itertools import combinations_with_replacement, count, islice, product
-from typing import TypeAlias
 
 from quorate.prove.counting.first_order import has_count
 from quorate.prove.counting.linear import ONE, balanced_sum, sum_to_term, to_linear_sum
@@ -33,7 +30,7 @@ _MAX_CONSTANTS = 3
 _MAX_SHIFTS = 3
 _ZERO = t.integer(0)
 
-_Point: TypeAlias = tuple[Term, ...]
+type _Point = tuple[Term, ...]
 """A value for each variable of a sum."""
 
 

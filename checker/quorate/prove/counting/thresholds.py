@@ -6,8 +6,6 @@ with at least this weight. So the comparison becomes `size(level 1) + size(level
 was written, and it stays true when a level grows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cached_property, lru_cache
 from itertools import pairwise, product

@@ -1,7 +1,5 @@
 """The one change to a spec that is most likely to decide an obligation, given the premises that are in the way."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ satisfies the premises, and that a step from it violates the property. The explo
 initial state reaches a violation.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress

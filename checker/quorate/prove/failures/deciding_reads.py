@@ -1,7 +1,5 @@
 """The values of the state that decide a formula in a finite structure. This needs no solver."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from quorate.prove.logic.choices import choice_candidates, graph_of

@@ -4,8 +4,6 @@ If the solver runs out of instances, a premise that it never instantiated is the
 it is the premise with the most instances.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

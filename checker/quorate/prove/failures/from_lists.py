@@ -1,7 +1,5 @@
 """Whether a `from` list is to blame for a counterexample: the obligation is tried again with all properties."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 

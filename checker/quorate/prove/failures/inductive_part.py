@@ -4,8 +4,6 @@ A solver may use a premise that it does not need. So a proof that rests on a fai
 until no further property fails, as in Houdini (Flanagan and Leino, 2001).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A finite structure can satisfy the formula of a clause that is not true in its s
 or be about all sets, of which the structure has only a few.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace

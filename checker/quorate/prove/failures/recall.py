@@ -6,8 +6,6 @@ spec and depends on its other steps and properties, so it is recalled only while
 A failure is recalled only for the same seed and no more work, and is not stored if a solver was stopped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property

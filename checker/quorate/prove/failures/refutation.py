@@ -1,7 +1,5 @@
 """The search for a counterexample to an obligation in finite scopes. Where there is none, it learns the premises."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace

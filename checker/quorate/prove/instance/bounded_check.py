@@ -4,8 +4,6 @@ The engine does not visit single states, so it has no state counts. The interpre
 If it finds none, its formulas are validated like those of a proof.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import closing
 

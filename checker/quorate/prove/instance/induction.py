@@ -4,8 +4,6 @@ With k above 1, the properties are assumed in the k states before. The result ap
 `kernel` decides whether the queries are a proof, and their formulas are validated against the interpreter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import closing
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The queries of k-induction, in terms of what their formulas state about the numbered states of a run."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from quorate.support.frozen import frozen

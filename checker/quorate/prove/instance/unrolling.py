@@ -4,8 +4,6 @@ Sizes, quorums, constants, ends of orders and limits are those of the instance. 
 are built on this module.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Sequence

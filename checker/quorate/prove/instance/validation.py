@@ -4,8 +4,6 @@ The values of a state are assumptions for the solver that has done the proof. So
 the integers of the scope.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

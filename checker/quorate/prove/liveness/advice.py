@@ -1,7 +1,5 @@
 """Advice for a ranking that is not proved: a reachable state in which it fails, so that no lemma can help."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from quorate.interpret.evaluation_errors import EvaluationError

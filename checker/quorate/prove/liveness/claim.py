@@ -1,7 +1,5 @@
 """A clause of a liveness property together with its proof."""
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.prove.liveness.fair_steps import with_usable_fair_steps
 from quorate.support.frozen import frozen

@@ -1,7 +1,5 @@
 """Liveness properties that cannot be proved, with the reason: conditions that are checked before any obligation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language import ir

@@ -3,8 +3,6 @@
 This computes the sets and the helpful steps of concrete states, without the formulas of the obligations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

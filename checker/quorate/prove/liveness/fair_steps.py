@@ -13,8 +13,6 @@ the state, then one of these outcomes eventually happens.
   each bound, and so it is true of the real states, although an infinite run may exceed each bound.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 The conditions are formulas over the state before the step, so they can also be stated about the state after another.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 

@@ -4,8 +4,6 @@ One helpful step is enough, so a proof may use any subset of the fair steps. Whe
 depend on the others. So the best subset has all steps that stay helpful, and one more fair step never breaks a proof.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 

@@ -5,8 +5,6 @@ outcome of it makes the ranking smaller. A helpful step stays helpful until it i
 anyway. So fairness makes the ranking smaller again and again, which is impossible for finite sets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cached_property

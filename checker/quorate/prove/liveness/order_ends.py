@@ -12,8 +12,6 @@ Any other form *observes* the end. The proof must then also hold if the order en
 disabled, and its witness has no step that observes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from functools import cached_property

@@ -12,8 +12,6 @@ for the invariants, must be true in the states of these runs. Apart from the spe
   Keys that are integers are finitely many, because variables and maps hold only integers of ranges.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Adds the obligations for liveness properties to the plan of a proof."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language.analyses.unbounded_orders import unbounded_orders

@@ -1,7 +1,5 @@
 """The sets of a ranking as formulas: which elements leave or enter them in a step."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The results for liveness properties, and the assumptions that their proofs make."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.interpret.spans import span_place as place_of

@@ -13,8 +13,6 @@ So a message counts only if the same step keeps sending the same value, and only
 true. Queues have no chains, because a message in transit need not become the first of its queue.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial, reduce

@@ -1,7 +1,5 @@
 """The proof rule for liveness: the obligations that a ranking needs. It reads only the spec, and builds no formula."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import repeat

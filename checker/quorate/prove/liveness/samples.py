@@ -1,7 +1,5 @@
 """Samples of the reachable states of an instance. Advice and searches use them; no proof depends on them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from itertools import islice
 from random import Random

@@ -3,8 +3,6 @@
 Conditions for steps to be enabled have many existential quantifiers with equations, which a solver would have to guess.
 """
 
-from __future__ import annotations
-
 from functools import reduce
 from typing import Literal
 

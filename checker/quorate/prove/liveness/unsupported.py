@@ -1,7 +1,5 @@
 """The liveness properties that proofs refuse, whatever their ranking."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language import ir

@@ -3,8 +3,6 @@
 A solver finds instances by matching. It matches neither the branches of an `ite`, nor `item(i + 1)` with `item(j)`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 

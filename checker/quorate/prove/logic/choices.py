@@ -7,8 +7,6 @@ some function satisfies it.
 The graph of a `reach` is a function of the terms in its edges in the same way. `planning.reach` has its laws.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace

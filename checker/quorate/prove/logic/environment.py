@@ -1,14 +1,11 @@
 """The values of names while an expression becomes a formula."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from typing import TypeAlias
 
 from quorate.prove.logic.values import SymbolicValue
 from quorate.support.frozen import frozen_by_identity
 
-SymbolicState: TypeAlias = Callable[[str], SymbolicValue]
+type SymbolicState = Callable[[str], SymbolicValue]
 
 
 @frozen_by_identity

@@ -4,8 +4,6 @@ A finite structure gives a choice its first candidate, as the interpreter does. 
 and counterexamples can be replayed. A solver gets only the axioms in `choices`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

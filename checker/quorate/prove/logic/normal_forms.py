@@ -3,8 +3,6 @@
 A solver can choose triggers that cover all variables of a flat clause, but not if quantifiers are inside disjunctions.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable
 

@@ -5,8 +5,6 @@ Proofs depend on the agreement of interpreter and logic. A test therefore runs t
 compares the interpreter's value or error with the prover's formulas. The test fails for an operation without an entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from quorate.support.frozen import frozen

@@ -6,10 +6,8 @@ a part has the value from the last step that writes it, or else its initial valu
 The parts are the entries of maps, the fields of records, and whether a set has an element.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -24,11 +22,11 @@ from quorate.prove.logic.symbols import FieldName
 from quorate.prove.logic.terms import Rank, Term
 from quorate.prove.logic.values import MapV, NotInLogic, RecordV, SetV, Signature, SymbolicValue, as_term, ite_value
 
-_Step: TypeAlias = SymbolicValue | FieldName
-_Path: TypeAlias = tuple[_Step, ...]
+type _Step = SymbolicValue | FieldName
+type _Path = tuple[_Step, ...]
 """The keys and fields that lead to a part. The last step may be an element of a set."""
 
-_WriteTest: TypeAlias = Callable[[Environment, _Path], Term]
+type _WriteTest = Callable[[Environment, _Path], Term]
 """The formula stating that a step writes the part at a path."""
 
 

@@ -7,8 +7,6 @@ behind it. A step leaves the numbers and ages of stored messages as they are, so
 The type parameter `M` is the symbolic value of a message.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache, partial, reduce

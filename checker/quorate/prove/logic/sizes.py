@@ -1,7 +1,5 @@
 """The size of a set as a term: a count of the values of few variables, or a sum of the lengths of intervals."""
 
-from __future__ import annotations
-
 from functools import reduce
 
 from quorate.language import types as ty

@@ -3,8 +3,6 @@
 The text follows the path of a symbol through the type of its variable. Symbols outside the state have no text.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import assert_never

@@ -3,8 +3,6 @@
 Symbols without a value in the structure do not matter; they are false, or the first element.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence

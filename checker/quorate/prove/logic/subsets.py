@@ -5,14 +5,11 @@ the second stays true when `q` grows. So the formula is equivalent to the second
 A solver does not find that set by itself. A `forall` is the negation of such a formula.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from enum import Flag, auto
 from functools import reduce
 from operator import and_
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -20,7 +17,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import free_uids, substitute
 
-_Test: TypeAlias = Callable[[ir.Expr], ir.Expr]
+type _Test = Callable[[ir.Expr], ir.Expr]
 
 
 class _Monotonicity(Flag):

@@ -4,11 +4,9 @@ Two symbols are the same only if they are of the same class and have equal field
 anything else. Symbols become text only in `solver.smtlib_names`, and no code reads that text back.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cached_property
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -28,7 +26,7 @@ class CollectionSort:
         return self.number
 
 
-Sort: TypeAlias = ty.Bool | ty.Int | ty.Sort | ty.Order | ty.Quorum | ty.Enum | CollectionSort
+Sort = ty.Bool | ty.Int | ty.Sort | ty.Order | ty.Quorum | ty.Enum | CollectionSort
 
 
 def show_sort(sort: Sort) -> str:
@@ -113,7 +111,7 @@ class FoldedDefinition:
     name: str
 
 
-Owner: TypeAlias = (
+Owner = (
     SpecVariable | Parameter | BoundName | FairParameter | SampleElement | Arbitrary | CollectionSort | FoldedDefinition
 )
 """A sort of objects owns the functions that give the contents of its elements."""
@@ -126,13 +124,13 @@ class FieldName:
     name: str
 
 
-Presence: TypeAlias = Literal["present", "absent", "wide"]
+type Presence = Literal["present", "absent", "wide"]
 """Whether an option in a key or an element has a value. Each pattern of options has symbols of its own.
 
 A `wide` type has too many patterns. It has one symbol, with arguments for the flag and the value of each option.
 """
 
-Part: TypeAlias = FieldName | Presence | Literal["flag", "value", "length", "item", "bag", "copies", "queued", "age"]
+type Part = FieldName | Presence | Literal["flag", "value", "length", "item", "bag", "copies", "queued", "age"]
 """A step into a composite value. An option has a flag and a value; a sequence has a length and items.
 
 A bag has members and their copies. For each kind, a queue has a number of queued messages, with items and ages.
@@ -160,7 +158,7 @@ class Uninterpreted:
         return self._digest
 
 
-BuiltInKind: TypeAlias = Literal["zero", "next", "previous", "continues", "size", "blank"]
+BuiltInKind = Literal["zero", "next", "previous", "continues", "size", "blank"]
 
 
 @frozen
@@ -211,7 +209,7 @@ class NegatedGoal:
     """The negated goal of a query."""
 
 
-Origin: TypeAlias = Fact | NegatedGoal
+type Origin = Fact | NegatedGoal
 
 
 @frozen
@@ -233,7 +231,7 @@ class Auxiliary:
     sort: Sort
 
 
-PlainSymbol: TypeAlias = Uninterpreted | BuiltIn | Element | Membership | CountingSymbol | Skolem | Auxiliary
+PlainSymbol = Uninterpreted | BuiltIn | Element | Membership | CountingSymbol | Skolem | Auxiliary
 """All symbols but `terms.Choice` and `terms.Paths`, which contain terms."""
 
 

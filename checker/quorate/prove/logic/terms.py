@@ -3,13 +3,11 @@
 The constructors apply simple simplifications, so later stages need not. The module depends on no solver.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Literal, TypeAlias
+from typing import Literal
 from weakref import WeakValueDictionary
 
 from quorate.language import types as ty
@@ -82,8 +80,8 @@ class Paths:
     selection: Selection
 
 
-Symbol: TypeAlias = PlainSymbol | Choice | Paths
-Name: TypeAlias = LogicVariable | Symbol | int | None
+Symbol = PlainSymbol | Choice | Paths
+Name = LogicVariable | Symbol | int | None
 
 
 @dataclass(eq=False, slots=True, weakref_slot=True)  # not frozen, because it would take twice as long to make

@@ -3,13 +3,11 @@
 A message in the queue from `a` to `b` has this sender and this receiver. So a pattern that names them reads one queue.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial, reduce
 from itertools import product
-from typing import Literal, TypeAlias, assert_never
+from typing import Literal, assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -31,8 +29,8 @@ from quorate.prove.logic.values import (
 )
 from quorate.support.frozen import frozen_by_identity
 
-_Fields: TypeAlias = Mapping[str, SymbolicValue]
-_Kind: TypeAlias = Literal["forall", "exists"]
+type _Fields = Mapping[str, SymbolicValue]
+type _Kind = Literal["forall", "exists"]
 _ENDPOINT_FIELDS = ("from", "to")
 
 

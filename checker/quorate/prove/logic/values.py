@@ -4,15 +4,13 @@ A solver only sees scalars. A record is split into its fields, and an option int
 sequences become functions of their arguments.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from enum import Flag
 from functools import cache, partial, reduce
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec, UnionDecl
@@ -101,9 +99,7 @@ class SeqV:
     object: Term | None = None
 
 
-SymbolicValue: TypeAlias = (
-    Term | RecordV | OptionV | SetV | MapV | SeqV | BagV["SymbolicValue"] | QueueV["SymbolicValue"]
-)
+SymbolicValue = Term | RecordV | OptionV | SetV | MapV | SeqV | BagV["SymbolicValue"] | QueueV["SymbolicValue"]
 
 
 class RangeEnds(Flag):
@@ -131,8 +127,8 @@ class ValuePattern:
     condition: Term = t.TRUE
 
 
-Options: TypeAlias = tuple[Presence, ...]
-_Case: TypeAlias = tuple[Term, Options, tuple[Term, ...]]
+type Options = tuple[Presence, ...]
+type _Case = tuple[Term, Options, tuple[Term, ...]]
 """A case of a composite value: its condition, the pattern of its options, and its scalars."""
 
 

@@ -1,7 +1,5 @@
 """The facts that an obligation may assume, each with the reason why it is true."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from quorate.prove.logic.terms import Term

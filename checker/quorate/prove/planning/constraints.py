@@ -6,8 +6,6 @@ covers all runs, for each property that does not depend on the constant. An infi
 argument does not apply to liveness.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from collections.abc import Set as AbstractSet
 from dataclasses import replace

@@ -3,8 +3,6 @@
 That is a set, which does not tell how many copies of a message are in transit, or whether any is.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

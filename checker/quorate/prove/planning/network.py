@@ -1,7 +1,5 @@
 """What a proof on the declared network knows about each state of its bags and queues."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language import ir

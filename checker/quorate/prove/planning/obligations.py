@@ -3,8 +3,6 @@
 Goals and facts are formulas over one symbolic state. This module does not call a solver.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet

@@ -8,8 +8,6 @@ A counterexample comes only from the plain obligation. A folded definition has o
 step. Where the step changes what it reads, its body is used, so no axiom has to connect two states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import contextmanager

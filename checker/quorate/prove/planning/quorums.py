@@ -1,7 +1,5 @@
 """The axioms of quorums. In a proof, a quorum is an element of a sort, and a relation gives its members."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.language import ir

@@ -10,8 +10,6 @@ graph, finite or not.
 The last law holds for every set, so the choice of the sets only decides what can be proved.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace

@@ -1,10 +1,8 @@
 """Constructs that proofs do not support, and the properties that cannot be proved because of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -16,7 +14,7 @@ from quorate.prove.planning.transitions import DEFINEDNESS, Untranslatable, loca
 from quorate.source import Diagnostic
 from quorate.support.frozen import frozen
 
-SpecPart: TypeAlias = ir.Property | ir.Liveness | Path | ir.VariableDecl | ir.Expr
+type SpecPart = ir.Property | ir.Liveness | Path | ir.VariableDecl | ir.Expr
 """A part that a proof can leave out: a property, a path, an initial value, or a formula of `initially`."""
 
 

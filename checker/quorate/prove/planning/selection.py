@@ -3,8 +3,6 @@
 The hypotheses of these obligations are not proved in the same run, so no property is reported to hold.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase

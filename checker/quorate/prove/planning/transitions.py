@@ -4,12 +4,10 @@ The state after a step has no symbols of its own. Its variables are expressions 
 no frame axioms for variables that it does not write. Proof obligations and unrolled runs are built from transitions.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -106,7 +104,7 @@ class locate_errors_at:
             raise Untranslatable([Diagnostic("Q0902", str(error), self.span, hint)]) from error
 
 
-Prefixes: TypeAlias = "dict[tuple[int, ...], tuple[object, _PathTranslator]]"
+type Prefixes = dict[tuple[int, ...], tuple[object, _PathTranslator]]
 """The translation of each beginning of a path, by the identities of its parts. It keeps the last part alive."""
 
 

@@ -1,7 +1,5 @@
 """The assumptions that tie a proof to one setting, such as `N == 3`. Such a proof is not for every size."""
 
-from __future__ import annotations
-
 from quorate.interpret.spans import span_text
 from quorate.language import ir
 from quorate.language import types as ty

@@ -1,7 +1,5 @@
 """Dependencies between properties, taken from the unsat cores of the successful queries."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from quorate.language import ir

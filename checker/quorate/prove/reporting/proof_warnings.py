@@ -4,8 +4,6 @@ or the image of a refinement never changes. They do not affect what is proved.
 Finite scopes suggest them, and the solver must confirm them, because a scope lacks most sizes and integers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The systems that a proof for every size is about, in words."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.interpret.spans import span_text

@@ -3,8 +3,6 @@
 A witness shows that a size is possible. Its absence shows nothing, so a limit is stated only if it is proved.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Container, Iterator, Sequence
 from contextlib import closing

@@ -1,7 +1,5 @@
 """The verdict of a proof: the kernel's result, with the reasons why the other properties are not proved."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

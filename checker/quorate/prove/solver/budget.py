@@ -1,7 +1,5 @@
 """Work limits for solvers, counted in the solver's own steps, so that results do not depend on the machine's load."""
 
-from __future__ import annotations
-
 from quorate.support.frozen import frozen
 
 STEPS_PER_SECOND = 5_000_000

@@ -4,8 +4,6 @@ An entry counts as a proof only if the text for the solver, the solver's version
 Otherwise it is a hint: its query is tried first.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

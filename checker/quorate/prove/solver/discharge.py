@@ -3,8 +3,6 @@
 The results do not depend on the number of threads or on their timing.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager

@@ -4,8 +4,6 @@ In milliseconds, a check finds a counterexample or the few hypotheses that the p
 for every size, but never counts as one.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ Quantifiers are expanded, and each scalar becomes a choice between concrete elem
 subformulas keep the result small.
 """
 
-from __future__ import annotations
-
 import itertools
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence

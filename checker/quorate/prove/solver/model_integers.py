@@ -3,8 +3,6 @@
 The model only proposes integers. The interpreter still has to confirm a counterexample in such a scope.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 

@@ -1,7 +1,5 @@
 """Premise selection: guesses from common symbols which properties an obligation needs. Wrong guesses only cost time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 

@@ -4,8 +4,6 @@ Solvers are slow and erratic on nonlinear arithmetic. But a spec mostly multipli
 the length of a ring buffer, and its proof only needs to know how the multiples of that constant are spaced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Literal, NamedTuple

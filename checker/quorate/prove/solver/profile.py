@@ -13,8 +13,6 @@
 * cross-check: the interpreter's test of the proved properties
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The result of one obligation, and its form in a verdict."""
 
-from __future__ import annotations
-
 from dataclasses import field
 from typing import Literal
 

@@ -3,8 +3,6 @@
 cvc5 does not find the quantifier instances for the hardest obligations, so it gets those that `instantiation` finds.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing

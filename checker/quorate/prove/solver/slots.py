@@ -6,8 +6,6 @@ Sets of a wide type have too many possible members in each scope, so they get sl
 the smallest bags, whose sums would have too many values. There, a slot is one copy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

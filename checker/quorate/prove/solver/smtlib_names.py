@@ -4,8 +4,6 @@ A name is a list of words: the first says which kind of thing it names, and the 
 spec is escaped to one word. So each name contains a space, which no word of SMT-LIB, Z3 or cvc5 does.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import assert_never
 from urllib.parse import quote_plus

@@ -1,7 +1,5 @@
 """A thread pool for waiting on solvers. Its threads are daemons, so an interrupt always ends the program."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import FIRST_COMPLETED, Future, wait
 from contextlib import AbstractContextManager, contextmanager, suppress

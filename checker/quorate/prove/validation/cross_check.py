@@ -4,8 +4,6 @@ It shares nothing with the translation into logic, so it notices a false proof w
 small instance shows it. A proof covers all instances, so their limits and their `only` do not apply.
 """
 
-from __future__ import annotations
-
 import signal
 import threading
 import traceback

@@ -1,7 +1,5 @@
 """States from the solver, for paths that no random state takes. The interpreter decides what happens there."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import replace

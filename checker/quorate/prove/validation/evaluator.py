@@ -1,7 +1,5 @@
 """An evaluator of the terms of the logic in an interpretation. It shares no code with the solvers or the grounder."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Sequence
 from operator import itemgetter

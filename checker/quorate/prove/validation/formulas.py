@@ -1,7 +1,5 @@
 """Whether the solver can assume a formula in an interpretation. It is first lowered as for the solver."""
 
-from __future__ import annotations
-
 import itertools
 from collections import Counter
 from collections.abc import Iterable, Sequence

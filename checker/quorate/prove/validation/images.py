@@ -5,11 +5,8 @@ queue that the proof lacks are among those that were sent, or for an outbox amon
 Any node may have old connections, which the proof lacks too.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection
-from typing import TypeAlias
 
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
@@ -17,7 +14,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.prove.validation.samples import Sampler, messages_in
 
-_Messages: TypeAlias = list[tuple[str, Value]]  # each with its kind
+type _Messages = list[tuple[str, Value]]  # each with its kind
 
 
 class ImageRelation:

@@ -4,12 +4,10 @@ It shares only the names of symbols with the translation (`logic/values.py`). A 
 such as the inside of `none`, is random: no formula may depend on it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -33,12 +31,12 @@ from quorate.prove.validation.reference import ReferenceInterpreter
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import TooCostly
 
-Row: TypeAlias = tuple[int, ...]
-Table: TypeAlias = dict[Row, int]
+type Row = tuple[int, ...]
+type Table = dict[Row, int]
 """The values of a symbol by its arguments. A missing entry is false or zero; a relation has only true entries."""
 
-_Writer: TypeAlias = Callable[[Row, Value], None]
-_Key: TypeAlias = tuple[tuple[Presence, ...], Row]
+type _Writer = Callable[[Row, Value], None]
+type _Key = tuple[tuple[Presence, ...], Row]
 _OneArgument = ty.Bool | ty.Int | ty.Range | ty.Sort | ty.Order | ty.Quorum | ty.Enum | ty.Set | ty.Map | ty.Seq
 
 _MAX_OBJECTS = 32  # of a type whose values are all listed; of a larger one, only those that occur are elements

@@ -4,12 +4,10 @@ A message with six fields has too many values to try them all. So candidates com
 relations where that is possible, and each conjunct is tested as soon as its variables have values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from operator import itemgetter
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from quorate.language import types as ty
 from quorate.prove.logic import terms as t
@@ -17,15 +15,15 @@ from quorate.prove.logic.symbols import CollectionSort, Uninterpreted
 from quorate.prove.logic.terms import Name, Term
 from quorate.prove.validation.interpretation import Interpretation, Table
 
-Values: TypeAlias = dict[int, int]
+type Values = dict[int, int]
 """The values of variables, by slot."""
 
-Code: TypeAlias = Callable[[Values], int]
+type Code = Callable[[Values], int]
 
-Literal: TypeAlias = tuple[Term, bool]
+type Literal = tuple[Term, bool]
 """A formula, and the truth value that it must have."""
 
-_Unbound: TypeAlias = Mapping[Name, Term]
+type _Unbound = Mapping[Name, Term]
 
 _MAX_SPLITS = 4  # of disjunctions, one inside the other
 _MAX_INTEGERS = 200  # between two bounds; of more, some are tried

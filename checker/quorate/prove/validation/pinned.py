@@ -4,8 +4,6 @@ The pins are true of a real state. So if such a query is unsatisfiable, the text
 the encoding adds, such as Skolem constants, stay free.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The interpreter's side of a ranking: its sets and its helpful steps in any state, with counted work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from enum import Enum, auto
 

@@ -5,13 +5,10 @@ facts of the obligation must be true. If it finds the conclusion false, the goal
 refute that a set has some bound. So such a goal must have the form "there is a limit", and a wrong limit must fail.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import TypeAlias
 
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Domains, Value
@@ -31,10 +28,10 @@ from quorate.prove.validation.rules import ValidationRules
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.prove.validation.situations import Situation
 
-_Condition: TypeAlias = Callable[[], tuple[bool, bool]]
+type _Condition = Callable[[], tuple[bool, bool]]
 """Chooses the arbitrary values of an obligation, and tells whether its premises are true, and its conclusion."""
 
-_Conditions: TypeAlias = Iterator[tuple[ObligationKind, _Condition]]
+type _Conditions = Iterator[tuple[ObligationKind, _Condition]]
 """Those of one kind are in the order of their obligations."""
 
 _OBLIGATIONS_PER_TEST = 4  # obligations

@@ -4,12 +4,10 @@ It uses the interpreter's own evaluation and execution. But it compiles only wha
 step in random order, so that a few steps can be had without all of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.bounds import EndOf
 from quorate.interpret.closures import OTHER_KEYS, Env, Eval, StateValues
@@ -26,7 +24,7 @@ from quorate.prove.planning.known_start import drop_unknown_start_conditions, is
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import TooCostly
 
-Choices: TypeAlias = tuple[tuple[ir.Binder, Value], ...]
+type Choices = tuple[tuple[ir.Binder, Value], ...]
 
 _MAX_CHOICES = 40  # for one parameter or `pick`; of more, a sample is taken
 _COMPILE_COST, _ITERATION_COST, _CHOICE_COST = 8, 1, 6  # units of work

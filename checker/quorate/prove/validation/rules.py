@@ -8,12 +8,9 @@ All have one form: what the interpreter sees, the solver must be able to assume.
 * The sets that a goal counts, before and after its step, satisfy the laws of sizes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
-from typing import TypeAlias
 
 from quorate.interpret.display import to_value
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -36,7 +33,7 @@ from quorate.prove.validation.situations import ClauseKey, Situation, Situations
 from quorate.support.work import TooCostly
 from quorate.verdict import show
 
-Truth: TypeAlias = Callable[[ClauseKey], bool | None]
+type Truth = Callable[[ClauseKey], bool | None]
 """The interpreter's value of each clause in some state; None if it is undefined."""
 
 

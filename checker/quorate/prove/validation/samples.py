@@ -1,7 +1,5 @@
 """Random instances of a spec, and random states of them. The states are well typed, but need not be reachable."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

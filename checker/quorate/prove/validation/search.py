@@ -1,7 +1,5 @@
 """The states and steps of one instance that a validation compares: random ones, reachable ones, and neighbours."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import islice
 from typing import Protocol

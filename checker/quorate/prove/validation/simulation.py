@@ -4,14 +4,11 @@ What the interpreter does in a declared state, it must do in each image of it. T
 reachable. Even a step that changes nothing in the image must exist there, because step properties are about it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import cycle, islice
 from random import Random
-from typing import TypeAlias
 
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -26,8 +23,8 @@ from quorate.prove.validation.rules import mismatch_error
 from quorate.prove.validation.samples import NoValue, Sampler
 from quorate.support.work import Meter, TooCostly
 
-_Pair: TypeAlias = tuple[State, State]  # a declared state and an image of it
-_Clause: TypeAlias = tuple[ir.Property, ir.Expr, ir.Expr]  # as it is declared, and in the proof
+type _Pair = tuple[State, State]  # a declared state and an image of it
+type _Clause = tuple[ir.Property, ir.Expr, ir.Expr]  # as it is declared, and in the proof
 
 _BASE_WORK, _WORK_PER_PART = 80_000, 2_000  # units of work, and more for each action and property
 _WORK_PER_TEST, _INSTANCE_COST = 8_000, 100  # the most units for a comparison, and the least for an instance

@@ -1,10 +1,7 @@
 """The obligations of a plan and their facts, grouped by what they are about: the start, a state, or a step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language.control_paths import Choose
@@ -13,7 +10,7 @@ from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.planning.transitions import Transition
 
-ClauseKey: TypeAlias = tuple[str, int]
+type ClauseKey = tuple[str, int]
 """The name of a property, and the position of a clause in it."""
 
 

@@ -4,8 +4,6 @@ It takes random states, reachable ones, and their neighbours. Then it asks the s
 paths. It is a test, not a proof: its result says what it has covered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import closing, suppress
 from itertools import chain, count

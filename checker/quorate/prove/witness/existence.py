@@ -4,8 +4,6 @@ A query may weaken its premises, which is safe for a proof of a goal, but not fo
 list are allowed: their models are finite instances.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import closing
 from dataclasses import replace

@@ -5,8 +5,6 @@ counts. But it must begin with headroom: an assumption such as `now <= deadline`
 end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Proposals for a witness, from the instances of a spec, from small sizes and from finite scopes. None is trusted."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress

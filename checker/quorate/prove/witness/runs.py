@@ -6,8 +6,6 @@ The interpreter searches some instances breadth first. If their states are too m
 which the premise, `assuming` and all invariants are true. For unbounded orders, see `liveness.order_ends`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from contextlib import suppress

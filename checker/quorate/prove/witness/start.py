@@ -1,7 +1,5 @@
 """The witness of each proof: constants and an initial state that satisfy all assumptions of the spec."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Actions for one node and one message, with and without the centre."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

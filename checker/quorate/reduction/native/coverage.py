@@ -1,7 +1,5 @@
 """Compares a complete reduced search with the interpreter: it must cover each state of some random runs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from quorate.interpret.domains import Value

@@ -1,7 +1,5 @@
 """The description of a generated model for the search in C: its nodes, kinds of messages, actions and goals."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from ctypes import Array, Structure, c_uint64
 from functools import cached_property

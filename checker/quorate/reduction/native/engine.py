@@ -1,7 +1,5 @@
 """Runs the search over nodes and inboxes for a problem, and returns its results as values of the interpreter."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Python interface of the search in C, with ctypes. The structures and numbers are those of runtime/interface.h."""
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Callable, Sequence
 from ctypes import POINTER, c_char_p, c_uint64, c_void_p

@@ -1,7 +1,5 @@
 """Parts of goals: which variables can make a goal hit or undefined, and of how many nodes at once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """The model in C for a search over nodes and inboxes. It is made of the same functions as that of the plain search."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace

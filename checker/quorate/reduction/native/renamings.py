@@ -1,19 +1,16 @@
 """The group of renamings that the search uses. It has a table with a row for each, so large groups are cut down."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Mapping, Sequence
 from math import factorial, prod
-from typing import TypeAlias
 
 from quorate.native.compiler.interchangeable_sorts import MAX_ELEMENTS, MAX_SORTS, PermutedSort
 
 MAX_RENAMINGS = 5040
 """All renamings of seven nodes. More merge more states, but each local state and message has an image for each."""
 
-Row: TypeAlias = tuple[int, ...]
-Renaming: TypeAlias = Mapping[str, Row]
+type Row = tuple[int, ...]
+type Renaming = Mapping[str, Row]
 """For each permuted sort, the new name of each element."""
 
 

@@ -9,11 +9,8 @@ summarised for each set of *chosen* nodes, which are fixed first and are the sam
 All loops of a property are undefined if one of their elements is. So their order does not matter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -26,7 +23,7 @@ from quorate.reduction.native.parts import keys_of
 from quorate.source import Span
 from quorate.support.frozen import frozen
 
-_Aggregate: TypeAlias = ir.Quantified | ir.SetOf | ir.Fold
+_Aggregate = ir.Quantified | ir.SetOf | ir.Fold
 
 _AGGREGATES = (
     constructs_of(ir.Quantified, kind="forall exists") | constructs_of(ir.SetOf) | constructs_of(ir.Fold, kind="sum")

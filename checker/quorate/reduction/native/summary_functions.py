@@ -1,7 +1,5 @@
 """The C functions for a summary."""
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.language.ir import build
 from quorate.native.compiler import code_tree as c

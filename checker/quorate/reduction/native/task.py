@@ -1,7 +1,5 @@
 """The input and the result of a search over nodes and inboxes."""
 
-from __future__ import annotations
-
 from enum import Flag
 
 from quorate.bounds import Bound

@@ -4,8 +4,6 @@ It has the words of the text reports and no states, so it cannot be read back. `
 the full form; for `show`, of the saved one. Empty members are left out. The topic `formats` lists them.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Iterator, Sequence
 

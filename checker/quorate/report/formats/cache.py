@@ -4,8 +4,6 @@ The key of a verdict is a digest of everything that it depends on: the sources o
 program. Inconclusive verdicts are not cached, so those checks run again. A damaged or unwritable cache is ignored.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from pathlib import Path

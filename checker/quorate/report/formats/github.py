@@ -4,8 +4,6 @@ Annotations are workflow commands in the output of the step. GitHub shows at mos
 finding of each property is reported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from quorate.report.findings import Finding, collect_findings

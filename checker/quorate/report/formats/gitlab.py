@@ -3,8 +3,6 @@
 It is the subset of the Code Climate format that GitLab reads.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

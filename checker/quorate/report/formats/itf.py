@@ -8,8 +8,6 @@ digest, and the fields that were `renamed` in this way.
 A record of TLA+ is an object. Its strings and its `model_values` are strings.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

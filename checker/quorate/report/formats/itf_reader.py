@@ -5,8 +5,6 @@ lacks the step that closes a loop, so the trace is always a finite one. A string
 becomes that model value.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

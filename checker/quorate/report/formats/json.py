@@ -5,8 +5,6 @@ Every dataclass of `verdict` becomes an object with the same field names. The sc
 msgspec cannot decode them, because enums are stored by name, and traces and values have forms of their own.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import math

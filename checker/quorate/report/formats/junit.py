@@ -4,8 +4,6 @@ The format has no standard. GitLab reads the `file` of a test case, which the sc
 forbids. So a job of Jenkins gets no such attribute.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import xml.etree.ElementTree as ET

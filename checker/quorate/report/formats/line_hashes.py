@@ -1,7 +1,5 @@
 """The hashes of lines by which GitHub's code scanning matches alerts. Its uploader warns about any other value."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

@@ -5,8 +5,6 @@ lost message, and notes for changes. Messages that are still in transit at the e
 repeat forever are in a frame.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.report.html.diagram import message_endpoint

@@ -3,8 +3,6 @@
 Values in JSON have no types, so the member `ordered_nodes` lists the places of these numbers for each prefix of names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from copy import deepcopy

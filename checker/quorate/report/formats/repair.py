@@ -1,7 +1,5 @@
 """The results of searches for lemmas in a JSON document. The schema is docs/verdict.schema.json."""
 
-from __future__ import annotations
-
 from quorate.report.formats.json import JsonObject, encode
 from quorate.verdict.repair import ProofRepair
 

@@ -4,8 +4,6 @@ A code flow has one thread flow with the steps of all nodes, because viewers sho
 end, there is a result and a notification, and the invocation is marked as unsuccessful.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from functools import cache

@@ -1,7 +1,5 @@
 """Reading of the JSON files that commands have saved, with errors for the user."""
 
-from __future__ import annotations
-
 import json
 
 from quorate.files import read_text

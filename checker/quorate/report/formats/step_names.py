@@ -1,7 +1,5 @@
 """The names by which saved runs identify their steps. Stored files have them, so their notation is fixed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.report.formats.tla_notation import map_values

@@ -3,8 +3,6 @@
 A file marks the values of a module with the member `model_values`. Each other text in such a value is a string.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import is_dataclass

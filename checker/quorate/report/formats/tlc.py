@@ -1,7 +1,5 @@
 """A verdict about a module as the exit code of TLC, and as the messages with its result and its statistics."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from enum import IntEnum

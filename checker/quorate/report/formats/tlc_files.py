@@ -1,7 +1,5 @@
 """The files that TLC writes for `-dump`, `-dump dot` and `-dumpTrace json`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace

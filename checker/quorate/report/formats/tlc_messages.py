@@ -1,7 +1,5 @@
 """The messages of which TLC's output consists, as plain text or between the markers of `-tool`."""
 
-from __future__ import annotations
-
 import re
 from enum import IntEnum
 

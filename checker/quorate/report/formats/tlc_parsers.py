@@ -1,7 +1,5 @@
 """Errors in a module as the output of SANY and of `pcal`, from which editors take their places."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import PurePath

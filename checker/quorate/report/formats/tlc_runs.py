@@ -1,7 +1,5 @@
 """A run as the messages of TLC: one for each state, and one for the loop."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import PurePath
 

@@ -5,12 +5,10 @@ positions are percentages of the width. Vertical positions are pixels from the t
 (`FULL_HEIGHT`). Slices are independent of one another.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from quorate.report.processes import read_messages
 from quorate.report.stored_names import role_of
@@ -39,7 +37,7 @@ NOWHERE = "(no node)"
 _BEND = 0.22  # the bend in the arrow of a message from a node to itself
 _STUB = 0.36  # the length of the arrow of a message that never arrives
 
-Fate: TypeAlias = Literal["received", "again", "lost", "next", "waiting", "open"]
+type Fate = Literal["received", "again", "lost", "next", "waiting", "open"]
 
 
 @frozen

@@ -4,8 +4,6 @@ States with equal values of the chosen variables share a node, and steps of the 
 arc. `layout` places the nodes, and `graph.html` is the template of the page.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from quorate.report.html.diagram import COLORS

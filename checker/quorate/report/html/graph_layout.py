@@ -1,7 +1,5 @@
 """Layered layout of a graph: a layer for each depth, with each node near its neighbours in the previous layer."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The top of a page, before its runs: the summary of a project, or the lemmas that a search has found."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from quorate.report.findings import spec_warnings

@@ -4,8 +4,6 @@ The texts come from `exploration`, `proof` and `trace`; templates lay them out. 
 everything that comes from a spec. The page's security policy allows only its own script and no access to the network.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -1,8 +1,6 @@
 """The result of a conformance check as text: whether the trace is a behaviour of the spec, and the events that are
 not steps of it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The coverage of a search as text: the branches that no step took, and the variables that make the states grow."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from quorate.report.text.style import Cell, Style, printable, table

@@ -1,7 +1,5 @@
 """The end of a long run as text: the values that decide its clause, and its nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from quorate.report.explanation import EndValue, explain_ending

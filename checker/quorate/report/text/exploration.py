@@ -3,8 +3,6 @@
 Every "holds" states its scope.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from quorate.report.explanation import key_steps

@@ -1,7 +1,5 @@
 """The summary of a proof as text: the properties that it guarantees, and the systems that it covers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.report.text.style import Cell, Style, printable, table

@@ -1,7 +1,5 @@
 """The result of a history check as text; an inconsistent part is drawn as a timeline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

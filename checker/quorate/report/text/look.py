@@ -1,7 +1,5 @@
 """The searches beyond an instance as text: what they have tried in vain."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.report.text.style import Cell, Style, paint_answer, printable

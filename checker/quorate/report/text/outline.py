@@ -1,15 +1,12 @@
 """Which steps of a run get a row of their own in a text."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from itertools import groupby
-from typing import TypeAlias
 
 from quorate.verdict import Trace
 from quorate.verdict.folds import Fold, find_folds
 
-Part: TypeAlias = int | Fold | range
+type Part = int | Fold | range
 """A step, steps that repeat, or steps that are left out."""
 
 

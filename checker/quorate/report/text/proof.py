@@ -1,7 +1,5 @@
 """A proof as text: what is proved, its scope, dependencies between properties, and counterexamples to induction."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

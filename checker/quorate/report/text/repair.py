@@ -1,7 +1,5 @@
 """The result of a search for lemmas as text: false lemmas, the new declarations, or why there are none."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from quorate.report.shared_runs import SharedRun

@@ -1,7 +1,5 @@
 """The difference of two values as short text: only the parts of a value that changed, if that is shorter."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from quorate.support.frozen import frozen

@@ -3,8 +3,6 @@
 A table has a column for each node and a row for each variable, or the reverse if there are many nodes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

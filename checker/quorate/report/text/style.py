@@ -3,19 +3,17 @@
 The caller describes the terminal with a `Style`.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterable, Sequence
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from quorate.source import printable as printable
 from quorate.support.frozen import frozen
 
-Tone: TypeAlias = Literal["plain", "strong", "good", "bad", "warn", "soft", "name"]
+type Tone = Literal["plain", "strong", "good", "bad", "warn", "soft", "name"]
 
-Cell: TypeAlias = tuple[str, Tone]
+type Cell = tuple[str, Tone]
 
 _ESCAPES: dict[Tone, str] = {"strong": "1", "good": "32;1", "bad": "31;1", "warn": "33", "soft": "2", "name": "36"}
 

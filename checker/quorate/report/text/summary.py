@@ -1,7 +1,5 @@
 """Several results as text: reports of the failures, a table of all results, and a line of totals."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from quorate.report.results import Report, Result

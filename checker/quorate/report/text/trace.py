@@ -3,8 +3,6 @@
 `text` adds the property that the trace belongs to, and the reason why it fails.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The words that an answer gets if it is about a stale translation of PlusCal."""
 
-from __future__ import annotations
-
 from quorate.report.text.style import Cell, printable
 from quorate.verdict import Verdict
 

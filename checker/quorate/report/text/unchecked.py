@@ -1,7 +1,5 @@
 """The warning about the entries of a checklist that are open in a verdict that passes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from quorate.verdict import Verdict, cut_text

@@ -1,7 +1,5 @@
 """A verdict as text for people, whether an exploration or a proof gave it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from quorate.report.text import exploration, proof

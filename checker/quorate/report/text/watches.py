@@ -1,7 +1,5 @@
 """The values of watched expressions at one step of a run, as text."""
 
-from __future__ import annotations
-
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.style import printable
 from quorate.support.frozen import frozen

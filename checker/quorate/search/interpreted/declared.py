@@ -5,8 +5,6 @@ The sample shares the passes that select claims and add bounds, and tests no liv
 Only the random comparison of the tests covers these.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The initial states that a constraint leaves out. The interpreter checks them for all engines, before the search."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterator
 from dataclasses import replace

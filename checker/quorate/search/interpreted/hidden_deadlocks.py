@@ -5,8 +5,6 @@ a value before a guard. A greater bound may disable it all the same. So a second
 finds a state without a step, the interpreter tries greater bounds in each such state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace

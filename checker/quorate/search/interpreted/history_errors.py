@@ -5,8 +5,6 @@ says if these are not all. A follow-up search then stores them.
 Random and steered searches do not look for one, and say so.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.interpret.instance import instantiate

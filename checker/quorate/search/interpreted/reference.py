@@ -1,7 +1,5 @@
 """The reference engine: breadth-first search with the interpreter. All other engines must agree with it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial

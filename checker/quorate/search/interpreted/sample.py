@@ -3,8 +3,6 @@
 The seed is fixed and the work is counted, so the same search always gets the same test.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress

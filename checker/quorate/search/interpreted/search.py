@@ -3,8 +3,6 @@
 It does not depend on the language: a model provides initial states and steps, and monitors define what to look for.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol

@@ -1,12 +1,9 @@
 """The verdict of random walks through a spec, for instances that are too large to explore."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice
-from typing import TypeAlias
 
 from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.instance import instantiate
@@ -25,7 +22,7 @@ from quorate.search.reporting.unchecked import with_unchecked_liveness
 from quorate.search.walks import MAX_STARTS, RandomWalker, Walks, WalkSample, extent_of_walks
 from quorate.verdict import Verdict
 
-Sampler: TypeAlias = Callable[[Problem, Walks, Options, OnProgress], WalkSample]
+type Sampler = Callable[[Problem, Walks, Options, OnProgress], WalkSample]
 
 
 def walk_with_interpreter(problem: Problem, walks: Walks, options: Options, progress: OnProgress) -> WalkSample:

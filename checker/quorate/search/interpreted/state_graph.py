@@ -1,7 +1,5 @@
 """The state graph of a small instance of a spec."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.interpret.evaluation_errors import guard_recursion

@@ -1,7 +1,5 @@
 """The `Stepper` of a spec, which takes its steps with the interpreter."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 
 from quorate.interpret.evaluation_errors import EvaluationError

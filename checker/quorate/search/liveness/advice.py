@@ -1,7 +1,5 @@
 """The steps that could prevent the violation of a liveness property, and the line that makes them fair."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from itertools import islice

@@ -1,7 +1,5 @@
 """The assumptions of a liveness verdict, in words."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.interpret.spans import span_text

@@ -3,8 +3,6 @@
 The ranges in the type of a name do not bound its values if it has a domain: `S union {3}` has the type of `S`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

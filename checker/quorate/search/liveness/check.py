@@ -5,8 +5,6 @@ violates a property, `proving` tries to extend this to all runs, and `disproving
 The interpreter replays each violation and checks that it is fair.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace

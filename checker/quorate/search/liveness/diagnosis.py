@@ -1,7 +1,5 @@
 """Finds the `obstacles` of a liveness result that stays open."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import closing, contextmanager
 from random import Random

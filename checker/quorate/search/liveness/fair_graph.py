@@ -3,8 +3,6 @@
 States, actions and fairness groups are numbers here. A run can also stop: then it repeats its last state forever.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Short fair runs of a graph: a path from an initial state, and a loop that it repeats forever."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Collection, Iterable
 

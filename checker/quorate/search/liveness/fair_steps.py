@@ -1,10 +1,8 @@
 """The fairness of steps as the interpreter sees it: which groups are enabled in a state, and which does a step take."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Sequence
 from itertools import takewhile
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.bounds import EndOf
 from quorate.interpret.domains import Value
@@ -17,7 +15,7 @@ from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.passes.limits import with_limits
 from quorate.support.frozen import frozen
 
-Group: TypeAlias = tuple[int, tuple[Value, ...]]
+type Group = tuple[int, tuple[Value, ...]]
 """A fairness group: the number of an action, and the values of its `fair_parameters`. In a fair choice, the first
 action stands for all. Where a bound disables the step before all parameters are chosen, a group has only the first
 values: this stands for all groups that begin with them."""

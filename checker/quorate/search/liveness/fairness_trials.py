@@ -7,8 +7,6 @@ steps and those of the loop, and no other advice would apply to it. So a step th
 A step that is repeated up to a bound of the instance passes only if it brings the goal nearer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from math import inf

@@ -1,7 +1,5 @@
 """The specs in whose state graphs the liveness clauses of an instance are decided."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The messages that have no effect in a run that is stuck. One of them is often the reply that it waits for."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterator
 from contextlib import suppress

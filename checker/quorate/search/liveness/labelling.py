@@ -4,8 +4,6 @@ Several steps can connect the same two states, and only some of them may be fair
 for their fairness, and the loop is repeated if one round does not have a place for all that must be taken.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise

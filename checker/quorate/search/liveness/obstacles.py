@@ -3,10 +3,8 @@
 They only explain a result, and never change it. A fact that is a guess says "may" or "perhaps".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.bounds import Bound, Constraint, EndOf, Limit
 from quorate.search.liveness.assumptions import join_words
@@ -79,7 +77,7 @@ class UnprovedBeyondBounds:
     failure: Reason | None
 
 
-Obstacle: TypeAlias = VacuousWithinBounds | LargeConstant | UnprovedBeyondBounds
+type Obstacle = VacuousWithinBounds | LargeConstant | UnprovedBeyondBounds
 """The reason why a property holds only within the bounds."""
 
 

@@ -1,10 +1,8 @@
 """The interface for finding fair runs of an instance, which the check of liveness uses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from quorate.interpret.closures import Env
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -125,5 +123,5 @@ class FairRuns(Protocol):
         """Free the memory that it uses outside of Python."""
 
 
-RunsOf: TypeAlias = Callable[[FairSteps, int | None], FairRuns]
+type RunsOf = Callable[[FairSteps, int | None], FairRuns]
 """Searches an instance, or at most so many of its states. Raises Stopped, TooManyStates and UndefinedFormula."""

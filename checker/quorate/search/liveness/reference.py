@@ -1,7 +1,5 @@
 """The reference for fair runs: it evaluates all formulas with the interpreter, on the interpreter's state graph."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from math import inf

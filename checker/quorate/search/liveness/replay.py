@@ -3,8 +3,6 @@
 It does not use the state graph in which the run was found.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 

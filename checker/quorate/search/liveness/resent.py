@@ -4,12 +4,9 @@ A message stays in transit exactly until it is last needed before it is sent aga
 each message that stays, and each of its steps changes the state. It is classified like any other run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import TypeAlias
 
 from quorate.interpret.connecting import steps_between
 from quorate.interpret.domains import Value
@@ -24,7 +21,7 @@ from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.labelling import label_fair_run
 from quorate.search.liveness.queries import FoundRun, RunQuery, RunsOf, TruncatedRun, UndefinedFormula
 
-_Copy: TypeAlias = tuple[str, int | None, Value]
+type _Copy = tuple[str, int | None, Value]
 """A message in transit: its variable, its receiver unless the message names that, and the message."""
 
 

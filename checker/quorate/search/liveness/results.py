@@ -1,7 +1,5 @@
 """The result for a liveness property, from the run that violates it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

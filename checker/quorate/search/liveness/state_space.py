@@ -1,7 +1,5 @@
 """All states of an instance, with their fair steps as a graph of numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from math import inf
 

@@ -3,8 +3,6 @@
 See also `native/runtime/liveness/leads.h`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterator
 from heapq import nlargest
 

@@ -1,7 +1,5 @@
 """What a liveness property that holds leaves out, because of its premise or its assumptions."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.interpret.interpreter import Interpreter

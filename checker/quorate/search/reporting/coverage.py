@@ -1,7 +1,5 @@
 """The branches that the steps of a search take: how the interpreter records them, and the result for a verdict."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.interpret.expansion import Expansion

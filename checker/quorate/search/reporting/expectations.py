@@ -3,8 +3,6 @@
 An expectation is met, not met, or undecided because the search did not cover enough.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import assert_never

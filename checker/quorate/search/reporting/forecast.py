@@ -4,8 +4,6 @@ The levels of a finite instance grow, reach a peak and shrink. The peak is not k
 an early one, and then allows for a wide margin. It only adds advice, and never changes a search or its result.
 """
 
-from __future__ import annotations
-
 import math
 import shlex
 from collections.abc import Callable, Mapping, Sequence

@@ -8,8 +8,6 @@ A long run is also sorted by *rounds*, so that its terms or ballots rise. They a
 of its steps mention. The round of a step is the highest one in its messages and choices, or in those of its causes.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 If there are too many states, the first ones count. In a random sample, few states would differ in just one variable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from quorate.interpret.interpreter import State

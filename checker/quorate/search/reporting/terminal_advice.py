@@ -1,7 +1,5 @@
 """Advice for a deadlock that may be the intended end of a run: how to declare it `terminal`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Properties that an engine does not check. A verdict lists them, and is then never a success."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.interpret.spans import span_place

@@ -4,11 +4,8 @@ Each implication gets a probe, a condition that is true where the premise is. If
 the property holds vacuously, and the report warns about it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -32,7 +29,7 @@ class Probe:
 
 
 # Puts a condition into the context of an implication: the quantifiers and premises around it.
-_InContext: TypeAlias = Callable[[ir.Expr], ir.Expr]
+type _InContext = Callable[[ir.Expr], ir.Expr]
 
 
 def probes(spec: ir.Spec) -> tuple[Probe, ...]:

@@ -1,7 +1,5 @@
 """The limits of the test of a view, and the claims that a verdict loses if a view hides behaviour."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.verdict import Assurance, Status, Verdict

@@ -4,8 +4,6 @@ If a view may hide behaviour, the interpreter also explores the first states wit
 hides something, but never that it does not. The work is counted, so the result is repeatable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

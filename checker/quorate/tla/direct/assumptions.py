@@ -1,7 +1,5 @@
 """Evaluates in C the assumptions of a module that take the reference evaluator long."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from quorate.search.capabilities import Unavailable

@@ -1,7 +1,5 @@
 """The verdict about a module: its assumptions, and then its `searches`."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 from collections.abc import Callable, Iterator

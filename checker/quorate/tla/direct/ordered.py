@@ -4,8 +4,6 @@ Such steps cannot be taken twice, or in several threads. So the reference evalua
 TLC with one worker. A run that it finds is one of the module, for the values that were drawn.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The files and environment variables that a module may use. SECURITY.md states these rules."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

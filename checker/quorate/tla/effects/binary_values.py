@@ -4,8 +4,6 @@ Model values are not supported, because the form has only their numbers in one r
 of each character.
 """
 
-from __future__ import annotations
-
 import gzip
 import struct
 import zlib

@@ -5,8 +5,6 @@ for all draws of one step, or they would be correlated. That is certain only for
 `runtime/effects.h` has the same arithmetic.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What a module sees outside of its states. Both evaluators of a check share one host, so they see the same."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Converts between JSON and the values of TLA+ like TLC's module `Json`, but without cutting numbers."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from decimal import Context, Decimal

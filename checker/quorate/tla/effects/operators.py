@@ -1,7 +1,5 @@
 """The names of the operators that only a direct check has."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 CACHED_BY_TLC = "TLCEval", "TLCCache"

@@ -1,18 +1,15 @@
 """The output of `Print` and `PrintT`, for a command that wants to show it, and the lines of `CSVWrite`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 from contextvars import ContextVar
 from itertools import count
-from typing import TypeAlias
 
 from quorate.source import Span
 from quorate.tla.errors import Undefined, Unsupported
 from quorate.tla.values.forms import Function, Order, Value
 
-Printer: TypeAlias = Callable[[Span | None, str], bool]
+type Printer = Callable[[Span | None, str], bool]
 """Gets a place with its line, perhaps several times and in any thread. Returns whether it wants more lines."""
 
 on_print: ContextVar[Printer | None] = ContextVar("on_print", default=None)

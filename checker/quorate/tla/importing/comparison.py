@@ -1,7 +1,5 @@
 """Compares a written spec with the reference evaluator: its initial states, steps, constraints, view and properties."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The values of a written spec as values of TLA+."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterable, Mapping
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """Imports a module: translates it, writes and loads the spec, and compares the two. Wrong guesses are corrected."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The properties and the fairness of a spec on one behaviour, which ends in a loop or by stuttering."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -1,12 +1,9 @@
 """The first states and random runs of a module, from the reference evaluator. The seed is fixed, and work counted."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
-from typing import TypeAlias
 
 from quorate.source import Span
 from quorate.support.waiting import on_wait
@@ -15,7 +12,7 @@ from quorate.tla.read.configuration import Configuration
 from quorate.tla.reference import Evaluator
 from quorate.tla.values.forms import Order, State, Value
 
-Row: TypeAlias = "tuple[Value, ...]"
+type Row = tuple[Value, ...]
 """A state as the values of the variables, in their order."""
 
 _MAX_INITIAL, _MAX_INITIAL_ON_DEMAND = 10_000, 1_000_000

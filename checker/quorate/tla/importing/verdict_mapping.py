@@ -1,7 +1,5 @@
 """A verdict about a written spec as one about its module. The reference evaluator replays each counterexample."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Decides whether `x' = e` certainly changes `x`, by its form, its guards, or the shapes of values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Runs all tests of this package on the formulas that a configuration names."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 from contextlib import suppress
 

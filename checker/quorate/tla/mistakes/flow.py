@@ -4,11 +4,9 @@ Each `x' = e` adds the shape of `e` to that of `x`, whatever its guards are, unt
 which updates are reported, so that an `EXCEPT` for a variant that the model never has is not a mistake.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Container, Iterable, Mapping, Sequence
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from quorate.tla.mistakes.shapes import (
     ANY,
@@ -46,7 +44,7 @@ from quorate.tla.values.forms import ModelValue
 _MAX_CALLS = 30_000
 _MAX_LISTED = 32
 
-Shapes: TypeAlias = Mapping[Binder, Any]
+type Shapes = Mapping[Binder, Any]
 """A name stands for a Shape, an Operator or an _Argument."""
 
 

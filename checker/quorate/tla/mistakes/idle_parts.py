@@ -1,7 +1,5 @@
 """Warnings of TLC and SANY about parts of a model that check nothing, or that do not mean what they seem to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from quorate.source import Diagnostic, Severity, Span

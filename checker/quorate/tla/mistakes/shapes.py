@@ -1,11 +1,9 @@
 """Shapes: finite descriptions of sets of values. A shape may describe more values than can occur, but never fewer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from enum import Enum, auto
 from functools import cache, reduce
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.tla.values.forms import Function, ModelValue, Value
 
@@ -33,7 +31,7 @@ class Origin(NamedTuple):
     is_new: bool = False
 
 
-Atom: TypeAlias = bool | str | ModelValue | Number
+type Atom = bool | str | ModelValue | Number
 
 
 class Shape:

@@ -4,8 +4,6 @@ It is an error if a conjunction has both, in all of its branches, and the value 
 excludes only some branches of another conjunct can be meant as a filter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """An `EXCEPT` whose key is outside of the domain, so that it changes nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from quorate.source import Diagnostic, Severity, Span, did_you_mean

@@ -1,7 +1,5 @@
 """Writes the action of a step. A variable is primed where the step has assigned it before."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Sequence
 from typing import NamedTuple
 

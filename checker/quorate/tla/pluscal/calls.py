@@ -1,7 +1,5 @@
 """Follows the calls between the procedures of an algorithm."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.tla.errors import BadAlgorithm

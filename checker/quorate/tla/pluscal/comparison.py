@@ -3,8 +3,6 @@
 Each rule keeps the meaning. It also keeps the order of evaluation where a guard can prevent an error.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The parser's position in the tokens, and the rule for where an expression ends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from quorate.tla.errors import BadAlgorithm

@@ -1,7 +1,5 @@
 """Compares the algorithm of a module with its translation, or puts a new translation in place."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Expressions of TLA+ as runs of tokens: the substitution of names, and a layout that keeps bulleted lists aligned."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Writes the fairness conditions of `Spec`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from quorate.tla.pluscal import syntax as s

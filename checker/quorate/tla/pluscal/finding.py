@@ -4,8 +4,6 @@ The algorithm begins at the first header that parses as the start of one. Other 
 have statements too. Then they may be an algorithm with a damaged header, and no later one is taken in its place.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import islice

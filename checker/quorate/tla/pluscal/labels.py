@@ -4,8 +4,6 @@ Added labels decide what is atomic, so they must be exactly those of `pcal`. Its
 around `with` and procedures. A second assignment that the count misses is refused when the action is written.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import count

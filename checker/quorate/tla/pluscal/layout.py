@@ -1,7 +1,5 @@
 """Blocks of text, which keep their inner alignment when they are joined. Each piece knows where it comes from."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 

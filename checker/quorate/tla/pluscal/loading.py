@@ -1,7 +1,5 @@
 """Chooses the translation that a check uses. For a module that mentions no algorithm, this imports no translator."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Expands the macros of an algorithm."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 

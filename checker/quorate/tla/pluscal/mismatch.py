@@ -1,7 +1,5 @@
 """The warning about a translation that is not known to be that of its algorithm."""
 
-from __future__ import annotations
-
 import shlex
 
 from quorate.source import Diagnostic, Severity, Span

@@ -1,7 +1,5 @@
 """Renames the labels, routines and local variables whose names are ambiguous, since a module has only one scope."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """The options of a translation, which a file gives as `PlusCal options (wf, label)`."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from enum import Enum

@@ -1,15 +1,12 @@
 """Maps places in the code of a module to places in its file, where those of a translation are in the algorithm."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from dataclasses import field
-from typing import TypeAlias
 
 from quorate.source import Span
 from quorate.support.frozen import frozen, frozen_by_identity
 
-Position: TypeAlias = tuple[int, int]
+type Position = tuple[int, int]
 """A line and a column, from 1."""
 
 

@@ -1,7 +1,5 @@
 """A recursive descent parser for the P-syntax (`begin … end`) and the C-syntax (braces)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from itertools import islice

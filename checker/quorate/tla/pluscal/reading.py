@@ -1,7 +1,5 @@
 """The text of a module as it is checked."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from quorate.source import Diagnostic, Span

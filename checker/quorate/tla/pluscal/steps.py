@@ -1,7 +1,5 @@
 """Splits a labelled body into steps: for each label, the statements that run up to the next label."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,11 +1,8 @@
 """The syntax tree of an algorithm, which is the same for both syntaxes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import field, replace
 from enum import Enum
-from typing import TypeAlias
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -50,7 +47,7 @@ class Statement:
     label: Label | None = field(default=None, kw_only=True)
 
 
-Body: TypeAlias = tuple[Statement, ...]
+Body = tuple[Statement, ...]
 
 
 @frozen

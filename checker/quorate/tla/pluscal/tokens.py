@@ -1,7 +1,5 @@
 """The tokens of an algorithm. An operator of TLA+ is split only if its parts say nothing about the tokens around it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

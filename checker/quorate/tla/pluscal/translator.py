@@ -1,7 +1,5 @@
 """Writes the translation of an algorithm: its variables, `Init`, the actions, `Next` and `Spec`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

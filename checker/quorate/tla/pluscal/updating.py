@@ -1,7 +1,5 @@
 """The changes to a file that make its translation that of its algorithm."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from itertools import accumulate

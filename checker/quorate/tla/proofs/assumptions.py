@@ -1,7 +1,5 @@
 """The assumptions that keep constants like the configured ones. Authors rarely write them, because TLC needs none."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from itertools import chain, islice, permutations, product

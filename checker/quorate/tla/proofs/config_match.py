@@ -1,7 +1,5 @@
 """Whether a saved proof is about the model that its configuration describes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Expands the parts of a formula about a translation that its module has no name or notation for."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 For example, `forall i in Length: 0 < i and i <= length(s) => P` becomes `forall i in 1..length(s): P`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import permutations

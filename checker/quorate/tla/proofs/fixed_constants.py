@@ -1,7 +1,5 @@
 """Whether the proof of a module is about more than the instance that a check of its configuration searches."""
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.language.traverse import walk_parts
 from quorate.tla.importing.verdict_mapping import VerdictMapper

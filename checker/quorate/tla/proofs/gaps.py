@@ -1,7 +1,5 @@
 """The words for what a proof does not know about its module: abstracted values and unused assumptions."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 
 from quorate.tla.translate.behaviour.abstraction import AbstractedPlace

@@ -4,8 +4,6 @@ A translation leaves out each value that no result depends on, such as that of `
 evaluates many of these. Any operator can have an operand of the wrong kind there, so no proof excludes such errors.
 """
 
-from __future__ import annotations
-
 from quorate.tla.resolve.expressions import Expr, Op, walk_reachable
 from quorate.tla.translate.operations.incomparable import has_mixed_collections
 from quorate.tla.translate.translation import Translation

@@ -1,7 +1,5 @@
 """The instance of a counterexample, whose sizes and constants are the solver's, as a configuration of the module."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import cached_property

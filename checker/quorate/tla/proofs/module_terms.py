@@ -1,7 +1,5 @@
 """Expressions that a module has and the typed form lacks, and constructors that keep printed formulas short."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from quorate.language import ir

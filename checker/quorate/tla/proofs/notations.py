@@ -4,8 +4,6 @@ The same option type can stand for different things: `none` may be `Nobody` in o
 another, and a key outside of the domain in a third.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import chain, count
 

@@ -3,8 +3,6 @@
 The result is only for the printer. Its types are those of the original, and no longer fit its operations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 The text has only the operators of the standard modules, and TLC can evaluate it unless it must range over all numbers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import reduce

@@ -4,8 +4,6 @@ One of its comments has the options of the proof. It names the user's configurat
 A saved proof belongs to the module that it extends and to that configuration, whatever the name of its file is.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

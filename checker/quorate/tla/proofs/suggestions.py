@@ -1,7 +1,5 @@
 """Suggested lemmas are true in samples with small numbers. A brief check of the configuration often reaches further."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.search.capabilities import Unavailable

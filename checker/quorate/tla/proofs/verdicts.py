@@ -1,7 +1,5 @@
 """The verdict of the prover about a translation as one about its module."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The configuration of TLC, in a file of its own or in that of a module."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Finds the configuration in the file of a module. TLC reads it with `-config M.tla`."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

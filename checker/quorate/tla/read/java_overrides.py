@@ -4,8 +4,6 @@ TLC has such code for some operators of the CommunityModules, and uses it in any
 what the published definitions say. `library/published.json` has their digests, from all versions.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Separates the code of a module or a configuration from its comments, and from the text around a module."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Long chains of operators and long literals in a syntax tree, which programs write more often than people."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 

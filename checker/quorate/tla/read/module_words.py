@@ -1,7 +1,5 @@
 """The words and the imports of one module, in the order in which SANY, the parser of TLC, reads them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

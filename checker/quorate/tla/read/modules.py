@@ -1,7 +1,5 @@
 """Finds and parses modules: the user's files, and the `library/` with the standard and community modules."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

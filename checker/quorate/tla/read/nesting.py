@@ -4,8 +4,6 @@ The parser overflows a buffer of 1,024 bytes, in which an open list of bullets t
 It keeps a column in 16 bits.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """A formula on one line. The columns of a bulleted list show its nesting, so there it needs parentheses."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

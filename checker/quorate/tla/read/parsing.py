@@ -4,8 +4,6 @@ For each token, the parser counts the characters before it in its line, in 16 bi
 rows. The points of nodes refer to those rows: use `locate_byte` instead.
 """
 
-from __future__ import annotations
-
 import re
 import warnings
 from bisect import bisect_left, bisect_right

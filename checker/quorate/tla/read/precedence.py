@@ -1,7 +1,5 @@
 """Precedence conflicts. TLA+ gives `a /\\ b \\/ c` no meaning, but the parser accepts it and guesses the grouping."""
 
-from __future__ import annotations
-
 from tree_sitter import Node
 
 _PRECEDENCES = {

@@ -4,8 +4,6 @@ A model of `X.tla` is `X.toolbox/MODEL/MC.tla` with `MC.cfg`. The other modules 
 A snapshot is a copy of a whole model.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ TLC meets the values of the configuration, the parser's own words, the tokens of
 and then the strings of each module, which follows those that it imports.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

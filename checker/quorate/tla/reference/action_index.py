@@ -1,12 +1,10 @@
 """The outline of a next-state relation: the definitions that its steps can pass, and the names that they can pick."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from enum import Enum, auto
 from functools import cache
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.tla.reference.machine import Machine
 from quorate.tla.reference.scopes import Definition, InstanceVariable, is_from_library, name_of
@@ -28,7 +26,7 @@ class Wildcard(Enum):
     RECURSION = auto()
 
 
-Mark: TypeAlias = str | Pick | Wildcard | Term
+type Mark = str | Pick | Wildcard | Term
 """A string is the name of a definition. A term is one that has picks."""
 
 WILDCARDS: frozenset[Mark] = frozenset(Wildcard)

@@ -1,10 +1,8 @@
 """Uses of names. Arguments are passed by name, in cells."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from operator import itemgetter
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.tla.effects.operators import EFFECTS, RANDOM, WRITES
 from quorate.tla.effects.printing import describe_unprinted, format_line
@@ -33,7 +31,7 @@ from quorate.tla.reference.scopes import InstanceVariable, is_from_library
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values.forms import PRINTING, State, make_function
 
-Entry: TypeAlias = Callable[[Frame], tuple[Term, Frame]]
+type Entry = Callable[[Frame], tuple[Term, Frame]]
 
 TRANSPARENT = frozenset({"definition", "parameter", "let_in"})
 """The kinds of terms that stand for another term."""

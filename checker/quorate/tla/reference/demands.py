@@ -1,7 +1,5 @@
 """Finds the names of an `\\E` that must have the value of a wanted argument, so that no other value needs a try."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import NamedTuple

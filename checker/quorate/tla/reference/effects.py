@@ -1,7 +1,5 @@
 """The operators that use the host. Without a host, as for a translation, they are unsupported."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from itertools import compress

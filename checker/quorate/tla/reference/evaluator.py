@@ -1,7 +1,5 @@
 """A module with its configuration, as initial states, successors and properties."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, suppress

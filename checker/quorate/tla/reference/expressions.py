@@ -1,7 +1,5 @@
 """Logic, choices and functions: the constructs that decide which of their parts are evaluated."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from itertools import tee

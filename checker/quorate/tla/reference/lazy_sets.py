@@ -1,11 +1,9 @@
 """Sets and functions that are not computed in full. They are never part of a value."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import islice
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.tla.errors import TooLarge, Undefined, Unsupported
 from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Value, mixes_kinds
@@ -53,7 +51,7 @@ class LazyFunction:
     at: Callable[[Any], Value]
 
 
-AnySet: TypeAlias = "frozenset[Any] | LazySet"
+type AnySet = frozenset[Any] | LazySet
 
 
 def enumerate_set(items: AnySet) -> frozenset[Any]:

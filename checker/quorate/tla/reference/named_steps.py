@@ -4,8 +4,6 @@ It follows the structure of the relation as `steps` does, but only into the bran
 these arguments. An error ends only the branch in which it occurs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

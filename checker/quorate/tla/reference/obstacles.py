@@ -1,7 +1,5 @@
 """Why the actions of a module are disabled in a state: the conjunct at which each of their choices fails."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The built-in operators that evaluate all their operands."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """The premises that a temporal formula reads only in the first state, such as `P` in `P => <>Q`."""
 
-from __future__ import annotations
-
 from quorate.source import Span
 from quorate.tla.reference.machine import Machine
 from quorate.tla.reference.sets import binder_frames

@@ -3,11 +3,8 @@
 An action is read as a formula about two known states, so only the disjunct and the choices that were taken count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from typing import TypeAlias
 
 from quorate.tla.errors import Refusal, TooLarge
 from quorate.tla.reference.calls import TRANSPARENT, compile_entry, unfold
@@ -17,8 +14,8 @@ from quorate.tla.reference.temporal import is_temporal
 from quorate.tla.reference.terms import Frame, Term
 from quorate.tla.values.forms import Function, Value
 
-Keys: TypeAlias = tuple[Value, ...]
-Part: TypeAlias = tuple[str, Keys]
+type Keys = tuple[Value, ...]
+type Part = tuple[str, Keys]
 """A variable, or its entry at some keys. The key of a set is a member."""
 
 _BINDERS = frozenset({"forall", "exists", "choose", "set_map", "set_filter", "function_literal"})

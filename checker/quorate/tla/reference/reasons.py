@@ -1,7 +1,5 @@
 """Why a formula is false: the part that fails, the values of its bound names, and what it reads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import NamedTuple

@@ -4,13 +4,10 @@ A term is evaluated in a *frame*: a tuple with a slot for each parameter and bou
 each `LET` and each instance with parameters add a slot that holds the values of their definitions.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import TypeAlias
 
 from tree_sitter import Node
 
@@ -79,8 +76,8 @@ class Instance:
         return Context(outer.context.names, outer, {"": name, **given}).scope(text_of(name))
 
 
-Binding: TypeAlias = "Slot | Variable | Constant | Definition | Instance"
-Entry: TypeAlias = "Binding | Scope | None"
+type Binding = Slot | Variable | Constant | Definition | Instance
+type Entry = Binding | Scope | None
 
 
 @dataclass(eq=False)

@@ -1,7 +1,5 @@
 """Sets. A set that can be large or infinite is listed only if its value is needed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

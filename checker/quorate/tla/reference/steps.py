@@ -1,11 +1,9 @@
 """Finds the states that satisfy an initial predicate or an action, from left to right as TLC does."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cache
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from quorate.source import Span
 from quorate.tla.errors import EarlyRead, IncompleteAction, PerhapsUndefined, Refusal, Undefined, Unsupported
@@ -24,10 +22,10 @@ from quorate.tla.reference.sets import binder_frames, contains
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values.forms import State
 
-Step: TypeAlias = Callable[[Frame, State], Iterable[State]]
+type Step = Callable[[Frame, State], Iterable[State]]
 """From the values that the new state has so far to each way to go on. A mere guard returns the same object."""
 
-Goal: TypeAlias = tuple[Step, Frame]
+type Goal = tuple[Step, Frame]
 
 _IN_ENABLED = ""
 """The key of an entry that marks the new states within `ENABLED`."""

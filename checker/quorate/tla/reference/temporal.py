@@ -1,10 +1,8 @@
 """Temporal formulas, on a behaviour that ends in a loop. They are evaluated at the machine's `position` in it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import Enum, auto
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.tla.errors import Unsupported
 from quorate.tla.reference.calls import argument_cells, unfold, used_parts
@@ -15,7 +13,7 @@ from quorate.tla.reference.steps import is_constant
 from quorate.tla.reference.terms import Code, Frame, Term
 from quorate.tla.values.forms import Value
 
-Witnesses: TypeAlias = "tuple[tuple[str, Value], ...]"
+type Witnesses = tuple[tuple[str, Value], ...]
 
 
 class Form(Enum):

@@ -1,12 +1,10 @@
 """Syntax trees whose names are resolved."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any, TypeAlias
+from typing import Any
 
 from tree_sitter import Node
 
@@ -17,9 +15,9 @@ from quorate.tla.read.modules import text_of
 from quorate.tla.reference.scopes import Constant, Definition, Instance, Scope, Slot, Variable, name_of
 from quorate.tla.values.forms import ONLY_IN_LIBRARY
 
-Frame: TypeAlias = tuple[Any, ...]
-Code: TypeAlias = Callable[[Frame], Any]
-Path: TypeAlias = "list[tuple[str, Sequence[Term]]]"
+type Frame = tuple[Any, ...]
+type Code = Callable[[Frame], Any]
+type Path = list[tuple[str, Sequence[Term]]]
 """The names in `I(a)!Op(b)!2`, each with its arguments."""
 
 _NAMES = ("identifier_ref", "nat_number_set", "int_number_set", "real_number_set")

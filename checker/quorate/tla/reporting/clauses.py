@@ -1,7 +1,5 @@
 """The reason for a false formula as reports show it, in the words of the module."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from quorate.interpret.spans import span_place

@@ -1,7 +1,5 @@
 """The violations that the settings of a project expect of a configuration, as `expect violated` does in a spec."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 

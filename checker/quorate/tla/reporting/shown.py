@@ -1,7 +1,5 @@
 """The values of TLA+ as reports show them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

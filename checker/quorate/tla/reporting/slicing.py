@@ -1,7 +1,5 @@
 """What the steps in the runs of a module read, and the key steps that follow from it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace

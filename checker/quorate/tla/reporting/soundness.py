@@ -1,7 +1,5 @@
 """The doubts about a module that no further search can settle. They make a result unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The values of `--watch` and of `ALIAS` in the runs of a module. They change no verdict."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

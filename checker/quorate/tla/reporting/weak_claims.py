@@ -1,7 +1,5 @@
 """The results that say less than their author probably thinks, because they depend only on the initial states."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.source import Span

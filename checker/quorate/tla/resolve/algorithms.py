@@ -1,7 +1,5 @@
 """Decides which algorithms of PlusCal a model needs, and adds what they need to its configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterator
 from contextlib import suppress
 from dataclasses import replace

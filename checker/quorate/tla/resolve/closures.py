@@ -1,10 +1,8 @@
 """Expressions with the meanings of their free names. TLA+ passes arguments by name, so these are expressions, too."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.source import Span
 from quorate.support.plurals import count
@@ -12,7 +10,7 @@ from quorate.tla.errors import BadModule, TooLarge
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
 from quorate.tla.values.forms import Value
 
-Env: TypeAlias = Mapping[Binder, Any]
+type Env = Mapping[Binder, Any]
 """A name stands for a Closure, or for what the user of the environment binds it to, such as a typed term."""
 
 _MAX_UNFOLDINGS = 1000

@@ -1,7 +1,5 @@
 """The values of constant expressions, for the settings of a configuration and for what has no translation."""
 
-from __future__ import annotations
-
 import itertools
 import math
 import operator

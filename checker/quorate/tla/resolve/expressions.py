@@ -1,7 +1,5 @@
 """Expressions of TLA+ in which each name refers to its declaration."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from enum import Enum, IntEnum, auto

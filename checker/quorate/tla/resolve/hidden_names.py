@@ -1,10 +1,7 @@
 """TLA+ lets no parameter, bound name or definition of `LET` hide a name that is declared before it."""
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Iterable, Mapping
-from typing import TypeAlias
 
 from tree_sitter import Node
 
@@ -14,7 +11,7 @@ from quorate.tla.read.modules import PROOF_NODE_TYPES, Module, Modules, text_of
 from quorate.tla.resolve.missing_operators import omitted_operators
 from quorate.tla.resolve.scopes import bounds_among, child, children, name_of
 
-_Names: TypeAlias = dict[str, str]
+_Names = dict[str, str]
 """Each name with the words for its origin."""
 
 _DEFINITIONS = ("operator_definition", "function_definition", "module_definition")

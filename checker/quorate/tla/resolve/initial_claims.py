@@ -1,7 +1,5 @@
 """The state formulas under `PROPERTY`, which are claims about the initial states only."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from contextlib import suppress
 

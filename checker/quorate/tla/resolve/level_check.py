@@ -3,12 +3,10 @@
 Each level here is a lower bound of SANY's: a name that this pass does not know is constant. It ignores proofs.
 """
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from tree_sitter import Node
 
@@ -72,7 +70,7 @@ class _Rule(NamedTuple):
     limits: tuple[Level, ...]
 
 
-_Visible: TypeAlias = ChainMap[str, _Operator]
+type _Visible = ChainMap[str, _Operator]
 
 _STATE, _ACTION, _TEMPORAL = Level.STATE, Level.ACTION, Level.TEMPORAL
 _RULES = {

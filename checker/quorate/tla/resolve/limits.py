@@ -1,7 +1,5 @@
 """The parts of a configuration that only make a search finite, which a proof does without."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

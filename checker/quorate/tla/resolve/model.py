@@ -1,12 +1,10 @@
 """Loads the modules, and applies the configuration to them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from tree_sitter import Node
 
@@ -44,7 +42,7 @@ from quorate.tla.resolve.scopes import (
 )
 from quorate.tla.values.forms import ModelValue, Order, Value, is_same
 
-_Declare: TypeAlias = Callable[[Node, Scope, bool], Meaning]
+type _Declare = Callable[[Node, Scope, bool], Meaning]
 """Gives a meaning to a constant or, if the last argument is true, to a variable."""
 
 _REPLACEABLE = ("Nat", "Int", "Real", "Seq", "IOEnv", "TLCGet", "TLCSet")

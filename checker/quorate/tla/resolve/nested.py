@@ -1,7 +1,5 @@
 """A module within a module sees the names of the module around it. Only that module can have an `INSTANCE` of it."""
 
-from __future__ import annotations
-
 import re
 
 from tree_sitter import Node

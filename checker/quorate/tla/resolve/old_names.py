@@ -4,8 +4,6 @@ The old name then means something else, so the formula can hold by accident. A s
 with the renamed label. A definition that also has the new name was written with the renaming in mind.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 

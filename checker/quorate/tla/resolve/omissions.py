@@ -4,17 +4,15 @@ A direct search notices such an action in the state where it happens. A translat
 this test.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
 
-_Mapped: TypeAlias = Mapping[Definition, str]
+type _Mapped = Mapping[Definition, str]
 """The variables of the instance whose `ENABLED` chooses their values, with their names."""
 
 _ENABLING = (Op.ENABLED, Op.WEAK_FAIRNESS, Op.STRONG_FAIRNESS)

@@ -1,7 +1,5 @@
 """Finds the parameters whose arguments an operator can evaluate in the next state."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_reachable

@@ -1,7 +1,5 @@
 """From the syntax tree of an expression to an `Expr`."""
 
-from __future__ import annotations
-
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Sequence

@@ -4,13 +4,10 @@ The model finds a name anywhere in its module, has the standard operators built 
 it needs. This pass reads each of the user's modules from top to bottom, as SANY does. It ignores proofs.
 """
 
-from __future__ import annotations
-
 import re
 from collections import ChainMap
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TypeAlias
 
 from tree_sitter import Node
 
@@ -39,7 +36,7 @@ class _Exports:
     parameters: dict[str, _Declaration] = field(default_factory=dict)
 
 
-_Visible: TypeAlias = ChainMap[str, _Declaration]
+type _Visible = ChainMap[str, _Declaration]
 
 _VALUE, _UNARY, _BINARY = _Declaration(), _Declaration((0,)), _Declaration((0, 0))
 _ANY_ARITY = _Declaration(None)

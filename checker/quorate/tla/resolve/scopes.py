@@ -1,11 +1,9 @@
 """What names mean: the declarations of modules, `EXTENDS`, `INSTANCE`, and the settings of the configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from tree_sitter import Node
 
@@ -35,7 +33,7 @@ class Instance:
         return self.load(())
 
 
-Meaning: TypeAlias = Definition | Binder | Expr | Alias | Instance | str
+type Meaning = Definition | Binder | Expr | Alias | Instance | str
 """A built-in or unknown operator is its name."""
 
 

@@ -1,7 +1,5 @@
 """Adds the property that `PlusCal options (termination)` asks for to a configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The note for a configuration that lists nothing to check, with the definitions that look like invariants."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

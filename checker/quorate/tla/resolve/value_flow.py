@@ -5,8 +5,6 @@ class of its elements. A function has classes for its keys and its entries. All 
 so the analysis can join too much, but never too little.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable
 from enum import Enum, auto

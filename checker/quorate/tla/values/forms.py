@@ -1,12 +1,10 @@
 """The values of TLA+. Each has one form, so Python's equality is that of TLA+, but see `is_same`."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass, field
 from itertools import pairwise
 from math import inf
-from typing import Any, ClassVar, TypeAlias
+from typing import Any, ClassVar
 
 
 class ModelValue:
@@ -57,11 +55,11 @@ class Function(dict["Value", "Value"]):
             return self._hash
 
 
-Atom: TypeAlias = str | ModelValue
-Value: TypeAlias = "bool | int | InexactNumber | Atom | frozenset[Value] | tuple[Value, ...] | Function"
+type Atom = str | ModelValue
+type Value = bool | int | InexactNumber | Atom | frozenset[Value] | tuple[Value, ...] | Function
 """A tuple is a function on `1..n`. The empty function is the empty tuple."""
 
-State: TypeAlias = "Mapping[str, Value]"
+type State = Mapping[str, Value]
 """The value of each variable."""
 
 

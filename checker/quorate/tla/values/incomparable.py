@@ -3,12 +3,10 @@
 TLC stops when it compares them, in whichever order it takes their parts. A model value is comparable with everything.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from itertools import chain, pairwise, starmap
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.tla.values.forms import Function, InexactNumber, ModelValue, Order, Value, entries, is_same
 
@@ -17,9 +15,9 @@ KINDS: dict[type, str] = {
     **dict.fromkeys((tuple, Function), "a record or a function"),
 }  # fmt: skip
 
-IncomparableKinds: TypeAlias = tuple[str, str] | InexactNumber
+type IncomparableKinds = tuple[str, str] | InexactNumber
 """The two kinds, or the inexact number on which a comparison depends."""
-_Path: TypeAlias = tuple[object, ...]
+type _Path = tuple[object, ...]
 
 
 def incomparable_kinds(first: Any, second: Any) -> IncomparableKinds | None:

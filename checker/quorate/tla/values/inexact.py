@@ -1,7 +1,5 @@
 """The error for the use of a number of JSON that TLC would cut."""
 
-from __future__ import annotations
-
 from quorate.tla.errors import Undefined
 from quorate.tla.values.forms import InexactNumber
 

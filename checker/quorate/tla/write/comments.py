@@ -1,7 +1,5 @@
 """The author's comments. Each belongs to the line of code that it ends, or else to the next one, and is used once."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Terms that convert a value to another type. They are undefined if that type does not have the value."""
 
-from __future__ import annotations
-
 from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.logic import as_type

@@ -1,7 +1,5 @@
 """The text of types, and the declarations that it needs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The `define` lines of the spec: routines, named terms, and helpers. A name that one captures becomes a parameter."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Sequence
 from typing import Protocol
 

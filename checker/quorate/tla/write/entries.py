@@ -1,7 +1,5 @@
 """Cases that all change one entry of a function, as those of a bag do. A proof is far smaller with one `updated`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.tla.translate.typed.terms import Form, Term, is_same_term

@@ -1,7 +1,5 @@
 """The text of terms. Each is written at a wanted type, which can be wider or narrower than its own."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any

@@ -1,10 +1,7 @@
 """Breaks text into lines. A group stands on one line if it fits, and otherwise breaks at its own marks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import Enum
-from typing import TypeAlias
 
 WIDTH = 112
 INDENT = "    "
@@ -24,7 +21,7 @@ class Group:
         self.width: int = sum(map(_width, parts))
 
 
-Doc: TypeAlias = str | Group
+type Doc = str | Group
 
 
 def _width(part: Doc | Mark) -> int:

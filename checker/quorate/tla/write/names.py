@@ -1,7 +1,5 @@
 """The names of the spec. They are the author's, unless the language reserves them or they would collide."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Callable, Collection, Hashable

@@ -1,7 +1,5 @@
 """`Order.key` as terms, for a `CHOOSE` among values that a spec orders in another way."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from quorate.tla.translate.operations import functions, sets

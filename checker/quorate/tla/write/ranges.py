@@ -1,7 +1,5 @@
 """Guesses the ranges of numbers, keys and lengths from sampled states. A search reports a value outside as an error."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from enum import Enum, auto

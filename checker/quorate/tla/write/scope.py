@@ -1,7 +1,5 @@
 """The names that are visible while a formula is written, and its text."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Iterator
 from contextlib import contextmanager
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """`quorate fmt`: formats specs."""
 
-from __future__ import annotations
-
 import codecs
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`quorate lsp`: runs the language server."""
 
-from __future__ import annotations
-
 import click
 
 from quorate.cli.errors import usage_error

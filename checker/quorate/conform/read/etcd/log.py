@@ -1,7 +1,5 @@
 """The logs of a cluster. A first pass finds the servers, their first states, and the lines that a crash undid."""
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections import deque
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """The lines of etcd's trace as typed records. `state_trace.go` in etcd-io/raft defines their format."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

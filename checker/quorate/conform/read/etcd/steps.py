@@ -14,8 +14,6 @@ events:
 * the lines of a restart before the one that shows the loaded state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 
 from quorate.conform.read.etcd.records import EtcdState, Message, Record

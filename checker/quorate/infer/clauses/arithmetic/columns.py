@@ -1,7 +1,5 @@
 """The values of terms in the sample. A *row* is a state, with a random value for each free variable."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from functools import cache

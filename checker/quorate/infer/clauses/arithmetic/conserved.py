@@ -3,8 +3,6 @@
 A linear hash maps exactly these to 0, but for bad luck.
 """
 
-from __future__ import annotations
-
 import random
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence

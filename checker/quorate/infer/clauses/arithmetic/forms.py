@@ -1,14 +1,11 @@
 """Linear forms: sums of terms, each with the sign 1 or -1."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import combinations_with_replacement
-from typing import TypeAlias
 
 from quorate.infer.clauses.derivation.terms import Term
 
-Form: TypeAlias = tuple[tuple[int, Term], ...]
+type Form = tuple[tuple[int, Term], ...]
 
 
 def forms_of(terms: Iterable[Term], *lengths: int) -> Iterator[Form]:

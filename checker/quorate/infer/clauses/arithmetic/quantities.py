@@ -1,7 +1,5 @@
 """The integer terms that a lemma can relate, and the tests on which it can depend."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import combinations, permutations, product
 from typing import NamedTuple

@@ -1,13 +1,10 @@
 """Equations and bounds that fit the sample. Each compares a signed sum of quantities with a signed sum of constants."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, reduce
 from itertools import chain, combinations, islice, permutations, product
 from operator import and_
-from typing import TypeAlias
 
 from quorate.infer.clauses.arithmetic.columns import Columns
 from quorate.infer.clauses.arithmetic.conserved import ConservedFormSearch
@@ -28,8 +25,8 @@ _MAX_LONG = 16
 _FLAG = 2
 """A total with so few values only says whether something exists, which the grammar can say too."""
 
-_Case: TypeAlias = tuple[tuple[tuple[Term, ...], ...], Form]
-_Peaks: TypeAlias = tuple[int | None, ...]
+type _Case = tuple[tuple[tuple[Term, ...], ...], Form]
+type _Peaks = tuple[int | None, ...]
 """The greatest value of a sum in each valuation; None if the premises are never true there."""
 
 

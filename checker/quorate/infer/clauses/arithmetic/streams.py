@@ -1,7 +1,5 @@
 """Candidates about queues and links whose items are different, sorted or consecutive."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import islice, product
 

@@ -1,7 +1,5 @@
 """Clauses from a cause: the negations of its cheapest subsets that no sampled state satisfies."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from functools import cache

@@ -1,7 +1,5 @@
 """The literals that follow from a selected case. A good clause often needs a weaker literal than the step has."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations, islice, product
 

@@ -1,7 +1,5 @@
 """The condition under which a step breaks a goal, and rules that express it by the state before the step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

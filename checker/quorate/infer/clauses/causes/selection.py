@@ -1,7 +1,5 @@
 """The case of a formula that a state selects: one true disjunct, one branch and one witness each time."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Antecedents of lemmas: what a write leaves behind in the state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import field
 

@@ -1,7 +1,5 @@
 """The derived clauses of one spec."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Forward chaining: all that is known at one write of a step."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 

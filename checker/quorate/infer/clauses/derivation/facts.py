@@ -1,7 +1,5 @@
 """Facts: implications with one claim, which are universally quantified."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The equations among the facts divide the terms into classes. The *names* of a te
 that have only the keys and fields of the antecedent.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import combinations, islice, product

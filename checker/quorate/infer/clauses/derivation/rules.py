@@ -1,7 +1,5 @@
 """The rules that make candidate lemmas from the facts at the writes of one antecedent."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import combinations, product
 

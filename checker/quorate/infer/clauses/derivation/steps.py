@@ -1,7 +1,5 @@
 """A control path as facts about its guards, and single writes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,12 +1,10 @@
 """Hash-consed expressions in a normal form. The typed form hashes whole trees, which is too slow for rewriting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from itertools import count
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker
 from quorate.language import ir
@@ -15,7 +13,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.ir import build
 from quorate.language.traverse import binders, children, rebuild
 
-Operation: TypeAlias = type[ir.Node] | ir.BinaryOperator
+type Operation = type[ir.Node] | ir.BinaryOperator
 
 
 class Term:

@@ -1,7 +1,5 @@
 """The variants of a fact that may stay true when the state changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.infer.clauses.derivation.facts import Fact

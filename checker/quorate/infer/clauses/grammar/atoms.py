@@ -1,14 +1,11 @@
 """The atoms of a spec in ascending order of cost: operators applied to terms, comparisons, and quantified atoms."""
 
-from __future__ import annotations
-
 import itertools
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from enum import IntEnum
 from functools import cache
-from typing import TypeAlias
 
 from quorate.infer.clauses.grammar.operators import FIELD, GUARD, Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase, apply_operator, with_holes
@@ -49,8 +46,8 @@ MAX_IN_QUORUMS = 28
 """The number of literals of which pairs are put under `exists x in q`."""
 
 
-_ByCost: TypeAlias = dict[int, list[Phrase]]
-_Choices: TypeAlias = list[tuple[Operator, list[_ByCost]]]  # the arguments for each place
+type _ByCost = dict[int, list[Phrase]]
+type _Choices = list[tuple[Operator, list[_ByCost]]]  # the arguments for each place
 
 
 class Twins(IntEnum):

@@ -1,7 +1,5 @@
 """The guards that keep the keys of maps within their ranges, so that a clause is defined in every state."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.infer.clauses.grammar.phrases import Operator

@@ -1,7 +1,5 @@
 """The operators of a spec: its definitions, the parts of its state, constants and messages, and literal values."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from dataclasses import replace

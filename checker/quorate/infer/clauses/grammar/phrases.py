@@ -6,10 +6,7 @@ The costs are a heuristic order: a clause that costs more is tried later, and on
 cost affects what is proved.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -18,7 +15,7 @@ from quorate.language.ir import build
 from quorate.language.traverse import substitute
 from quorate.support.frozen import frozen_by_identity
 
-Head: TypeAlias = str
+type Head = str
 """The name of what a term reads, or of the place of an argument: `Server.log[]`, `committed[].term`, `Vote.term`."""
 
 

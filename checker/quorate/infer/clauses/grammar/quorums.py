@@ -4,8 +4,6 @@ A proof about quorums often needs "each quorum has a member that has not done th
 what members do, in its conditions on quorums. The guards of the steps that do it say who still can.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The atoms and terms in the text of a spec, with their free names as parameters. Most lemmas are made of these."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Which terms the text of a spec uses together. A lemma mostly compares and nests what the spec does."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.infer.clauses.grammar.phrases import Head

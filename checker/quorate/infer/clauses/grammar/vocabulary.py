@@ -1,7 +1,5 @@
 """The atoms of a spec as circuits, the lists of variables for them, and the formulas of clauses."""
 
-from __future__ import annotations
-
 import itertools
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The arguments of a record, a message, a pattern or a call, by position or by name: `Window(3, high: 1)`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """Elaboration of bound names: their domains and types, and the rule against shadowing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

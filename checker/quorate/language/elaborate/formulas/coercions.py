@@ -3,8 +3,6 @@
 Nothing is guessed: a conversion is a lift or nothing.
 """
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.source import Span

@@ -1,11 +1,9 @@
 """Elaboration of expressions over maps, sequences and sets, and of built-in functions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from typing import NoReturn, TypeAlias
+from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -329,7 +327,7 @@ def _elaborate_max_or_min(ex: Expressions, use: BuiltinCall, scope: Scope, wante
     return share_operands(first, second, chosen)
 
 
-BuiltinFunction: TypeAlias = tuple[Callable[[Expressions, BuiltinCall, Scope, t.Type | None], ir.Expr], tuple[str, ...]]
+type BuiltinFunction = tuple[Callable[[Expressions, BuiltinCall, Scope, t.Type | None], ir.Expr], tuple[str, ...]]
 """The elaboration of a function, and the names of its parameters."""
 
 BUILTIN_FUNCTIONS: dict[str, BuiltinFunction] = {

@@ -1,7 +1,5 @@
 """Operands that the typed form needs more than once, or in another order than they are written."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from itertools import islice
 

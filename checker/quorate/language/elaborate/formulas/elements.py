@@ -4,8 +4,6 @@ Specs do not have them, because a spec must not distinguish the elements of a so
 instance do, and they also accept the other notations of reports (`printed_values`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from quorate.language import ir

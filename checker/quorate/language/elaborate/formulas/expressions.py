@@ -4,12 +4,10 @@ Type inference is bidirectional: `none`, `zero`, `{}` and `[]` take their type f
 for each kind of expression is in `typing_rules`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
-from typing import NoReturn, TypeAlias
+from typing import NoReturn
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -30,7 +28,7 @@ from quorate.language.elaborate.formulas.coercions import conversion_hint, read_
 from quorate.language.syntax import tree as s
 from quorate.source import Span, replacing
 
-TypingRules: TypeAlias = "Callable[[Expressions, s.ExprTree, Scope, t.Type | None], ir.Expr]"
+type TypingRules = Callable[[Expressions, s.ExprTree, Scope, t.Type | None], ir.Expr]
 
 
 class Expressions:

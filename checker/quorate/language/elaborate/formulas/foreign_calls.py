@@ -1,7 +1,5 @@
 """Functions and methods that other languages have for collections, such as `len(s)` and `s.contains(x)`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

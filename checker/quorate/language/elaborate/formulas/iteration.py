@@ -1,7 +1,5 @@
 """Elaboration of sums, folds, sequence comprehensions and `reach`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

@@ -4,8 +4,6 @@ A map is total, and has the default value at all other keys. So each of these is
 type. `language.passes.sparse_maps` recognises them.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

@@ -3,11 +3,8 @@
 A conversion to the union is always defined. One to a member is undefined for the values of the other members.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from types import UnionType
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -25,7 +22,7 @@ NUMBERS = t.Range | t.Order
 SETS = t.Set | t.Quorum
 INDEXED = t.Seq | t.Map
 
-_Conversion: TypeAlias = Callable[[Symbols, ir.Expr, t.Type], ir.Expr | None]
+type _Conversion = Callable[[Symbols, ir.Expr, t.Type], ir.Expr | None]
 
 
 def union_members(symbols: Symbols, type_: t.Type | None) -> dict[str, t.Type]:

@@ -1,7 +1,5 @@
 """Resolution of names in expressions: bound names, fields, constants, variables, and calls of definitions."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import NoReturn, assert_never
 

@@ -1,7 +1,5 @@
 """Elaboration of operators: logic, arithmetic, sets and comparisons, and unification of the types of two operands."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace

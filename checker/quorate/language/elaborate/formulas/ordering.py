@@ -1,7 +1,5 @@
 """Comparisons by `<`, `<=`, `>` and `>=`. Those of records are written out, so the typed form has none."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NoReturn
 

@@ -1,7 +1,5 @@
 """Iteration over a sequence. The typed form has none: a name ranges over the positions, and the item is looked up."""
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.elaborate.formulas.coercions import read_type

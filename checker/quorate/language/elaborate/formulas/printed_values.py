@@ -3,8 +3,6 @@
 These are maps by their entries, messages, and quorums by their members.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """Conversions between sequences whose positions are different ranges."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

@@ -3,8 +3,6 @@
 The implied `the` is checked like a written one. So this analysis decides which specs are accepted, and no verdict.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The typing rule of each kind of expression, in one match."""
 
-from __future__ import annotations
-
 from typing import assert_never
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """Elaboration of the values of an `enum` with fields: cases, tests and fields. They are records (`ir.UnionDecl`)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NoReturn

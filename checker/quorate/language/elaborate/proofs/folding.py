@@ -1,7 +1,5 @@
 """The names of definitions after `folded` and `unfolding`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

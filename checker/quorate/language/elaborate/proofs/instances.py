@@ -1,7 +1,5 @@
 """The hints of a proof that use the names of its goal: instances of premises, and `induction on`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The `proof` items of a file: what each proves, for which step, and from which premises."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from quorate.language import ir

@@ -4,8 +4,6 @@ Both become formulas about variables that start with any value. Initial messages
 network, or an equation for it if they depend on the state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 

@@ -4,8 +4,6 @@ The action runs the statements of the step up to the `sync`, and then those of t
 the crash, and not those of the step, which does not finish.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice

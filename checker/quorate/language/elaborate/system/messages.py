@@ -3,8 +3,6 @@
 The module `network` translates them to operations on the state of the network.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Literal, NoReturn

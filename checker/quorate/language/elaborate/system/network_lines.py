@@ -1,7 +1,5 @@
 """Elaboration of the `network` lines: the default network, and those for some kinds of messages."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Literal

@@ -4,8 +4,6 @@ Such a message is queued in the memory of its node, in the field `queued M`. A s
 it, and a crash drops it. In a `fifo` network, queues also keep the order of the messages that wait.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from quorate.language import ir

@@ -4,11 +4,8 @@ So more messages may enable more steps of a node, but may not disable or change 
 engine relies on it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from enum import Enum, auto
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as t
@@ -23,10 +20,10 @@ class _Change(Enum):
     SHRINKS = auto()
 
 
-_Changes: TypeAlias = Mapping[_Change, Access]
+type _Changes = Mapping[_Change, Access]
 """The possible changes of a value, each with a use of `sent` that causes it."""
 
-_Names: TypeAlias = Mapping[int, _Changes]
+type _Names = Mapping[int, _Changes]
 
 
 def report_misused_sent(symbols: Symbols, parameters: Iterable[ir.Binder], body: Iterable[ir.Statement]) -> None:

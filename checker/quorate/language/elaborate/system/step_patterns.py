@@ -1,7 +1,5 @@
 """Elaboration of patterns for steps, such as `put(p, _)`, after `taken` and `fair any`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 The formula needs the complete actions, which depend on all other formulas. So such a file is elaborated twice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import cast

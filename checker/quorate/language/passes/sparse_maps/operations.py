@@ -1,7 +1,5 @@
 """The operations of maps, on sets of entries. Each keeps the set canonical: equal maps are equal sets."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

@@ -4,8 +4,6 @@ A comprehension over the key type goes only through *candidates*: a set outside 
 its condition is false. Without such a set, it goes through all keys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import fields, is_dataclass, replace
 from functools import partial, reduce

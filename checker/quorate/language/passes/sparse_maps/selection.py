@@ -1,7 +1,5 @@
 """Chooses the maps of a spec that are stored as sets of entries. The choice is the same for all instances."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import assert_never

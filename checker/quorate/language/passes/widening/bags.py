@@ -1,7 +1,5 @@
 """Bags of messages without a limit. These passes apply to bags that steps only send to, receive from and lose from."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace

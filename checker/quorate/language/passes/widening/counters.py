@@ -11,8 +11,6 @@ runs:
 * All other places, and all comparisons, have the same values as before.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

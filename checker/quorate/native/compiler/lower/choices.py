@@ -4,11 +4,8 @@ They are lists of loops, tests and declarations without a body. `exists` and `ne
 the parts of a set has the same effect, the set itself is not built.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -38,7 +35,7 @@ from quorate.native.compiler.lower.values import (
 MAX_CHOICES = 1 << 32
 """The maximum number of codes in a loop."""
 
-Opening: TypeAlias = c.Loop | c.IfStatement | c.Let
+type Opening = c.Loop | c.IfStatement | c.Let
 
 
 def nest_body(openings: Sequence[Opening], body: c.Body) -> c.Body:

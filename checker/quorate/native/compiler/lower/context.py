@@ -1,7 +1,5 @@
 """The context for lowering expressions: names in scope, the states to read, and what an undefined operation does."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from dataclasses import field, replace

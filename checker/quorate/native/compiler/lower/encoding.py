@@ -1,7 +1,5 @@
 """The encoding of one instance: shapes of its types, positions of variables in a state, constants and quorums."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """The ways in which generated code leaves an expression that has no value."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from quorate.bounds import Bound

@@ -1,7 +1,5 @@
 """`choose`, as a minimum."""
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.first_elements import ValueOrder

@@ -1,7 +1,5 @@
 """Arithmetic. The shape of a result contains all results for the shapes of the operands."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from quorate.native.compiler import code_tree as c

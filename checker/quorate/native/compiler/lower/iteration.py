@@ -3,8 +3,6 @@
 Their values can grow with each repetition, so the body is lowered repeatedly to find a shape for all of them.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from dataclasses import replace

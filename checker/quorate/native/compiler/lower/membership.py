@@ -1,7 +1,5 @@
 """Membership in sets. If the parts of a set can be tested instead, the set is not built."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from quorate.language import ir

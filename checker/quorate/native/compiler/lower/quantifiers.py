@@ -5,10 +5,7 @@ sent messages instead of all possible ones. Only conditions that are defined in 
 order does not matter.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
-from typing import TypeAlias
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -90,7 +87,7 @@ def _body_with_where(expr: ir.Quantified) -> ir.Expr:
     return ir.And((expr.where, expr.body), type=ty.Bool(), span=expr.span)
 
 
-_Pattern: TypeAlias = "ir.Expr | tuple[ir.Expr | None, ...]"
+type _Pattern = ir.Expr | tuple[ir.Expr | None, ...]
 
 
 @dataclass

@@ -1,9 +1,7 @@
 """Maps, sequences, bags and queues: access to their items, and modified copies."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.bounds import EndOf
 from quorate.language import ir
@@ -230,7 +228,7 @@ def _copy_items(
 
 # --- bags and queues --------------------------------------------------------------------------------
 
-NetworkChange: TypeAlias = ir.BagWith | ir.BagWithAll | ir.BagWithout | ir.Enqueue | ir.Dequeue
+type NetworkChange = ir.BagWith | ir.BagWithAll | ir.BagWithout | ir.Enqueue | ir.Dequeue
 
 
 def changed_container(expr: NetworkChange) -> ir.Expr:

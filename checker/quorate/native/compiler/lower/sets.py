@@ -1,7 +1,5 @@
 """Sets: comprehensions, operations, comparison and size."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import reduce

@@ -3,8 +3,6 @@
 The shape of a key shows which of its integers can be out of range, so only these are tested.
 """
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import free_uids

@@ -3,11 +3,8 @@
 A function returns how it ended, and its caller then does what it would do for a failure in its own code.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TypeAlias
 
 from quorate.bounds import Bound
 from quorate.native.compiler import code_tree as c
@@ -21,7 +18,7 @@ MAX_FUNCTIONS = 2_000
 
 _DONE, _DISABLED, _UNDEFINED, _FIRST_CUT = range(4)
 
-Lowerer: TypeAlias = Callable[[Escape, Sequence[LoweredValue]], LoweredValue]
+type Lowerer = Callable[[Escape, Sequence[LoweredValue]], LoweredValue]
 """Gives the result of a function for its parameters. A `Leave` in it disables the step."""
 
 

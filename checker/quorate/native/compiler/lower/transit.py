@@ -1,7 +1,5 @@
 """The messages in a bag or in queues that match a pattern, and their order."""
 
-from __future__ import annotations
-
 from quorate.language import ir
 from quorate.native.compiler import code_tree as c
 from quorate.native.compiler import shapes as sh

@@ -3,8 +3,6 @@
 All functions take values with a shape. They do not read expressions of the spec.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from collections.abc import Sequence as Several
 from itertools import accumulate, groupby

@@ -3,8 +3,6 @@
 Evaluates operations on constants and conditions that are known, and replaces names whose value is as short as a name.
 """
 
-from __future__ import annotations
-
 import operator as op
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace

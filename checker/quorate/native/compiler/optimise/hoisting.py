@@ -1,7 +1,5 @@
 """Loop-invariant code motion for kept values."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

@@ -5,8 +5,6 @@ outside of a loop that contains the quantifier. A mask evaluates the parts of a 
 other elements. So conditions that may leave are not changed.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """Common subexpression elimination for cached values."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from typing import Any

@@ -3,8 +3,6 @@
 Only files with the names that this module makes up are ever changed or deleted, and symbolic links are not followed.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import os

@@ -1,7 +1,5 @@
 """A model for a shard that is not generated code, but the program of an evaluator with memory of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from typing import Protocol

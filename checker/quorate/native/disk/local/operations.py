@@ -1,7 +1,5 @@
 """Python interface of disk.c, with ctypes. Several threads can use it at once."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 import struct

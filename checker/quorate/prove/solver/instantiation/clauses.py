@@ -1,7 +1,5 @@
 """Universal clauses, prepared for `matching`: an order of the variables in which literals can be tested early."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from quorate.prove.solver.instantiation.expressions import Expression, ExpressionTable, subexpressions

@@ -1,7 +1,5 @@
 """Hash-consed expressions, read from the text that `smtlib` writes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass

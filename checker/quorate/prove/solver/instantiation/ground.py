@@ -4,8 +4,6 @@ It reads each order as the integers with `<=`. This is sound without quantifiers
 elements, and every finite total order embeds in the integers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 Expressions are evaluated for many rows at once, so that the loops run in C.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import compress, islice, product, repeat

@@ -1,7 +1,5 @@
 """The relevant part of a model of ground formulas: the terms whose values make the formulas true."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The values of the operators of SMT-LIB. A truth value is 0 or 1."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache

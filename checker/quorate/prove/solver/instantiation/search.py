@@ -3,8 +3,6 @@
 So no clause waits for another one, and a long chain of instances is found before the short ones become too many.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import cycle
 

@@ -4,8 +4,6 @@ The solver knows a formula only as the consequence of a new constant, its *switc
 own formulas, and denies the others. So its unsat core is contradictory whatever the earlier queries were.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 from functools import lru_cache

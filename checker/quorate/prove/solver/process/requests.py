@@ -3,8 +3,6 @@
 A literal is the number of a Boolean variable, or its negative. `steps` limits the work (see `budget`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Literal, NotRequired, TypedDict
 

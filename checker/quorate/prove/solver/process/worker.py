@@ -3,8 +3,6 @@
 The parent can kill it at any time and send its data again to a new process. Run as `python -m`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

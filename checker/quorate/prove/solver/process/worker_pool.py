@@ -4,8 +4,6 @@ A process that exceeds the limit is killed and replaced, and its request is answ
 runs in this process, and only its own limits apply.
 """
 
-from __future__ import annotations
-
 import atexit
 import json
 import os

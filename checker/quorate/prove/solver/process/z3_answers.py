@@ -1,7 +1,5 @@
 """The answer of a solver of Z3, and the work that it took."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import z3  # type: ignore[import-untyped]

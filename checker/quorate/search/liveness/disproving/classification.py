@@ -1,11 +1,8 @@
 """The three results for a run that is suspected of violating a liveness property."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from enum import IntEnum
-from typing import TypeAlias
 
 from quorate.search.reporting.forecast import with_settings
 from quorate.support.frozen import frozen
@@ -64,4 +61,4 @@ class OpenRun:
         return replace(self.run, status=Status.UNKNOWN, message=message)
 
 
-Classification: TypeAlias = ConfirmedRun | RefutedRun | OpenRun
+type Classification = ConfirmedRun | RefutedRun | OpenRun

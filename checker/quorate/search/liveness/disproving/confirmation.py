@@ -4,8 +4,6 @@ them.
 The interpreter replays each run and checks that it is fair, and that it does not owe this to a bound of the instance.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language import ir

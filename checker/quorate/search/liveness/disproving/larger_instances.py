@@ -4,8 +4,6 @@ A client that gives up after twenty attempts needs this if no over-approximation
 form a fair loop. These instances have the real steps, so their runs are classified like those of the user's instance.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import closing
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Ends the attempt to prove a property beyond the bounds if a larger instance violates it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from quorate.search.progress import OnProgress, Progress, WorkProgress

@@ -12,8 +12,6 @@ fair runs. The `abstraction` does not handle the parameter `m in sent Write` of 
 second.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field, replace

@@ -9,8 +9,6 @@ For example, a client gives up after two attempts, and the instance has `timeout
 so `eventually answered or failed` holds on all fair runs. With `timeouts <= 1`, this argument does not apply.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from quorate.bounds import EQUAL_LIES, Bound, Constraint, EndOf

@@ -1,11 +1,8 @@
 """Functions of C with forward jumps, which know the terms that are computed on each way to a line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import contextmanager
 from itertools import count
-from typing import TypeAlias
 
 
 class Word(str):
@@ -42,10 +39,10 @@ class Immediate(Word):
 
 NO_VALUE = Immediate.from_word(0)
 
-Env: TypeAlias = "dict[int, Word]"
+type Env = dict[int, Word]
 """The value of each register that has one."""
 
-_Known: TypeAlias = "dict[Hashable, Word]"
+type _Known = dict[Hashable, Word]
 
 
 class Function:

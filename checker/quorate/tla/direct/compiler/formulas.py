@@ -1,7 +1,5 @@
 """The rules for formulas, as in logic.h and binders.h. A formula becomes jumps, unless its value is needed."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 
 from quorate.tla.direct.compiler.code import Env, Immediate, Unit, Word

@@ -4,8 +4,6 @@ In a step, the register of a primed variable has the old value until a call need
 needs no code.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import NamedTuple

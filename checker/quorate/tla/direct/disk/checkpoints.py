@@ -4,8 +4,6 @@ Only complete levels are copied, and each only once. A copy does not know its pa
 If the search merges orbits, each copy is canonical, also in the levels before it began to do so.
 """
 
-from __future__ import annotations
-
 import ctypes
 import threading
 from collections.abc import Callable, Iterator, Sequence

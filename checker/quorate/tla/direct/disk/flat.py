@@ -3,8 +3,6 @@
 No table refers to the heap either. So the heap is emptied whenever it is nearly full.
 """
 
-from __future__ import annotations
-
 import threading
 from array import array
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Converts between the values of Python and the words of the evaluator's heap; see heap.h."""
 
-from __future__ import annotations
-
 import ctypes
 import struct
 from array import array

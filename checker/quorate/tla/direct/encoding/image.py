@@ -1,7 +1,5 @@
 """A program of the evaluator as plain data, which another process can load, and the calls of C that load it."""
 
-from __future__ import annotations
-
 import ctypes
 import threading
 from array import array

@@ -1,7 +1,5 @@
 """Writes the nodes that some roots need as numbers for evaluator.h, and chooses those that remember their results."""
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Callable, Sequence
 

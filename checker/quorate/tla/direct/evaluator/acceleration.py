@@ -3,8 +3,6 @@
 Nothing starts again, and no result depends on when that happens. If anything fails, the evaluator goes on.
 """
 
-from __future__ import annotations
-
 import ctypes
 import threading
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Python interface of evaluator.h, with ctypes."""
 
-from __future__ import annotations
-
 import ctypes
 import threading
 from array import array
@@ -11,7 +9,7 @@ from ctypes import c_uint64
 from enum import Enum, IntFlag
 from functools import cached_property, partial
 from itertools import chain, pairwise
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.native.build import BREADTH_FIRST, WALKER
 from quorate.native.kernels import compile_errors_as_unavailable, include_line, private_library
@@ -39,11 +37,11 @@ from quorate.tla.effects.printing import Printer, describe_unprinted, format_lin
 from quorate.tla.errors import Difference, TooLarge
 from quorate.tla.values.forms import Atom, Order, Value
 
-Row: TypeAlias = "tuple[Value, ...]"
+type Row = tuple[Value, ...]
 """A state as the values of the variables, in their order."""
-Words: TypeAlias = "tuple[int, ...]"
+type Words = tuple[int, ...]
 """The words of some values in the heap. Equal values have the same word."""
-WordStep: TypeAlias = "tuple[int, int, Words]"
+type WordStep = tuple[int, int, Words]
 """The number of a step's label, the word for the tuple of its arguments, and the state after it."""
 
 

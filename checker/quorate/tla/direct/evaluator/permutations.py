@@ -1,13 +1,11 @@
 """Groups of permutations of model values and strings."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.tla.values.forms import Atom, Function, ModelValue, Value
 
-Permutation: TypeAlias = tuple[Atom, ...]
+type Permutation = tuple[Atom, ...]
 """The image of each atom of some list. That list is the identity."""
 
 

@@ -1,7 +1,5 @@
 """The next-state relation as a statement whose branches have the names and arguments of their actions."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from quorate.source import Span

@@ -4,17 +4,15 @@ A state of the automaton is the set of formulas that the rest of the run must sa
 with that formula, goes to `{<>Q}` in a state with P, and to `{}` in one with Q. A run must not keep a `<>` forever.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.tla.direct.model.graph import Code, Graph, Node
 from quorate.tla.direct.model.temporal import AllOf, Always, AnyOf, Atom, Eventually, Fairness, Formula
 from quorate.tla.errors import TooLarge
 
 _MAX_TRANSITIONS = 5000
-_Obligations: TypeAlias = frozenset[Formula]
+type _Obligations = frozenset[Formula]
 
 
 class _Transition(NamedTuple):

@@ -6,8 +6,6 @@ repeated. The reference evaluator lists the initial states of such a model. If t
 also searches the model, in `ordered`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The graph of operations that the evaluator runs. Equal terms are one node, so they share their remembered results."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, IntEnum, auto

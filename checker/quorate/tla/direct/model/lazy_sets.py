@@ -1,7 +1,5 @@
 """Sets that are infinite or may be large. Their elements are tested by the form of the set, which is not listed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.tla.direct.model.graph import INFINITE, Code, Graph, Kind, Node

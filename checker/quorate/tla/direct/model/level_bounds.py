@@ -4,8 +4,6 @@ A search merges the states that differ only in their level, and keeps the lowest
 formula that reads the level allows at a lower level all that it allows at a higher one.
 """
 
-from __future__ import annotations
-
 from quorate.tla.direct.model.graph import Code, Graph, Node
 
 

@@ -1,9 +1,7 @@
 """From resolved expressions to nodes. Operators are expanded with their arguments, and recursive ones are called."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.source import Span
 from quorate.support.plurals import count
@@ -64,8 +62,8 @@ class Operator(NamedTuple):
     captured: tuple[Binding, ...]
 
 
-Binding: TypeAlias = "Node | Operator"
-Env: TypeAlias = "Mapping[Binder, Binding]"
+type Binding = Node | Operator
+type Env = Mapping[Binder, Binding]
 
 
 class Lowering:

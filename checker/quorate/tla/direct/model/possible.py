@@ -3,8 +3,6 @@
 As in TLC, a state counts if it satisfies each `CONSTRAINT`, and a step if it also satisfies each `ACTION_CONSTRAINT`.
 """
 
-from __future__ import annotations
-
 from quorate.interpret.spans import span_place
 from quorate.source import Span
 from quorate.support.frozen import frozen

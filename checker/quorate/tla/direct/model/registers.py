@@ -7,8 +7,6 @@ So the evaluator in C needs no changing registers. Each `TLCGet` has the value f
 only records what it stores. An update that compares with that old value stores more numbers, but the same extreme.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from enum import Enum, auto
 from typing import NamedTuple

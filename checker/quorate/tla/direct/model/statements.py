@@ -1,7 +1,5 @@
 """Formulas as statements, which give the variables their values from left to right as TLC does."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from enum import Enum, auto
 from itertools import groupby

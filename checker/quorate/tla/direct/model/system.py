@@ -1,7 +1,5 @@
 """The specification and the properties of a configuration, as nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from copy import copy
 from enum import Enum

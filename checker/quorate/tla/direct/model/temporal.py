@@ -1,10 +1,7 @@
 """Temporal formulas in negation normal form, without quantifiers."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterable
-from typing import TypeAlias
 
 from quorate.support.frozen import frozen
 from quorate.tla.direct.model.graph import NAMES, PRIMES, Code, Graph, Node
@@ -51,9 +48,9 @@ class Fairness:
     is_strong: bool = False
 
 
-Formula: TypeAlias = Atom | AllOf | AnyOf | Always | Eventually | Fairness
+type Formula = Atom | AllOf | AnyOf | Always | Eventually | Fairness
 _TRUE, _FALSE = AllOf(()), AnyOf(())
-_Bindings: TypeAlias = tuple[tuple[Node, Value], ...]
+type _Bindings = tuple[tuple[Node, Value], ...]
 
 
 def stuttering_value(n: Node) -> bool | None:

@@ -1,7 +1,5 @@
 """The results for the liveness properties of a module, from the search for its fair runs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import replace

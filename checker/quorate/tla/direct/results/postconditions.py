@@ -1,7 +1,5 @@
 """Evaluates each `POSTCONDITION` after a search, and explains a log that no run matches."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace

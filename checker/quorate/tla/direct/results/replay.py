@@ -1,7 +1,5 @@
 """The results for the runs that a search has found. The reference evaluator repeats each of them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Tests a "holds" of the evaluator in C against the reference. The seed is fixed, and the work is counted."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Runs and reasons as reports show them, in the words of the module."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from quorate.interpret.spans import span_place

@@ -5,8 +5,6 @@ expanded. A step to any other state stays enabled, as one that a constraint cuts
 the module. A test can find a violation, but never clears a property.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.search.capabilities import Unavailable

@@ -1,7 +1,5 @@
 """Adds the results of a search to the verdict about a module."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """`--coverage` for a module: the branches that steps take, and the variables that make the states grow."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from quorate.interpret.spans import span_place

@@ -5,8 +5,6 @@ answers the usual ones as queries about one graph. For `P ~> Q` with `WF_v(A)`, 
 state with P, avoids Q, and serves a weak group. Any other case gets an `Automaton`, and a graph of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass, field, replace

@@ -13,8 +13,6 @@ An operation can tell values apart in these ways, and a search that meets one of
 * A comparison ends early, before values of different kinds. So any such values count; see reordering.h.
 """
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from itertools import combinations

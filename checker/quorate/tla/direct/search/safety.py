@@ -1,7 +1,5 @@
 """The breadth-first search of a module, with the kernel of `native/`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager

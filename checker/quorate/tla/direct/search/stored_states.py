@@ -1,7 +1,5 @@
 """The states of a search of a module that has ended, for `--dump`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack
 

@@ -5,8 +5,6 @@ largest constant term, unless an operation depends on the order or the name of a
 symmetric.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import compress
 from typing import cast

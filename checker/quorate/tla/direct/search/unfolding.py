@@ -20,8 +20,6 @@ The properties need not be symmetric, because the queries see all states. Each p
 its fairness onto themselves. So if a case has no run, then none of its images has one.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 The work is counted, so the result is repeatable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace

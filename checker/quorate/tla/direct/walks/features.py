@@ -5,8 +5,6 @@ node `n`, and all of these form one field. A record has a field for each of its 
 for each part (`runtime/outlines.h`), from which `hunt` reads its leaves.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The state graph of a module. Its states are words of the evaluator, so each value is converted only once."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Container, Iterator, Sequence
 from contextlib import ExitStack

@@ -4,8 +4,6 @@ The heap keeps each value that a walk has passed. So it is emptied between round
 do not depend on the heap, and stay valid.
 """
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Iterable, Sequence
 from functools import cached_property

@@ -4,8 +4,6 @@ A walk is closed in these ways: it stops in its last state, or repeats the steps
 The reference evaluates the fairness and the properties on each such run, so none needs a replay.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from dataclasses import replace

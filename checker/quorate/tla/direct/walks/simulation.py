@@ -4,8 +4,6 @@ The walks run in rounds, between which the heap is emptied. Each walk has its ow
 no walk.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Single steps of a module, for those who do not search all of its states: graphs, scenarios and `explore`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

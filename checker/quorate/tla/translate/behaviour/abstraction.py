@@ -14,11 +14,9 @@ In `Init`, a condition with such a term is left out, and a variable with such a 
 assumptions are never abstracted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -46,7 +44,7 @@ from quorate.tla.translate.typed.types import (
     Types,
 )
 
-_Path: TypeAlias = tuple[Term, ...]
+type _Path = tuple[Term, ...]
 """Conditions that are true whenever the module evaluates a term."""
 
 

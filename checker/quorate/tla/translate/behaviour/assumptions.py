@@ -1,7 +1,5 @@
 """The assumptions of a module as formulas about the parameters of its spec."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Splits the next-state action into the actions of the spec: one for each disjunct that the author has named."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

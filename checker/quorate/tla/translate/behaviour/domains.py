@@ -3,12 +3,10 @@
 The prover proves them like any other lemma, so no verdict depends on this analysis.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from enum import Enum
 from functools import partial
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.tla.translate.behaviour.initial import InitialStates
 from quorate.tla.translate.operations import functions, sets
@@ -22,7 +20,7 @@ class _Step(Enum):
     EACH_ENTRY = "each entry"
 
 
-_Path: TypeAlias = tuple[_Step | str, ...]
+type _Path = tuple[_Step | str, ...]
 """The entries and fields that lead from a value to some functions in it."""
 
 
@@ -31,7 +29,7 @@ class _Place(NamedTuple):
     path: _Path
 
 
-_Source: TypeAlias = Term | _Place | None
+type _Source = Term | _Place | None
 """Where a domain comes from: a constant set, the functions at a place, or something unknown."""
 
 

@@ -4,8 +4,6 @@
 the latter. Otherwise the spec has more fair runs than the module, so that a property that holds still does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any

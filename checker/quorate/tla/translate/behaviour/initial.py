@@ -1,7 +1,5 @@
 """The initial predicate as initial values, and as conditions on the other variables."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

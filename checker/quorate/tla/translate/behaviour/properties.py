@@ -1,7 +1,5 @@
 """The invariants and temporal properties of a configuration as properties of a spec."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import suppress

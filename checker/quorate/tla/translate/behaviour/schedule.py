@@ -3,8 +3,6 @@
 An assignment waits until nothing reads the old value any more. Where that is not possible, `let` keeps a value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Temporal formulas in conjunctive normal form. Each clause is then a property that a spec can state, or is refused."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The terms that a spec can evaluate, but a proof for every size cannot use."""
 
-from __future__ import annotations
-
 from quorate.tla.translate.operations.functions import is_function_type
 from quorate.tla.translate.operations.reductions import unfold
 from quorate.tla.translate.operations.sets import item_type

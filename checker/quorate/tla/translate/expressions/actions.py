@@ -1,7 +1,5 @@
 """From an action to statements, in the order in which TLC evaluates it: the first `x' = e` assigns, later ones test."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Calls of operators. Each becomes a named term, a routine for the types of its arguments, or its body."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """What the translations of formulas, actions and membership share in one pass."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """From an expression of TLA+ to a typed term."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

@@ -9,8 +9,6 @@ A proof about a sort covers sets of model values. It covers the configured set t
 * No expression that depends on the set is replaced by its value.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 from quorate.tla.resolve.closures import Closure

@@ -1,7 +1,5 @@
 """Membership in lazy sets, such as `Nat`, `Seq(S)` and `[S -> T]`, by their structure."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from quorate.tla.resolve.closures import Closure

@@ -1,7 +1,5 @@
 """The constants of a model: which of them stay parameters of the spec, and which the translation fixes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from functools import partial, reduce
 from typing import Any

@@ -4,13 +4,11 @@ It has the form `IF done THEN base ELSE step`. Either the step combines the curr
 or it is such a call, which passes the result so far in another parameter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from enum import Enum, auto
 from functools import cache, partial
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.translate.operations import functions, sets
@@ -48,7 +46,7 @@ class _Cases(NamedTuple):
     step: Term
 
 
-_Meanings: TypeAlias = Sequence[tuple[Term, Term]]
+type _Meanings = Sequence[tuple[Term, Term]]
 """Terms about the parameter in some call, each with its value in terms of the first call."""
 
 

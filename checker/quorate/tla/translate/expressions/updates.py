@@ -3,8 +3,6 @@
 Each clause uses the result of the one before it several times, so a proof of the plain form would grow exponentially.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Terms for the values of a type, and for operations that give one of these where they would be undefined."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.tla.translate.operations import functions, sets

@@ -1,7 +1,5 @@
 """Terms for functions, which include records, tuples and sequences."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The conditions under which TLC stops at a comparison, as terms. `tla.values.incomparable` has the rule for values."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -4,8 +4,6 @@ If a step chooses `m` from `msgs` and adds `[to |-> m]`, the type of `m` has tha
 usually excludes this. So the step asserts it, and only the formula after the assertion gets the narrower type.
 """
 
-from __future__ import annotations
-
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.terms import Term

@@ -6,8 +6,6 @@ evaluated finitely often, and each time a large bound has its witness, if there 
 of the other kind, whose witness can grow with the bound. An infinite set is never a value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

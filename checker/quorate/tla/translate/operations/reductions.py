@@ -3,8 +3,6 @@
 The step of such a fold combines the result so far with *contributions* that do not depend on it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import Enum, auto
 from functools import reduce

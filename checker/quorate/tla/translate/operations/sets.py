@@ -1,7 +1,5 @@
 """Terms for sets, and loops over them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from typing import Any, NamedTuple
 

@@ -4,8 +4,6 @@ Folding gives `f[k] \\in Int` a value although `f[k]` may have none. `with_opera
 operands, and puts back those that are missing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import cache
 

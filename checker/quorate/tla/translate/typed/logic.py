@@ -3,8 +3,6 @@
 Evident results are folded. Folding can drop operands, which `definedness` puts back.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Hashable, Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """A definition is evaluated at each use, while TLC keeps its value. So a costly one is evaluated before its uses."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.tla.translate.typed.substitution import Substitution

@@ -1,7 +1,5 @@
 """The statements of an action. Until they are scheduled, terms read the state before the step, or primed variables."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from enum import Enum, auto

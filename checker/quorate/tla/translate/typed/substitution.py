@@ -1,7 +1,5 @@
 """Replaces bound names and variables in terms. A routine that depends on one of them is copied."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """Typed terms: the expressions of the spec before they are text. An operand can have a narrower type than its place."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

@@ -5,12 +5,10 @@ atoms that meet share an enum, records with the same fields share a declaration,
 strings represents its records as such functions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from dataclasses import field
 from itertools import pairwise
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -86,7 +84,7 @@ class Product:
     sorts: tuple[str, ...]
 
 
-Domain: TypeAlias = Interval | Elements | Product
+type Domain = Interval | Elements | Product
 
 
 @frozen
@@ -98,9 +96,9 @@ class Map:
     domain: Domain | None
 
 
-Indexed: TypeAlias = Tuple | Seq | Map
-Member: TypeAlias = Boolean | Integer | Sort | Enum | SetOf | Record | Indexed
-Type: TypeAlias = "tuple[Member, ...]"
+Indexed = Tuple | Seq | Map
+Member = Boolean | Integer | Sort | Enum | SetOf | Record | Indexed
+type Type = tuple[Member, ...]
 
 EMPTY: Type = ()
 """The type without values: that of an undefined expression, or of the elements of `{}`."""

@@ -1,7 +1,5 @@
 """C functions for actions: a loop for each choice, guards as early as possible, then the state after the step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """C functions that report branches as findings: they take the steps of a marked spec, and forget the new states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

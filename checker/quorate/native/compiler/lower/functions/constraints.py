@@ -1,7 +1,5 @@
 """C functions that check a step which a constraint cuts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

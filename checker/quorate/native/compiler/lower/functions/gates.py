@@ -1,7 +1,5 @@
 """Gates in the steps of a model for walks: the kernel skips choices before their states are computed (see model.h)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A guard moves out of the loops for choices that it does not depend on. An item t
 move before earlier items. So native code reports the same errors and bounds as the interpreter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import assert_never

@@ -1,7 +1,5 @@
 """The function for all initial states: a table from the interpreter, and loops over the values that it leaves open."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

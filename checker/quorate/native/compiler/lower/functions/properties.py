@@ -1,7 +1,5 @@
 """C functions for properties: one for each goal, and one that decides whether a state without steps is a deadlock."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

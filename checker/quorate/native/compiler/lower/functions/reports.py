@@ -3,8 +3,6 @@
 A step that a constraint cuts is computed to its end by the same code as other steps. Then it is checked and forgotten.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.bounds import Bound

@@ -4,12 +4,10 @@ Assignments change the next state in place. Expressions never read this state, b
 state does not change. They read a copy, which is made again when they need a variable that was assigned since.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.language import ir
 from quorate.language.ir import build
@@ -25,7 +23,7 @@ from quorate.native.compiler.lower.subroutines import Subroutines
 from quorate.native.compiler.lower.values import STATE_BEFORE, LoweredValue, bind_name, truth, with_statements
 from quorate.support.frozen import frozen
 
-Continuation: TypeAlias = Callable[["Execution"], c.Body]
+type Continuation = Callable[["Execution"], c.Body]
 """Gives the code that follows a point of a step."""
 
 _CURRENT, _NEXT, _MARKS = c.Name("now", c.STATE), c.Name("n", c.IMAGE), c.Name("marks", c.OUTPUT)

@@ -3,12 +3,9 @@
 The key of an element is the same for all renamings of a state, see "Symmetry" in model.h.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, reduce
 from operator import add
-from typing import TypeAlias
 
 from quorate.language import types as ty
 from quorate.native.compiler import code_tree as c
@@ -41,7 +38,7 @@ PART, SUM = c.Name("part", "uint32_t"), c.Name("sum", c.WORD)
 _PART_BITS = 64  # small variables share a part up to this size
 _MAX_ELEMENTS, _MAX_WORDS = 15, 256  # for the memo of parts
 
-Part: TypeAlias = tuple[Field, ...]
+Part = tuple[Field, ...]
 
 
 def functions(encoding: Encoding, sorts: tuple[PermutedSort, ...]) -> Iterator[c.Function]:

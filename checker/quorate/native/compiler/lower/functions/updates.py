@@ -3,8 +3,6 @@
 If an expression changes only a part of a value, only this part is written.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The layout of the view of a state, and the C function that computes it; see "Views" in model.h."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from quorate.language.passes.views import AppliedView

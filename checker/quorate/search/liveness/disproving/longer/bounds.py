@@ -1,7 +1,5 @@
 """The bounds that a run of an instance can reach: elements of orders, numbers, limited steps, and messages."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The states and steps that stand for those of an instance when its orders are longer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice

@@ -1,7 +1,5 @@
 """Whether a run of an instance owes its fairness to the end of an order."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import cached_property
 

@@ -6,8 +6,6 @@ has the same value for r * 2^q such elements as for more. So this many are enoug
 fair steps and the formulas of other steps about all elements, and if no step can move facts about all elements.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping
 from dataclasses import replace

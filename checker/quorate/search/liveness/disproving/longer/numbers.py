@@ -6,8 +6,6 @@ with which they are compared are like fixed elements. A remainder by a bounded n
 Only stored values are sure to be in their declared ranges. Within a formula, a `Set[0..3]` can have any integer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import reduce
 from math import inf, lcm

@@ -1,7 +1,5 @@
 """How far formulas can see in an order. The arguments of `headroom` and `unbounded/forever.py` depend on it."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import assert_never

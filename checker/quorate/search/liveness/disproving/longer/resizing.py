@@ -1,7 +1,5 @@
 """Instances, values and runs with other sizes of orders."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache

@@ -1,7 +1,5 @@
 """The facts in constants and initial states about elements of orders that no step has reached."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from quorate.language import ir

@@ -1,7 +1,5 @@
 """The steps of an instance, with the fairness that they have when its orders go on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from quorate.interpret.interpreter import Interpreter, State

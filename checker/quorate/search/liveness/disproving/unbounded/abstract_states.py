@@ -3,15 +3,13 @@
 Abstract states only guide the search. No verdict of a violation depends on them.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.search.liveness.disproving.unbounded.facts import Element, Placement, StatePart
 
-Ranks: TypeAlias = tuple[tuple[int, int], ...]
+type Ranks = tuple[tuple[int, int], ...]
 
 
 class AbstractState(NamedTuple):

@@ -8,8 +8,6 @@ Only this replay finds some bugs beyond the limits, such as that of a client whi
 instance with `timeouts <= 2`. Without it, that check passes within the bounds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import islice
 

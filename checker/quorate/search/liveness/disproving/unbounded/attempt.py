@@ -1,7 +1,5 @@
 """The work on one property beyond the bounds: its budget, and what it has left open."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import NamedTuple, assert_never

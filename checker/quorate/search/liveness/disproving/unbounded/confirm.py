@@ -1,7 +1,5 @@
 """The classification of a candidate by a real run, which the interpreter replays and checks for fairness."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The search for a run that continues a truncated run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import chain
 

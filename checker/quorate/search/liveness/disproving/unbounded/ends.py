@@ -5,8 +5,6 @@ shows when the run is repeated in a short order. One that finds the last element
 finite orders, so only its form can show it.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Iterable
 from dataclasses import replace

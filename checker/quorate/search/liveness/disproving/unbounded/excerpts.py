@@ -1,7 +1,5 @@
 """The part of a repeated run that a report shows, with its trace and its words."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 

@@ -1,11 +1,9 @@
 """A state as a set of facts about elements of orders, so that states can be compared up to a shift of these."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from enum import Enum
 from functools import lru_cache
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import EnabledStep, State
@@ -13,7 +11,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.unbounded_types import counter_type_name
 
-Element: TypeAlias = tuple[int, int]
+type Element = tuple[int, int]
 """The number of an order, and a position in it. An unbounded type counts as an order here."""
 
 
@@ -37,7 +35,7 @@ class StatePart(NamedTuple):
     number: int = 0
 
 
-Reader: TypeAlias = Callable[[Value], Sequence[StatePart]]
+type Reader = Callable[[Value], Sequence[StatePart]]
 
 _CACHE_SIZE = 4096  # members or entries of each type
 

@@ -1,7 +1,5 @@
 """A heuristic search for runs that violate a liveness property beyond the bounds of an instance."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cached_property

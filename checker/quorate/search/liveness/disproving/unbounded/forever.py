@@ -13,8 +13,6 @@ uniform.
 These words are finite. So the argument assumes that the spec does not test whether an order has a last element.
 """
 
-from __future__ import annotations
-
 import math
 import sys
 from collections.abc import Callable, Collection, Iterable

@@ -5,8 +5,6 @@ ever higher ballots becomes a loop, while one that counts down to some element d
 Karp and Miller (1969), the graph is finite.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass, field

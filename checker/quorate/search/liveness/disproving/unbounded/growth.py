@@ -13,8 +13,6 @@ Only this argument confirms the livelock of `bench/live_designs/seen/retry_circu
 `min(retries, MaxDelay)`. Without it, the result is `may be violated`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The fair loops in a graph of abstract states. They are candidates: only a real run can confirm one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from quorate.interpret.interpreter import EnabledStep

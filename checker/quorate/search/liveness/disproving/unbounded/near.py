@@ -3,8 +3,6 @@
 Coarse abstract states come first, since they close a loop soonest.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Hashable, Iterable, Sequence
 from itertools import chain, islice

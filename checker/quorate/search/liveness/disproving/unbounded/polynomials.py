@@ -3,18 +3,16 @@
 An operation has one result for all values of the unknowns, or raises DependsOnUnknowns.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator
 from fractions import Fraction
 from math import ceil, inf
-from typing import NoReturn, TypeAlias
+from typing import NoReturn
 
 from quorate.interpret.domains import Value
 from quorate.support.work import Meter
 
-_Term: TypeAlias = tuple[tuple[int, ...], Fraction]
+type _Term = tuple[tuple[int, ...], Fraction]
 """The sorted numbers of the unknowns that are multiplied, and the coefficient."""
 
 
@@ -152,4 +150,4 @@ class Polynomial:
     __index__ = __bool__ = __rdivmod__ = _refuse
 
 
-Integer: TypeAlias = Polynomial | int
+type Integer = Polynomial | int

@@ -1,7 +1,5 @@
 """Runs with many rounds of a loop, in orders that grow as needed, and within a share of the budget."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property, partial

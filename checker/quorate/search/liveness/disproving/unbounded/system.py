@@ -1,7 +1,5 @@
 """The system without the bounds of an instance, as far as a search or a run needs it."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Hashable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager

@@ -1,7 +1,5 @@
 """The order in which the loops of a graph are tried."""
 
-from __future__ import annotations
-
 from quorate.search.liveness.disproving.classification import ConfirmedRun, OpenRun
 from quorate.search.liveness.disproving.unbounded.attempt import PropertySearch
 from quorate.search.liveness.disproving.unbounded.confirm import classify_loop

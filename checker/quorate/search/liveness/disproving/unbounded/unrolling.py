@@ -1,7 +1,5 @@
 """Real runs that follow a candidate: its stem once, and then its loop for a number of rounds."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The keys by which states are merged for one clause of a property."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from itertools import islice
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Walks that explore a graph. They try to be fair and to avoid the goal."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import cycle

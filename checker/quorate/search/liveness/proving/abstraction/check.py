@@ -4,13 +4,11 @@ One that is too coarse can have more states than a finer one. So each gets a bri
 used up the work that they share.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from enum import Enum
 from itertools import product
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.language import ir
@@ -59,7 +57,7 @@ class UnsupportedConstruct:
         return f"does not handle {self.construct}"
 
 
-Reason: TypeAlias = Failure | UnsupportedConstruct
+type Reason = Failure | UnsupportedConstruct
 
 
 def try_abstractions(

@@ -14,14 +14,11 @@ the run cannot repeat forever, and the components of the rest are tried again:
 * A real run stops if its steps only add finitely many messages to sets. Then no slow step waits.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
 from functools import cached_property
 from itertools import chain
 from math import inf
-from typing import TypeAlias
 
 from quorate.search.liveness.proving.abstraction.graph import Edge, Graph, Node
 from quorate.search.liveness.proving.abstraction.may_sets import MessageRange
@@ -29,8 +26,8 @@ from quorate.search.liveness.proving.abstraction.shapes import Item, Shape
 from quorate.search.liveness.proving.abstraction.zones import ZERO, Point, Zone
 from quorate.support.graphs import strong_components
 
-_Part: TypeAlias = dict[Node, list[Edge]]
-_Distances: TypeAlias = tuple[tuple[tuple[float, float], ...], ...]
+type _Part = dict[Node, list[Edge]]
+type _Distances = tuple[tuple[tuple[float, float], ...], ...]
 """For each of some numbers and each fixed one, the least and the greatest value of their difference."""
 
 

@@ -3,8 +3,6 @@
 An `Opaque` value cannot be hashed, so it never gets into the interpreter's sets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import reduce
 from typing import Any

@@ -3,8 +3,6 @@
 Their contents are forgotten, so each read can give any item. A sequence keeps its length, which is a counter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from math import inf
 from typing import Any, cast

@@ -7,8 +7,6 @@ A slow step is possible unless another fair step is certain. A tracked message o
 network `drains`: the counterpart of a real run first receives all these, which then changes nothing.
 """
 
-from __future__ import annotations
-
 from collections import Counter, OrderedDict
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -4,19 +4,17 @@ A *line* has the places whose numbers steps copy to each other or compare. They 
 a line needs its distance from 0. Any choice is sound, since a zone answers all that a layout has forgotten both ways.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.interpret.domains import Value
 from quorate.search.liveness.proving.abstraction.shapes import Item, Shape, with_exact_numbers
 from quorate.search.liveness.proving.abstraction.zones import ZERO, AbstractionChanged, Cases, Point, Unsupported, Zone
 from quorate.support.work import Meter
 
-OnLine: TypeAlias = tuple[int, Point]
+type OnLine = tuple[int, Point]
 
 _AHEAD = 12  # the gap on a line with a clock, where deadlines are a few ticks ahead
 

@@ -1,7 +1,5 @@
 """May-sets: the messages that may be in transit besides the tracked ones, as sets of bits."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Iterable, Iterator
 from itertools import product
 from typing import NamedTuple

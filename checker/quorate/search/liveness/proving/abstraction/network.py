@@ -7,12 +7,9 @@ receipt takes a tracked message if it can. A message may move to the may-set at 
 A set of all sent messages gives each one to the may-set at once. It may track it too, until its first receipt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from enum import Enum, auto
 from graphlib import CycleError, TopologicalSorter
-from typing import TypeAlias
 
 from quorate.interpret.domains import Value
 from quorate.language import ir
@@ -24,7 +21,7 @@ from quorate.search.liveness.proving.abstraction.shapes import Item, Shape
 from quorate.search.liveness.proving.abstraction.zones import AbstractionChanged, Unsupported
 from quorate.support.frozen import frozen
 
-Link: TypeAlias = tuple[str, Value, Value]
+type Link = tuple[str, Value, Value]
 """A variable with queues, a sender and a receiver."""
 
 

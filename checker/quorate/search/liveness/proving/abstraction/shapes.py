@@ -1,11 +1,9 @@
 """Values without their counters. A value is a `Shape`, and a point for each of its holes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass, field
 from enum import Enum, auto
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from quorate.interpret.domains import Domains, Value
 from quorate.language import types as t
@@ -28,7 +26,7 @@ from quorate.search.liveness.proving.abstraction.zones import (
     refuse,
 )
 
-Strip: TypeAlias = Callable[[Value, list[Point]], Hashable]
+type Strip = Callable[[Value, list[Point]], Hashable]
 """Replaces the counters in a value by holes, and appends them to a list."""
 
 

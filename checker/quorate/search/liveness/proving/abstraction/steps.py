@@ -1,7 +1,5 @@
 """The steps from an abstract state, in all cases of its numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The specs for which the arguments of this package are made, each with one clause about states."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from dataclasses import replace
 

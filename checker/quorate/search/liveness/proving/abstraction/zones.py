@@ -1,7 +1,5 @@
 """Unknown natural numbers with bounds on their differences, and the cases of a computation with them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from itertools import count
 from math import inf
