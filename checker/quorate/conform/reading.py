@@ -22,7 +22,7 @@ def with_reading_warnings(
     not_done = tuple(text.checks_not_done(logs)) if text and is_read else ()
     has_checks = text is not None and text.checks is not None
     unread = _unread_line_warnings(trace, logs, decisive=True)
-    unclear = list(filter(None, (ambiguity, *answer.warnings, *silent, *unread, *trace.unchecked.doubts())))
+    unclear = list(filter(None, (ambiguity, *answer.warnings, *silent, *unread, *trace.unchecked.input_warnings())))
     if answer.answer is Conforms.YES:
         undone = f"not checked: {'; '.join(each.text for each in not_done)}" if not_done and has_checks else ""
         if reason := unclear[0] if unclear else undone:

@@ -103,15 +103,15 @@ def _read_history(log: Log, workload: Workload, about: Consistency) -> tuple[Con
     if "ok" not in log.types:
         reason = "the history has no operations" if log.types <= {"info"} else "no operation succeeded"
         about, decide = replace(about, is_empty=True, reason=reason), lambda empty, _: empty
-    elif log.doubts:
-        decide = partial(_decide_with_doubt, decide, log.doubts[0])
+    elif log.input_warnings:
+        decide = partial(_decide_with_warning, decide, log.input_warnings[0])
     return replace(about, notes=tuple(log.notes)), decide
 
 
-def _decide_with_doubt(decide: _Decide, doubt: str, about: Consistency, budget: Budget) -> Consistency:
+def _decide_with_warning(decide: _Decide, warning: str, about: Consistency, budget: Budget) -> Consistency:
     """The answer for a history that may have been misread, and so is at best inconclusive."""
     found = decide(about, budget)
-    return replace(found, answer="inconclusive", reason=doubt) if found.answer == "consistent" else found
+    return replace(found, answer="inconclusive", reason=warning) if found.answer == "consistent" else found
 
 
 def _with_initial_value[Object: ObjectModel](of: Object, initial: str | None, notation: Notation) -> Object:

@@ -111,10 +111,10 @@ class _FairGraph:
     def _all_starts(self) -> list[State] | None:
         return self.interpreter.initial_if_few(MAX_STARTS)
 
-    def starts(self, property_: ir.Liveness, chance: Random) -> Sequence[State]:
+    def starts(self, property_: ir.Liveness, rng: Random) -> Sequence[State]:
         """Initial states. If possible, only those from which a run can violate the property."""
         if self._all_starts is None:
-            return self._relevant_starts(property_, self.interpreter.sample_initial(SAMPLED_STARTS, chance))
+            return self._relevant_starts(property_, self.interpreter.sample_initial(SAMPLED_STARTS, rng))
         if property_.name not in self._starts:
             self._starts[property_.name] = self._relevant_starts(property_, self._all_starts)
         return self._starts[property_.name]
@@ -289,11 +289,11 @@ class LivenessHunt:
 
     def _make_round(self, number: int, memory: int) -> tuple[_HuntedProperty, FairRound] | None:
         """The round with this number. The properties take turns, as far as they can be hunted."""
-        chance = Random(f"liveness {self.plan.seed} {number}")
+        rng = Random(f"liveness {self.plan.seed} {number}")
         while open_ := self._open_properties():
             hunted = min(open_, key=lambda each: each.rounds)
             try:
-                if (walking := self._plan_walks(hunted, chance, memory)) is not None:
+                if (walking := self._plan_walks(hunted, rng, memory)) is not None:
                     hunted.rounds += 1
                     return hunted, walking
             except Unavailable as reason:
@@ -303,18 +303,18 @@ class LivenessHunt:
             hunted.is_hunted = False
         return None
 
-    def _plan_walks(self, hunted: _HuntedProperty, chance: Random, memory: int) -> FairRound | None:
+    def _plan_walks(self, hunted: _HuntedProperty, rng: Random, memory: int) -> FairRound | None:
         """None if the clauses are about no initial state, or have no choice of their names."""
         graph, property_, number = hunted.graph, hunted.property_, hunted.rounds
-        starts = graph.starts(property_, chance)
+        starts = graph.starts(property_, rng)
         if not starts or not any(graph.goals.choices[id(clause)] for clause in property_.clauses):
             return None
         walker = graph.walker(starts)
         steps = self.plan.steps * (GROWTH_ROUNDS + number) // GROWTH_ROUNDS >> max(1, SHORT_ROUNDS - number)
         choose_views = self.plan.portfolio[number % len(self.plan.portfolio)]
         facts = walker.facts
-        strategy = draw_strategy(choose_views, facts, chance) if choose_views else usual_strategy(facts, chance)
-        task = WalkTask(starts, chance.getrandbits(64), steps, memory)
+        strategy = draw_strategy(choose_views, facts, rng) if choose_views else usual_strategy(facts, rng)
+        task = WalkTask(starts, rng.getrandbits(64), steps, memory)
         is_last = number % ROUNDS_PER_TURN == ROUNDS_PER_TURN - 1
         with_truncated = self.plan.follows_leads and is_last and graph.confirmation.unbounded.can_search(property_)
         most = MAX_RUNS if hunted.has_unconfirmed else 1
@@ -412,11 +412,11 @@ class LivenessHunt:
 
     def _longer_truncated_runs(self, hunted: _HuntedProperty, memory: int) -> list[TruncatedRun]:
         graph, property_ = hunted.graph.longer_graph, hunted.property_
-        chance = Random(f"leads {self.plan.seed} {hunted.rounds}")
-        if not (starts := graph.starts(property_, chance)):
+        rng = Random(f"leads {self.plan.seed} {hunted.rounds}")
+        if not (starts := graph.starts(property_, rng)):
             return []
-        walker, task = graph.walker(starts), WalkTask(starts, chance.getrandbits(64), self.plan.steps // 2, memory)
-        strategy = draw_strategy(single_field_views, walker.facts, chance)
+        walker, task = graph.walker(starts), WalkTask(starts, rng.getrandbits(64), self.plan.steps // 2, memory)
+        strategy = draw_strategy(single_field_views, walker.facts, rng)
         walking = FairRound(walker, graph.goals, property_, task, strategy, 0, with_leads=True)
         with ThreadPoolExecutor(1) as pool:
             result, _, truncated = self._await_round(walking, pool.submit(_run_round, walking))

@@ -135,7 +135,7 @@ class Hunter(ABC):
         """Make the `walker`, and `share_memory`."""
 
     @abstractmethod
-    def sample_starts(self, chance: random.Random) -> Sequence[State]:
+    def sample_starts(self, rng: random.Random) -> Sequence[State]:
         """`SAMPLED_STARTS` of many initial states."""
 
     @abstractmethod
@@ -221,15 +221,15 @@ class Hunter(ABC):
         return running
 
     def _make_round(self, number: int) -> tuple[WalkSearch, Strategy | None]:
-        chance = random.Random(f"{self.plan.seed} {number}")
-        seed = chance.getrandbits(64)
+        rng = random.Random(f"{self.plan.seed} {number}")
+        seed = rng.getrandbits(64)
         task = WalkTask(
             self._starts(seed), seed, self.plan.steps * (GROWTH_ROUNDS + number) // GROWTH_ROUNDS, self.memory
         )
         choose_views = self.plan.portfolio[number % len(self.plan.portfolio)]
         if choose_views is None:
             return self.walker.prepare_sweep(task), None
-        drawn = draw_strategy(choose_views, self.walker.facts, chance)
+        drawn = draw_strategy(choose_views, self.walker.facts, rng)
         return self.walker.novelty_search(task, drawn), drawn
 
     def _starts(self, seed: int) -> Sequence[State]:
@@ -319,8 +319,8 @@ class _ProblemHunter(Hunter):
     def prepare(self) -> None:
         self._compile(first_capacity(self.problem.interpreter.spec))
 
-    def sample_starts(self, chance: random.Random) -> Sequence[State]:
-        return self.problem.interpreter.sample_initial(SAMPLED_STARTS, chance)
+    def sample_starts(self, rng: random.Random) -> Sequence[State]:
+        return self.problem.interpreter.sample_initial(SAMPLED_STARTS, rng)
 
     def has_enough(self) -> bool:
         return self.problem.last_level(dict.fromkeys(self.found, ())) is not None

@@ -62,15 +62,15 @@ def shorten_run(
     labelled, states = _shrink_run(walker, subject, labelled, SHRINK_STEPS, task.seed, work)
     if successful is None:
         return states
-    chance = Random(task.seed)
+    rng = Random(task.seed)
     try:
-        for each in (successful, usual_strategy(walker.facts, chance)):
+        for each in (successful, usual_strategy(walker.facts, rng)):
             # Each new hunt saves a costly step, but shrinking may bring it back.
             beaten, most = set[LabelledRun](), labelled.length
             while labelled not in beaten and len(beaten) <= most and work.offers_left:
                 beaten.add(labelled)
                 steps = min(task.steps, REHUNT_FACTOR * labelled.length**2)
-                again = replace(task, seed=chance.getrandbits(64), steps=steps, only=subject)
+                again = replace(task, seed=rng.getrandbits(64), steps=steps, only=subject)
                 walking = walker.novelty_search(again, each, best_run=labelled)
                 found = work.run_search(walking, walking.run).found
                 if subject not in found:

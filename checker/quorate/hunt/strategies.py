@@ -96,10 +96,10 @@ class ModelFacts:
     def fields(self, aspects: Aspect) -> frozenset[int]:
         return frozenset(field for field, aspect in self.aspects.items() if aspect in aspects)
 
-    def sample_fields(self, count: int, aspects: Aspect, chance: Random) -> frozenset[int]:
+    def sample_fields(self, count: int, aspects: Aspect, rng: Random) -> frozenset[int]:
         """A few random fields."""
         fields = sorted(self.fields(aspects))
-        return frozenset(chance.sample(fields, min(count, len(fields))))
+        return frozenset(rng.sample(fields, min(count, len(fields))))
 
 
 def facts_of(problem: Problem, layout: Layout, leaves: Iterable[StateLeaf]) -> ModelFacts:
@@ -140,29 +140,29 @@ def _disk_views(facts: ModelFacts, _: Random) -> tuple[FeatureView, ...]:
     return _node_view(facts.fields(_CORE)), _pair_view(facts.fields(Aspect.DURABLE))
 
 
-def _goal_views(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
+def _goal_views(facts: ModelFacts, rng: Random) -> tuple[FeatureView, ...]:
     return (
-        _pair_view(facts.goal_fields | facts.sample_fields(1, _CORE, chance)),
-        _node_view(facts.goal_fields | facts.sample_fields(4, _CORE, chance)),
-        _pair_view(facts.sample_fields(2, _CORE, chance)),
-        _node_view(facts.sample_fields(3, _DETAIL, chance)),
+        _pair_view(facts.goal_fields | facts.sample_fields(1, _CORE, rng)),
+        _node_view(facts.goal_fields | facts.sample_fields(4, _CORE, rng)),
+        _pair_view(facts.sample_fields(2, _CORE, rng)),
+        _node_view(facts.sample_fields(3, _DETAIL, rng)),
     )
 
 
-def _near_goal_views(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
-    return _node_view(facts.goal_fields | facts.sample_fields(4, _CORE, chance)), _pair_view(facts.goal_fields)
+def _near_goal_views(facts: ModelFacts, rng: Random) -> tuple[FeatureView, ...]:
+    return _node_view(facts.goal_fields | facts.sample_fields(4, _CORE, rng)), _pair_view(facts.goal_fields)
 
 
-def _few_field_views(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
-    singles = (_node_view(facts.sample_fields(4, _DETAIL, chance)) for _ in range(3))
-    return *singles, *(_pair_view(facts.sample_fields(3, _CORE, chance)) for _ in range(2))
+def _few_field_views(facts: ModelFacts, rng: Random) -> tuple[FeatureView, ...]:
+    singles = (_node_view(facts.sample_fields(4, _DETAIL, rng)) for _ in range(3))
+    return *singles, *(_pair_view(facts.sample_fields(3, _CORE, rng)) for _ in range(2))
 
 
-def single_field_views(facts: ModelFacts, chance: Random) -> tuple[FeatureView, ...]:
+def single_field_views(facts: ModelFacts, rng: Random) -> tuple[FeatureView, ...]:
     """The ways in which two nodes can differ in one field. A livelock often keeps such a disagreement."""
-    return tuple(
-        _pair_view(frozenset([field])) for field in sorted(facts.sample_fields(8, _CORE, chance))
-    ) or _pair_views(facts, chance)
+    return tuple(_pair_view(frozenset([field])) for field in sorted(facts.sample_fields(8, _CORE, rng))) or _pair_views(
+        facts, rng
+    )
 
 
 PORTFOLIO: tuple[ViewChoice | None, ...] = (
@@ -172,9 +172,9 @@ PORTFOLIO: tuple[ViewChoice | None, ...] = (
 """How the rounds choose their views, in turn. None stands for a breadth-first search."""
 
 
-def draw_strategy(choose_views: ViewChoice, facts: ModelFacts, chance: Random) -> Strategy:
+def draw_strategy(choose_views: ViewChoice, facts: ModelFacts, rng: Random) -> Strategy:
     """A strategy with such views, and with random other settings."""
-    views, everything = choose_views(facts, chance), facts.fields(~Aspect(0))
+    views, everything = choose_views(facts, rng), facts.fields(~Aspect(0))
     ladder = (
         _node_view(facts.fields(_CORE)),
         _node_view(facts.fields(_DETAIL)),
@@ -189,16 +189,16 @@ def draw_strategy(choose_views: ViewChoice, facts: ModelFacts, chance: Random) -
         views,
         finer,
         weights,
-        length=chance.choice(_LENGTHS),
-        step_penalty=chance.choice(_STEP_PENALTIES),
-        ranks=(detail := chance.random()) < _RANKS_SHARE,
+        length=rng.choice(_LENGTHS),
+        step_penalty=rng.choice(_STEP_PENALTIES),
+        ranks=(detail := rng.random()) < _RANKS_SHARE,
         lengths=detail < _LENGTHS_SHARE,
-        candidates=chance.choice(_CANDIDATES),
-        imitation=chance.choice(_IMITATION_PERCENTS),
-        trimming=chance.choice(_TRIMMING_FACTORS),
+        candidates=rng.choice(_CANDIDATES),
+        imitation=rng.choice(_IMITATION_PERCENTS),
+        trimming=rng.choice(_TRIMMING_FACTORS),
     )
 
 
-def usual_strategy(facts: ModelFacts, chance: Random) -> Strategy:
+def usual_strategy(facts: ModelFacts, rng: Random) -> Strategy:
     """A strategy with the views that find the most bugs."""
-    return draw_strategy(_goal_views, facts, chance)
+    return draw_strategy(_goal_views, facts, rng)

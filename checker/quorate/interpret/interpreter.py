@@ -118,9 +118,9 @@ class Interpreter:
         """The initial states of a valuation, with None for the `free_variables`. Raises SpecError."""
         return self._machines[valuation].solutions(valuation)
 
-    def sample_patterns(self, count: int, chance: random.Random) -> list[State]:
+    def sample_patterns(self, count: int, rng: random.Random) -> list[State]:
         """The `Solutions.sample` of each valuation that has initial states."""
-        samples = (self.initial_solutions(valuation).sample(count, chance) for valuation in range(len(self._machines)))
+        samples = (self.initial_solutions(valuation).sample(count, rng) for valuation in range(len(self._machines)))
         return [
             each for some in samples if some and all(self.machine(some[0]).variable_values(some[0])) for each in some
         ]
@@ -129,10 +129,10 @@ class Interpreter:
         """The declared initial values in a valuation, and None for `any`. Raises SpecError if one is undefined."""
         return self._machines[valuation].initial_values(valuation)
 
-    def sample_initial(self, count: int, chance: random.Random) -> list[State]:
+    def sample_initial(self, count: int, rng: random.Random) -> list[State]:
         """Random initial states, of which some can be equal. There are none if the instance has none."""
-        chosen = chance.choices(patterns, k=count) if (patterns := self.sample_patterns(count, chance)) else []
-        return [(*map(chance.choice, self.machine(each).variable_values(each)), each[-1]) for each in chosen]
+        chosen = rng.choices(patterns, k=count) if (patterns := self.sample_patterns(count, rng)) else []
+        return [(*map(rng.choice, self.machine(each).variable_values(each)), each[-1]) for each in chosen]
 
     def expand(self, state: State) -> Expansion:
         """All steps from a state, ordered by action and then by choices."""

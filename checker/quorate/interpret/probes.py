@@ -30,16 +30,16 @@ def probe_steps(
 
     A run has at most `length` steps, and no state twice. Each step has the highest score of some random ones.
     """
-    chance = Random(1)
+    rng = Random(1)
     with suppress(TooCostly, RecursionError, SpecError):
         metered = MeteredInterpreter(interpreter, Meter(work))
         for number in count():
-            run = metered.sample_initial(1, chance)
+            run = metered.sample_initial(1, rng)
             while 0 < len(run) <= length:
                 choices = [*dict.fromkeys(each for _, each in metered.expand(run[-1]).steps if each not in run)]
                 if not choices:
                     break
-                run.append(max(chance.sample(choices, min(len(choices), _SCORED)), key=score))
+                run.append(max(rng.sample(choices, min(len(choices), _SCORED)), key=score))
                 yield ProbeStep(number, run[-2], run[-1], choices)
             if len(run) < 2:
                 return

@@ -146,17 +146,17 @@ class _CoverageSearch:
 
     def dive(self, states: int) -> None:
         """Take random steps from states of the frontier, always to a new state, until all goals are reached."""
-        chance, self.most = random.Random(0), len(self.runs.states) + states
+        rng, self.most = random.Random(0), len(self.runs.states) + states
         stalled = 0
         while self.frontier and stalled < _MAX_DIVE_STEPS:
-            known, state = len(self.runs.states), chance.choice(self.frontier)
+            known, state = len(self.runs.states), rng.choice(self.frontier)
             for _ in range(_MAX_DIVE_STEPS):
                 if self._is_over():
                     return
                 following = self._expand(state)
                 if not following:
                     break
-                state = chance.choice(following)
+                state = rng.choice(following)
             stalled = 0 if len(self.runs.states) > known else stalled + 1
 
     def _is_over(self) -> bool:

@@ -24,20 +24,20 @@ def random_runs[State: tuple[Any, ...], Step](
     Each enabled action has the same chance, however many steps it has. A step that changes nothing counts too, because
     a program must also ignore what the spec ignores. Most runs first repeat the way to a rare change of a variable.
     """
-    chance, counts, ways = Random(walks.seed), Counter[Hashable](), dict[Hashable, _Run[State, Step]]()
+    rng, counts, ways = Random(walks.seed), Counter[Hashable](), dict[Hashable, _Run[State, Step]]()
     for _ in range(walks.number if starts else 0):
-        way: _Run[State, Step] = (chance.choice(starts),), ()
-        if ways and chance.random() > _FRESH_SHARE:
-            (rare,) = chance.choices([*ways], [counts[each] ** -2 for each in ways])
+        way: _Run[State, Step] = (rng.choice(starts),), ()
+        if ways and rng.random() > _FRESH_SHARE:
+            (rare,) = rng.choices([*ways], [counts[each] ** -2 for each in ways])
             counts[rare] += 1
             way = ways[rare]
         states, steps = [*way[0]], [*way[1]]
         while len(steps) < walks.length:
             budget.check()
-            enabled = (moves(states[-1], action) for action in chance.sample(range(actions), actions))
+            enabled = (moves(states[-1], action) for action in rng.sample(range(actions), actions))
             if not (options := next(filter(None, enabled), None)):
                 break
-            step, state = chance.choice(options)
+            step, state = rng.choice(options)
             if state != states[-1] and len(way[1]) < walks.length // 2:
                 way = (*way[0], state), (*way[1], step)
             for change in _changes(states[-1], state):

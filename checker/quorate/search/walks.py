@@ -71,7 +71,7 @@ class RandomWalker:
     ) -> None:
         self._stepper, self._walks, self._budget, self._progress = stepper, walks, budget, progress
         self._has_deadlock, self._is_enough = has_deadlock, is_enough
-        self._chance = Random(walks.seed)
+        self._rng = Random(walks.seed)
         self._found: dict[int, tuple[State, ...]] = {}
         self._is_over = False
         self._seen: set[State] = set()
@@ -90,7 +90,7 @@ class RandomWalker:
         try:
             starts = self._test_starts(initial_states)
             while done < self._walks.number and not self._is_over:
-                self._walk(self._chance.choice(starts))
+                self._walk(self._rng.choice(starts))
                 done += 1
         except STOPS as stop:
             end = End.from_exception(stop)
@@ -141,8 +141,8 @@ class RandomWalker:
                 by_action.setdefault(action, []).append(after)
         if not by_action:
             return None
-        action = self._chance.choice(list(by_action))
-        return action, self._chance.choice(by_action[action])
+        action = self._rng.choice(list(by_action))
+        return action, self._rng.choice(by_action[action])
 
     def _count_step(self, run: Sequence[State], action: int, after: State) -> None:
         self._taken[action] += 1

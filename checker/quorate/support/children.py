@@ -20,7 +20,7 @@ from quorate.support.frozen import frozen
 from quorate.support.lost_interrupts import repeat_lost_interrupts
 
 if TYPE_CHECKING:
-    pass
+    from multiprocessing.connection import Connection
 
 type Pipe = Connection
 

@@ -36,7 +36,7 @@ class UncheckedLines:
         """Whether nothing follows a line, so that a crash or a copy can have cut it."""
         return line >= self._last_lines.get(file, 0)
 
-    def doubts(self) -> Iterator[str]:
+    def input_warnings(self) -> Iterator[str]:
         """The reasons why the log may have an event that was not read."""
         for (what, file), lines in self._lines.items():
             if what in (WRAPPED_EVENT, REPEATED_KEY) or (what == NOT_TEXT and not self.is_last(file, min(lines))):

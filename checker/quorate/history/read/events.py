@@ -53,7 +53,7 @@ class Log:
     """The events of files, one file after the other, or merged by their times. Raises SpecError and Stopped.
 
     After the events were read, `notes` say what was skipped or assumed, and `types` has the types that occurred.
-    `doubts` are the reasons why the files may not have been read as they were meant.
+    `input_warnings` are the reasons why the files may not have been read as they were meant.
     """
 
     def __init__(
@@ -65,7 +65,7 @@ class Log:
         self.budget = budget
         self.stage = stage
         self.notes: list[str] = []
-        self.doubts: list[str] = []
+        self.input_warnings: list[str] = []
         self.types: set[str] = set()
         self._is_mixed = Notation.JSON in self.notations and len(set(self.notations)) > 1
         if self._is_mixed:
@@ -103,14 +103,16 @@ class Log:
                 raise error_in(source, line, "this event has a `process`, but the first one has none")
             if process != "nemesis":
                 self.types.add(kind)
-                if self._is_mixed and not self.doubts and has_edn_value([get("key"), get("value")]):
-                    self.doubts.append(f"{_MIXED}; convert the files to one notation")
+                if self._is_mixed and not self.input_warnings and has_edn_value([get("key"), get("value")]):
+                    self.input_warnings.append(f"{_MIXED}; convert the files to one notation")
                 f, time = untag(get("f")), _parse_time(get("time"))
                 yield ClientEvent(process, kind, f, get("value"), get("key", NO_KEY), time, get("index"), line, source)
         if not found and (skipped or notation is Notation.TEXT):
             raise error_in(source, 1, f"`{source.name}` is not a history in a known format", FORMATS)
         if notation is Notation.TEXT and (damaged := first_damaged_line(source)):
-            self.doubts.append(f"line {damaged} of {source.name} is damaged and can hide an operation; repair the log")
+            self.input_warnings.append(
+                f"line {damaged} of {source.name} is damaged and can hide an operation; repair the log"
+            )
         if skipped:
             self.notes.append(f"skipped {skipped:,} line{'s' * (skipped != 1)} of {source.name} without an operation")
 

@@ -22,18 +22,18 @@ TRIES = 48
 type _Families = Mapping[str, tuple[frozenset[int], ...]]
 
 
-def sparse_families(instance: Instance, chance: random.Random) -> tuple[tuple[str, ir.Listed], ...]:
+def sparse_families(instance: Instance, rng: random.Random) -> tuple[tuple[str, ir.Listed], ...]:
     """Minimal quorums for the first valuation of an instance, whose kinds differ in many ways."""
-    best = max((_random_minimal_families(instance, chance) for _ in range(TRIES)), key=_count_differences)
+    best = max((_random_minimal_families(instance, rng) for _ in range(TRIES)), key=_count_differences)
     return tuple((name, ir.Listed(tuple(tuple(sorted(each)) for each in family))) for name, family in best.items())
 
 
-def _random_minimal_families(instance: Instance, chance: random.Random) -> _Families:
+def _random_minimal_families(instance: Instance, rng: random.Random) -> _Families:
     """Start with quorums of all elements, and remove members in random order as far as the spec allows."""
     domains = instance.valuations[0].domains
     families = {q.name: (frozenset(range(domains.size(q.of))),) * QUORUMS for q in instance.spec.quorums}
     members = [(name, i, member) for name, family in families.items() for i in range(QUORUMS) for member in family[i]]
-    for name, i, member in chance.sample(members, len(members)):
+    for name, i, member in rng.sample(members, len(members)):
         family = families[name]
         fewer = families | {name: (*family[:i], family[i] - {member}, *family[i + 1 :])}
         if len(family[i]) > 1 and _is_allowed(instance, fewer):

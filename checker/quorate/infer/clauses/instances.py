@@ -64,7 +64,7 @@ PROPORTIONS = (
 )
 
 
-def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[Instance]:
+def small_instances(circuit: LoadedCircuit, rng: random.Random) -> Iterator[Instance]:
     """Different instances without limits, the most useful first. Their spec has no properties but the assumptions."""
     spec = circuit.tables.spec
     bare = replace(without_safety(without_liveness(spec)), proofs=(), step_proofs=())
@@ -72,20 +72,20 @@ def small_instances(circuit: LoadedCircuit, chance: random.Random) -> Iterator[I
     @cache
     def made(decl: ir.InstanceDecl) -> Instance | None:
         with suppress(SpecError):
-            return _with_random_valuations(circuit, bare, decl, chance) or _with_listed_valuations(bare, decl, chance)
+            return _with_random_valuations(circuit, bare, decl, rng) or _with_listed_valuations(bare, decl, rng)
         return None
 
     def by_rule(proportions: Proportions) -> Instance | None:
         found = _closest_instance(spec, proportions, made)
         if found is not None and stores_integers(spec):
-            found = next(filter(None, map(made, _with_random_numbers(spec, found.decl, chance))), found)
+            found = next(filter(None, map(made, _with_random_numbers(spec, found.decl, rng))), found)
         if found is None or not proportions.sparse or len(spec.quorums) < 2:
             return found
-        return made(replace(found.decl, quorums=sparse_families(found, chance))) or found
+        return made(replace(found.decl, quorums=sparse_families(found, rng))) or found
 
     own = (each for each in _declared_instances(spec) if each.constants or (each.quorums and len(spec.quorums) > 1))
     if stores_integers(spec):
-        own = (x for each in own for x in (_with_random_numbers(spec, each, chance) if _overflows(each) else [each]))
+        own = (x for each in own for x in (_with_random_numbers(spec, each, rng) if _overflows(each) else [each]))
     seen = set()
     for instance in chain(map(by_rule, PROPORTIONS), islice(filter(None, map(made, own)), 1)):
         if instance is not None and instance not in seen:
@@ -102,7 +102,7 @@ def _overflows(decl: ir.InstanceDecl) -> bool:
     return any(isinstance(x, ir.Const) and x.value >= MAX_ELEMENTS for _, x in decl.constants)
 
 
-def _with_random_numbers(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Iterator[ir.InstanceDecl]:
+def _with_random_numbers(spec: ir.Spec, decl: ir.InstanceDecl, rng: random.Random) -> Iterator[ir.InstanceDecl]:
     """The instance with other small numbers. With fixed numbers, many sums of constants would be equal."""
     given = {name: x for name, x in decl.constants if isinstance(x, ir.Const) and x.type == ty.Int() and x.value > 0}
     least = dict.fromkeys(given, 0) | (bounds := bound_offsets(spec))
@@ -110,7 +110,7 @@ def _with_random_numbers(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Ra
     unit = max(1, min(values.values()) // 2) if max(values.values(), default=0) > LARGE_NUMBER else 1
     tops = {name: 2 + min(value // unit, LARGE_NUMBER) for name, value in values.items()}
     for _ in range(MAX_NUMBERS):
-        drawn = {name: chance.randint(top // 3, top) for name, top in tops.items()}
+        drawn = {name: rng.randint(top // 3, top) for name, top in tops.items()}
         headroom = min(2 * sum(n for name, n in drawn.items() if name not in bounds), LARGE_NUMBER)  # as for two leases
         numbers = {name: least[name] + number + headroom * (name in bounds) for name, number in drawn.items()}
         ends = [name for name in bounds if name in given]
@@ -146,7 +146,7 @@ def _declared_instances(spec: ir.Spec) -> Iterator[ir.InstanceDecl]:
 
 
 def _with_random_valuations(
-    circuit: LoadedCircuit, spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random
+    circuit: LoadedCircuit, spec: ir.Spec, decl: ir.InstanceDecl, rng: random.Random
 ) -> Instance | None:
     """The instance with random valuations, if these can be found."""
     types = [part for constant in spec.constants for part in ty.types_in(constant.type, spec)]
@@ -158,9 +158,7 @@ def _with_random_valuations(
         return None
     empty = instantiate(replace(spec, constants=(), properties=()), decl)
     try:
-        found = {
-            tuple(each.values()): each for each in islice(random_valuations(circuit, empty, chance), MAX_VALUATIONS)
-        }
+        found = {tuple(each.values()): each for each in islice(random_valuations(circuit, empty, rng), MAX_VALUATIONS)}
     except NoTableFormError:
         return None
     domains = replace(empty.valuations[0].domains, spec=spec)
@@ -168,13 +166,13 @@ def _with_random_valuations(
     return Instance(spec, decl, valuations, frozenset(each.name for each in spec.constants)) if valuations else None
 
 
-def _with_listed_valuations(spec: ir.Spec, decl: ir.InstanceDecl, chance: random.Random) -> Instance:
+def _with_listed_valuations(spec: ir.Spec, decl: ir.InstanceDecl, rng: random.Random) -> Instance:
     """The instance with some of all its valuations. They must have the same ranges to be compiled."""
     instance = instantiate(spec, decl)
     valuations = [
         valuation for valuation in instance.valuations if valuation.domains is instance.valuations[-1].domains
     ]
-    return replace(instance, valuations=tuple(chance.sample(valuations, min(len(valuations), MAX_VALUATIONS))))
+    return replace(instance, valuations=tuple(rng.sample(valuations, min(len(valuations), MAX_VALUATIONS))))
 
 
 def _declarations(spec: ir.Spec, sizes: Mapping[str, int], proportions: Proportions) -> Iterator[ir.InstanceDecl]:

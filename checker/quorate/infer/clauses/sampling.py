@@ -47,11 +47,11 @@ class _ProofWalker(Walker):
 class InstanceSample:
     """A growing sample of an instance. Raises Unavailable if it cannot be compiled, and SpecError."""
 
-    def __init__(self, circuit: LoadedCircuit, instance: Instance, chance: random.Random) -> None:
-        self.instance, self._circuit, self._chance = instance, circuit, chance
+    def __init__(self, circuit: LoadedCircuit, instance: Instance, rng: random.Random) -> None:
+        self.instance, self._circuit, self._rng = instance, circuit, rng
         interpreter = Interpreter(with_sparse_states(instance))
         starts = interpreter.initial_if_few(MAX_STARTS)
-        starts = interpreter.sample_initial(MAX_STARTS, chance) if starts is None else starts
+        starts = interpreter.sample_initial(MAX_STARTS, rng) if starts is None else starts
         problem = Problem(interpreter)
         self._walker = _ProofWalker.compile_problem(problem, first_capacity(instance.spec), starts)
         program = self._walker.program
@@ -87,24 +87,24 @@ class InstanceSample:
             return []
         buffer = ctypes.create_string_buffer(bytes(self._states), size * (known + count))
         task.states, task.count, task.wanted = ctypes.addressof(buffer), known, known + count
-        task.seed = self._chance.getrandbits(64)
+        task.seed = self._rng.getrandbits(64)
         if not core_library().sample(task):
             raise MemoryError
         self._states = bytearray(buffer.raw[: size * task.count])
-        return self._blocks(self._chance.sample(range(known, task.count), task.count - known))
+        return self._blocks(self._rng.sample(range(known, task.count), task.count - known))
 
     def mutated_blocks(self, count: int) -> list[StateBlock]:
         """States that differ from sampled ones in some values. Few of them are reachable."""
         size, states = self._size, range(self.count)
-        some = self._chance.choices(states, k=count) if states else []
+        some = self._rng.choices(states, k=count) if states else []
         emptiest = sorted(some, key=lambda i: self._states[size * i : size * (i + 1)].count(0))[
             -count // _EMPTIEST_PART :
         ]
         blocks = self._blocks(
-            [self._chance.choice(emptiest) if i % _EMPTY_ONE_IN == 0 else state for i, state in enumerate(some)]
+            [self._rng.choice(emptiest) if i % _EMPTY_ONE_IN == 0 else state for i, state in enumerate(some)]
         )
         for block in blocks:
-            block.mutate(self._chance.getrandbits(64))
+            block.mutate(self._rng.getrandbits(64))
         return blocks
 
     def _blocks(self, numbers: Sequence[int]) -> list[StateBlock]:
@@ -113,16 +113,16 @@ class InstanceSample:
         return [StateBlock(self._circuit, self._packing, group) for group in groups]
 
 
-def interpreted_sample(instance: Instance, chance: random.Random) -> list[State]:
+def interpreted_sample(instance: Instance, rng: random.Random) -> list[State]:
     """A few reachable states of an instance that is not worth compiling, from a random depth-first search."""
     found: dict[State, None] = {}
     with suppress(SpecError, EvaluationError, CutOff):
         interpreter = Interpreter(instance)
-        open_ = list(interpreter.sample_initial(1, chance))
+        open_ = list(interpreter.sample_initial(1, rng))
         while open_ and len(found) < _INTERPRETED:
             found[state := open_.pop()] = None
             new = list(dict.fromkeys(after for _, after in interpreter.expand(state).steps if after not in found))
-            open_ += chance.sample(new, len(new))
+            open_ += rng.sample(new, len(new))
     return list(found)
 
 

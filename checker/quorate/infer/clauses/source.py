@@ -106,13 +106,13 @@ class ClauseSource:
     """
 
     def __init__(self, spec: ir.Spec, seed: int = 0, progress: Callable[[str], None] | None = None) -> None:
-        self.spec, self._chance, self._progress = spec, random.Random(seed), progress or (lambda _: None)
+        self.spec, self._rng, self._progress = spec, random.Random(seed), progress or (lambda _: None)
         self._circuit = LoadedCircuit(GateList(Tables(spec)))
         self._samples = list(self._instances())
         self._progress("listing atoms")
         self._vocabulary = ClauseGrammar(self._circuit.gates)
         self._search = CubeSearch(self._circuit, self._vocabulary)
-        self._variation = Variation(self._circuit.gates, self._chance)
+        self._variation = Variation(self._circuit.gates, self._rng)
         stated = [c for p in spec.properties if p.kind in ("invariant", "lemma") for c in p.clauses]
         self._stated = [Conjecture(f"stated {i}", clause, 0) for i, clause in enumerate(stated)]
         self._causes = CauseClauses(self._circuit.gates, self._search, self._passes_screening)
@@ -180,7 +180,7 @@ class ClauseSource:
 
         Random constants often enable few steps, but these enable one.
         """
-        if self.spec.constants and (states := interpreted_sample(instance, self._chance)):
+        if self.spec.constants and (states := interpreted_sample(instance, self._rng)):
             block = StateBlock(self._circuit, *pack_states(self._circuit.tables, instance, *states))
             self._search.add_blocks([block])
             for clause, is_true in self._confirmed.items():
@@ -191,10 +191,10 @@ class ClauseSource:
     def _instances(self) -> Iterator[InstanceSample]:
         size = sum(isinstance(part, ir.Node) for part in walk_with_callees(self.spec, self.spec.actions))
         reason, made = "no small instance satisfies the assumptions", 0
-        for instance in small_instances(self._circuit, self._chance):
+        for instance in small_instances(self._circuit, self._rng):
             self._progress("compiling a small instance")
             try:
-                yield InstanceSample(self._circuit, instance, self._chance)
+                yield InstanceSample(self._circuit, instance, self._rng)
             except (Unavailable, SpecError) as error:
                 reason = str(error)
             else:

@@ -20,7 +20,7 @@ MAX_FAILURES = 40
 """The number of tries that may end without a valuation."""
 
 
-def random_valuations(circuit: LoadedCircuit, empty: Instance, chance: random.Random) -> Iterator[dict[str, Value]]:
+def random_valuations(circuit: LoadedCircuit, empty: Instance, rng: random.Random) -> Iterator[dict[str, Value]]:
     """The values of all constants, until too many tries fail. `empty` has the sizes and quorums, but no constants.
 
     Raises NoTableFormError if the constants or the assumptions are beyond this search.
@@ -36,14 +36,14 @@ def random_valuations(circuit: LoadedCircuit, empty: Instance, chance: random.Ra
         return  # no values help, because the sizes or the quorums are at fault
     constants = range(*tables.ends)
     for table in constants:
-        core_library().scramble(circuit.struct, block.address, table, chance.getrandbits(64))
+        core_library().scramble(circuit.struct, block.address, table, rng.getrandbits(64))
     failures = 0
     while constants and failures < MAX_FAILURES:
         if core_library().settle(
-            circuit.struct, block.address, negations, len(negations), chance.getrandbits(64), WORK_PER_TRY
+            circuit.struct, block.address, negations, len(negations), rng.getrandbits(64), WORK_PER_TRY
         ):
             yield {each.name: _read_value(block, domains, tables.roots[each.name], 0) for each in tables.spec.constants}
-            core_library().scramble(circuit.struct, block.address, chance.choice(constants), chance.getrandbits(64))
+            core_library().scramble(circuit.struct, block.address, rng.choice(constants), rng.getrandbits(64))
         else:
             failures += 1
 

@@ -30,8 +30,8 @@ WORK_PER_VARIANT = 6_000_000
 
 
 class Variation:
-    def __init__(self, gates: GateList, chance: random.Random) -> None:
-        self._gates, self._chance, self._defined = gates, chance, Definedness(gates.spec)
+    def __init__(self, gates: GateList, rng: random.Random) -> None:
+        self._gates, self._rng, self._defined = gates, rng, Definedness(gates.spec)
         self._failures = cache(lambda goal, action: list(self._failure_gates(goal, action)))
 
     def variants(
@@ -59,7 +59,7 @@ class Variation:
         reads = bytes(each >> table & 1 for table in range(len(self._gates.tables.keys)) for each in read)
         conditions, block = CConditions(int32_array(gates), reads, len(gates)), copies(1 + len(VARIANTS))
         for number, (parent, clear_odds) in enumerate(VARIANTS, 1):
-            block.vary(number, parent, conditions, self._chance.getrandbits(64), clear_odds, WORK_PER_VARIANT)
+            block.vary(number, parent, conditions, self._rng.getrandbits(64), clear_odds, WORK_PER_VARIANT)
         return block
 
     def _fix_witnesses(self, gate: int, is_true: Callable[[int], bool]) -> int:

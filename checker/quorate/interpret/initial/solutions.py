@@ -55,11 +55,11 @@ class Solutions:
     def _solution_list(self) -> list[Values]:
         return self._run_plan(self._plan, MAX_VALUES)
 
-    def sample(self, count: int, chance: random.Random) -> list[Values]:
+    def sample(self, count: int, rng: random.Random) -> list[Values]:
         """All solutions if they are listed. Otherwise up to `count` random ones, and at least one if there is one."""
         if not self.rest:
             return self.beginnings
-        drawn = (self._draw_solution(chance) for _ in range(_DRAWS * count))
+        drawn = (self._draw_solution(rng) for _ in range(_DRAWS * count))
         return [*itertools.islice(filter(None, drawn), count)] or [*itertools.islice(self, 1)]
 
     def plan_splits(self) -> Iterator[tuple[list[Values], Sequence[Step]]]:
@@ -91,12 +91,12 @@ class Solutions:
             raise self._too_many_error(f"more than {most:,} states satisfy `initially`")
         return found
 
-    def _draw_solution(self, chance: random.Random) -> Values | None:
+    def _draw_solution(self, rng: random.Random) -> Values | None:
         """A random candidate, if it is a solution."""
-        values = chance.choice(self.beginnings)
+        values = rng.choice(self.beginnings)
         for step in self.rest:
             if isinstance(step, Enumerate):
-                values = with_value(values, step.place, chance.choice(step.values()))
+                values = with_value(values, step.place, rng.choice(step.values()))
             elif not (isinstance(step, Filter) and step.accepts(values)):
                 return None
         return values

@@ -40,10 +40,10 @@ def _sample_compiled(
     problem: Problem, walks: Walks, options: Options, progress: OnProgress, clock: Stopwatch
 ) -> WalkSample:
     """If a list of the model is too short, all walks are taken again with longer ones."""
-    chance, interpreter = random.Random(walks.seed), problem.interpreter
-    starts = interpreter.initial_if_few(MAX_STARTS) or interpreter.sample_initial(min(walks.number, MAX_STARTS), chance)
+    rng, interpreter = random.Random(walks.seed), problem.interpreter
+    starts = interpreter.initial_if_few(MAX_STARTS) or interpreter.sample_initial(min(walks.number, MAX_STARTS), rng)
     memory = options.budget.memory_left
-    task, capacity = WalkTask(starts, chance.getrandbits(64), walks.length, memory), first_capacity(interpreter.spec)
+    task, capacity = WalkTask(starts, rng.getrandbits(64), walks.length, memory), first_capacity(interpreter.spec)
     while True:
         walker = Walker.compile_problem(problem, capacity, starts)
         walking = walker.prepare_sample(task, walks.number)

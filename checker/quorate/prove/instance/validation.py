@@ -72,8 +72,8 @@ class _RunRules:
         is_cut = interpreter is not unrolling.interpreter
         self.ways = unrolling.cut if is_cut else unrolling.taken
         self.entering = (StatementKind.SEEN,) if is_cut else (StatementKind.SEEN, StatementKind.ENTERED)
-        self.meter, self.chance = Meter(0), Random(unrolling.valuation)
-        self.sampler = Sampler(self.spec, self.chance, self.meter)
+        self.meter, self.rng = Meter(0), Random(unrolling.valuation)
+        self.sampler = Sampler(self.spec, self.rng, self.meter)
         self.interpretation = Interpretation(self.sampler, (), unrolling.e.signature.is_wide)
         valuation = interpreter.instance.valuations[unrolling.valuation]
         self.reference = ReferenceInterpreter(replace(interpreter.instance, valuations=(valuation,)), self.sampler)
@@ -143,13 +143,13 @@ class _RunRules:
 
     def compare_current_state(self) -> None:
         with self.meter.limit_work(4 * self.work_per_test):
-            n = self.chance.randrange(self.last)
+            n = self.rng.randrange(self.last)
             seen = {"a state within the ranges": self._statement_literal(StatementKind.RANGES, n)}
             self._require_satisfiable(seen | self._clause_literals(n, self.state), {n: self.state})
             self.states += 1
 
     def compare_step(self, step: EnabledStep) -> None:
-        u, n, action = self.unrolling, self.chance.randint(1, self.last), self.spec.actions[step.action].qualified
+        u, n, action = self.unrolling, self.rng.randint(1, self.last), self.spec.actions[step.action].qualified
         seen = {
             f"a step of `{action}`": self._conjunction([self._statement_literal(says, n) for says in self.entering])
         }
@@ -170,7 +170,7 @@ class _RunRules:
         raise mismatch_error(f"no path of `{action}` has a step", self.reference, self.state, step.choices)
 
     def compare_failed_step(self, step: FailedStep) -> None:
-        n, action = self.chance.randint(1, self.last), self.spec.actions[step.action].qualified
+        n, action = self.rng.randint(1, self.last), self.spec.actions[step.action].qualified
         seen = {
             f"an undefined step of `{action}` ({step.error.message})": -self._statement_literal(
                 StatementKind.DEFINED, n

@@ -21,7 +21,7 @@ class ImageRelation:
     """The relation in one instance. `domains` are those of the declared spec, and `sampler` is for the proof's."""
 
     def __init__(self, domains: Domains, sampler: Sampler) -> None:
-        self.domains, self.chance, self.meter = domains, sampler.rng, sampler.meter
+        self.domains, self.rng, self.meter = domains, sampler.rng, sampler.meter
         self.variables = domains.spec.variables
         self.places = {v.name: i for i, v in enumerate(sampler.spec.variables)}
 
@@ -60,19 +60,19 @@ class ImageRelation:
                 bags = {kind: self._random_bag(kind, self._possible_messages(v, kind, image), copies) for kind in kinds}
                 messages = [(kind, message) for kind in kinds for message, n in bags[kind] for _ in range(n)]
                 queues: defaultdict[Value, _Messages] = defaultdict(list)
-                for kind, message in self.chance.sample(messages, len(messages)):
+                for kind, message in self.rng.sample(messages, len(messages)):
                     queues[message[-2:]].append((kind, message))
                 senders, receivers = (self.domains.values(end, v.span) for end in (sender, receiver))
                 return tuple(tuple(tuple(queues[a, b]) for b in receivers) for a in senders)
             case ty.Map(nodes, ty.Bool()) if v.kind == "fault" and v.name not in self.places:
-                return tuple(self.chance.random() < 0.25 for _ in range(self.domains.size(nodes)))
+                return tuple(self.rng.random() < 0.25 for _ in range(self.domains.size(nodes)))
             case _:
                 return image[self.places[v.name]]
 
     def _random_bag(self, kind: str, messages: Collection[Value], copies: tuple[int, ...]) -> Value:
         self.meter.spend(5 + 3 * len(messages))
         listed = sorted(messages, key=self.domains.optional_sort_key(ty.Message(kind)))
-        return tuple((message, n) for message in listed if (n := self.chance.choice(copies)))
+        return tuple((message, n) for message in listed if (n := self.rng.choice(copies)))
 
 
 def _bags_to_sets(type_: ty.Type, value: Value) -> Value:

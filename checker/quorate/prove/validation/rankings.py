@@ -76,7 +76,7 @@ class RankingRules(ValidationRules):
         """Compare some obligations of one property, for random values of its names."""
         if not self.planned:
             return
-        claim = self.chance.choice(self.planned)
+        claim = self.rng.choice(self.planned)
         name, own = claim.name, self.liveness_obligations[claim.name, id(step and step.path)]
         with (
             self.meter.limit_work(_OBLIGATIONS_PER_TEST * self.work_per_test),
@@ -132,17 +132,17 @@ class RankingRules(ValidationRules):
         ranking, domains = p.claim.ranking, self.reference.domains
         if not obligations or not p.needs_progress(self.state):
             return
-        self._compare_obligation(self.chance.choice(obligations), None, premises=True, conclusion=True)
-        each = self.chance.choice([*ranking.sets, *(ir.RankingSet((h.least,), None, h.span) for h in ranking.least)])
+        self._compare_obligation(self.rng.choice(obligations), None, premises=True, conclusion=True)
+        each = self.rng.choice([*ranking.sets, *(ir.RankingSet((h.least,), None, h.span) for h in ranking.least)])
         if not (elements := sorted(p.set_elements(each, self.state), key=repr)):
             return
-        element = [*zip(each.binders, self.chance.choice(elements), strict=True)]
+        element = [*zip(each.binders, self.rng.choice(elements), strict=True)]
         self.formulas.interpretation.integers.update(
             n for b, x in element for n in _integers_in_value(domains, b.type, x)
         )
         unbounded = ((b, x) for b, x in element if b.domain is not None or not isinstance(b.type, ty.Range))
         numbers = [n for b, x in unbounded for n in _integers_in_value(domains, b.type, x)]
-        sign = self.chance.choice((1, -1))
+        sign = self.rng.choice((1, -1))
         left = [o for o in obligations if o.goal.op == "exists" and [v.sort for v in o.goal.bound] == [t.INT]]
         left = [o for o in left if o.place == each.span]
         for n in sorted(numbers, reverse=sign > 0):  # an obligation that fits one integer also fits the later ones
@@ -159,7 +159,7 @@ class RankingRules(ValidationRules):
         for binder in binders:
             if not (values := self.reference.binder_values(binder, self.state, names)):
                 raise NoValue
-            names = {**names, binder.uid: self.chance.choice(values)}
+            names = {**names, binder.uid: self.rng.choice(values)}
             self.formulas.interpretation.assign(owner(binder.name), binder.type, names[binder.uid])
         return names
 

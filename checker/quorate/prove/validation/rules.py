@@ -61,7 +61,7 @@ class ValidationRules:
 
     def __init__(self, plan: ProofPlan, sampler: Sampler, one_test: int, text: bool = False) -> None:
         self.work_per_test = one_test
-        self.plan, self.spec, self.chance, self.meter = plan, plan.spec, sampler.rng, sampler.meter
+        self.plan, self.spec, self.rng, self.meter = plan, plan.spec, sampler.rng, sampler.meter
         self.situations, self.formulas, self.text = Situations(plan), FormulaChecker(plan, sampler), text
         self.tests: Counter[int] = Counter()
         self.state: State = ()
@@ -254,7 +254,7 @@ class ValidationRules:
 
     def _pick_least_tested[T](self, items: Iterable[T], count: int) -> list[T]:
         """Some of the items. One that was tested waits longer than one whose clause had the wrong value for a test."""
-        listed, luck = [*items], self.chance.random
+        listed, luck = [*items], self.rng.random
         self.meter.spend(2 + len(listed) // 2)
         chosen = sorted(listed, key=lambda x: self._tried[id(x)] + 3 * self.tests[id(x)] + 2 * luck())[:count]
         self._tried.update(map(id, chosen))
@@ -309,7 +309,7 @@ class ValidationRules:
         self._asked[id(about)] += 1
         if self._asked[id(about)].bit_count() == 1:
             with self.meter.limit_work(_MAX_SCRIPT_WORK):
-                encoding = self.chance.choice([*ENCODINGS])
+                encoding = self.rng.choice([*ENCODINGS])
                 if self.formulas.solver.proves([*facts], goal, ENCODINGS[encoding].style):
                     raise self._mismatch_error(f"in the encoding `{encoding}`, the solver {what}")
 

@@ -38,8 +38,8 @@ class Sampler:
     `types` are the sets, maps and sequences that the spec mentions. `uses_sizes`: it mentions a size.
     """
 
-    def __init__(self, spec: ir.Spec, chance: Random, meter: Meter) -> None:
-        self.spec, self.rng, self.meter = spec, chance, meter
+    def __init__(self, spec: ir.Spec, rng: Random, meter: Meter) -> None:
+        self.spec, self.rng, self.meter = spec, rng, meter
         parts = [*walk_parts(replace(spec, instances=()))]
         literals = {int(e.value) for e in parts if isinstance(e, ir.Const) and isinstance(e.type, ty.Int | ty.Range)}
         self.integers = sorted({*range(-2, 8), *(n + near for n in literals for near in (-1, 0, 1))})
@@ -114,31 +114,31 @@ class Sampler:
     def random_value(self, domains: Domains, type_: ty.Type) -> Value:
         """A value of the type. Raises NoValue."""
         self.meter.spend(3)
-        chance = self.rng
+        rng = self.rng
         match type_:
             case ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum():
-                return int(chance.random() * domains.size(type_))
+                return int(rng.random() * domains.size(type_))
             case ty.Bool():
-                return chance.random() < 0.5
+                return rng.random() < 0.5
             case ty.Int():
-                return chance.choice(self.integers) if chance.random() < 0.5 else chance.randrange(3)
+                return rng.choice(self.integers) if rng.random() < 0.5 else rng.randrange(3)
             case ty.Range():
                 return self._random_integer(*domains.bounds(type_))
             case ty.Record(name) if name in self.unions:
-                case = chance.randrange(len(self.unions[name]))
+                case = rng.randrange(len(self.unions[name]))
                 return (case, *(item and self.random_value(domains, item) for item in self.unions[name][case]))
             case ty.Record() | ty.Message():
                 return tuple([self.random_value(domains, field) for _, field in domains.fields(type_)])
             case ty.Option(item):
-                return None if chance.random() < 0.35 else self.random_value(domains, item)
+                return None if rng.random() < 0.35 else self.random_value(domains, item)
             case ty.Set(ty.Sort() | ty.Order() | ty.Enum() as item):
                 size = domains.size(item)
-                return frozenset(chance.sample(range(size), chance.randint(0, size)))
+                return frozenset(rng.sample(range(size), rng.randint(0, size)))
             case ty.Set(item):
-                return frozenset([self.random_value(domains, item) for _ in range(chance.randint(0, self._density))])
+                return frozenset([self.random_value(domains, item) for _ in range(rng.randint(0, self._density))])
             case ty.Bag(item):
                 messages = sorted(self.random_value(domains, ty.Set(item)), key=domains.optional_sort_key(item))
-                return tuple((message, chance.choice((1, 1, 2, 3))) for message in messages)
+                return tuple((message, rng.choice((1, 1, 2, 3))) for message in messages)
             case ty.Map(sender, ty.Map(receiver, ty.Queue(kinds))):
                 senders, receivers = (domains.values(end, self.spec.span) for end in (sender, receiver))
                 used = self._density / (1 + len(senders) * len(receivers))
@@ -173,23 +173,23 @@ class Sampler:
 
     def mutate_value(self, domains: Domains, type_: ty.Type, value: Value) -> Value:
         """The value with one small part replaced."""
-        chance = self.rng
+        rng = self.rng
         parts: Sequence[ty.Type] = ()
         match type_:
-            case ty.Set(item) if value and chance.random() < 0.6:
-                some = chance.choice(sorted(value, key=domains.optional_sort_key(item)))
-                return value - {some} if chance.random() < 0.5 else value | {self.mutate_value(domains, item, some)}
+            case ty.Set(item) if value and rng.random() < 0.6:
+                some = rng.choice(sorted(value, key=domains.optional_sort_key(item)))
+                return value - {some} if rng.random() < 0.5 else value | {self.mutate_value(domains, item, some)}
             case ty.Set(item):
                 return value | {self.random_value(domains, item)}
             case ty.Map(_, ty.Map(_, ty.Queue())):
                 pass
-            case ty.Map(_, item) | ty.Seq(_, item) if isinstance(type_, ty.Map) or chance.random() < 0.5:
+            case ty.Map(_, item) | ty.Seq(_, item) if isinstance(type_, ty.Map) or rng.random() < 0.5:
                 parts = [item] * len(value)
             case ty.Record(name) | ty.Message(name) if name not in self.unions:
                 parts = [field for _, field in domains.fields(type_)]
         if not parts:
             return self.random_value(domains, type_)
-        i = chance.randrange(len(parts))
+        i = rng.randrange(len(parts))
         return (*value[:i], self.mutate_value(domains, parts[i], value[i]), *value[i + 1 :])
 
     # --- states

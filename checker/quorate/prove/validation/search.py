@@ -37,7 +37,7 @@ class StateTester:
 
     def __init__(self, rules: Comparisons, sampler: Sampler, paths: Mapping[str, Sequence[Situation]]) -> None:
         self.rules, self.sampler, self.spec, self.paths = rules, sampler, sampler.spec, paths
-        self.chance, self.meter = sampler.rng, sampler.meter
+        self.rng, self.meter = sampler.rng, sampler.meter
         self.numbers = {action.qualified: i for i, action in enumerate(self.spec.actions)}
         self.tried = dict.fromkeys(self.numbers, 0)
         self.work_per_state = 4 * rules.work_per_test
@@ -54,7 +54,7 @@ class StateTester:
         for done in range(_STATES_PER_INSTANCE if is_loaded else 0):
             if done > 1 and (meter.spent > until or meter.abandoned > abandoned + _MAX_ABANDONED_TESTS):
                 break
-            luck = self.chance.random()
+            luck = self.rng.random()
             if luck < 0.35:
                 state = sampler.random_state(domains)
             elif luck < 0.7:
@@ -65,7 +65,7 @@ class StateTester:
             rules.enter_state(reference, state)
             rules.compare_current_state()
             after = [each for action in self.pick_actions() for each in self.compare_steps(action)]
-            last = self.chance.choice(after or [state])
+            last = self.rng.choice(after or [state])
             if not done:
                 with meter.limit_work(self.work_per_state):
                     rules.compare_instance()
@@ -84,7 +84,7 @@ class StateTester:
                 self.compare_steps(situation.transition.path.action, seed.choices)
             if self.meter.spent > until:
                 break
-            is_near = self.chance.random() < 0.7
+            is_near = self.rng.random() < 0.7
             rules.enter_state(
                 reference, sampler.mutate_state(domains, seed.state) if is_near else sampler.random_state(domains)
             )
@@ -94,7 +94,7 @@ class StateTester:
 
         def need(action: str) -> float:
             fewest = min((path.tests for path in self.paths[action]), default=9)
-            return (1 + fewest + self.tried[action] / 8) * self.chance.random()
+            return (1 + fewest + self.tried[action] / 8) * self.rng.random()
 
         self.meter.spend(2 * len(self.numbers))
         return sorted(self.numbers, key=need)[:_ACTIONS_PER_STATE]
@@ -123,7 +123,7 @@ class StateTester:
 
     def random_walk(self, reference: ReferenceInterpreter, state: State) -> State:
         """The state after a few random steps."""
-        for action in self.chance.sample([*self.numbers], min(len(self.numbers), 8)):
+        for action in self.rng.sample([*self.numbers], min(len(self.numbers), 8)):
             for step in self.sample_steps(reference, action, state, (), 1):
                 state = step.state if isinstance(step, EnabledStep) else state
         return state

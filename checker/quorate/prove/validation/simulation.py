@@ -51,9 +51,9 @@ def validate_network(declared: ir.Spec, proof: ir.Spec, seed: int = 0, work: int
     return steps
 
 
-def _cycle_in_batches[T](parts: Sequence[T], chance: Random) -> Iterator[list[T]]:
+def _cycle_in_batches[T](parts: Sequence[T], rng: Random) -> Iterator[list[T]]:
     """A few parts for each instance, because each has to be compiled for it."""
-    cycling = cycle(chance.sample(parts, len(parts)))
+    cycling = cycle(rng.sample(parts, len(parts)))
     while True:
         yield [*islice(cycling, min(_PARTS_PER_INSTANCE, len(parts)))]
 
@@ -78,10 +78,10 @@ class _Simulation:
 
     def run(self, actions: list[int], has_start: bool) -> Iterator[int]:
         """Compare random states and some of their successors. Yields the number of steps from each."""
-        chance, after = self.sampler.rng, list[_Pair]()
+        rng, after = self.sampler.rng, list[_Pair]()
         for done in range(_STATES_PER_INSTANCE):
-            if after and chance.random() < 0.25:
-                pair = chance.choice(after)
+            if after and rng.random() < 0.25:
+                pair = rng.choice(after)
             else:
                 image = self.sampler.random_state(self.proof.domains)
                 pair = self.images.random_preimage(image), image
@@ -95,7 +95,7 @@ class _Simulation:
                     for step in islice(self.declared.random_steps(action, pair[0]), _STEPS_PER_ACTION):
                         after += self.match_step(*pair, step)
             if after:
-                self.compare_properties(chance.choice(after), pair)
+                self.compare_properties(rng.choice(after), pair)
             yield len(after)
 
     def compare_initial_states(self, state: State, image: State) -> _Pair:

@@ -49,7 +49,7 @@ def tlc_result(verdict: Verdict, warnings: Sequence[Diagnostic] = (), *, continu
     `warnings` are warnings that TLC's result may differ. With one of them, there is no success, and a violation counts
     only if it is real in any case.
     """
-    if real := [each for each in verdict.failures if all(_is_real_despite(each, doubt) for doubt in warnings)]:
+    if real := [each for each in verdict.failures if all(_is_real_despite(each, warning) for warning in warnings)]:
         real.sort(key=lambda each: each.status is Status.UNREACHED)  # TLC tests `_POSSIBLE` last
         failures = [_describe_failure(each) for each in (real if continues else real[:1])]
         return TlcResult(failures[0].code, tuple(message for failure in failures for message in failure.messages))
@@ -75,9 +75,9 @@ def _needs_all_states(result: PropertyResult) -> bool:
     return result.kind in ("postcondition", "reachable") and result.status is not Status.REACHED
 
 
-def _is_real_despite(failure: PropertyResult, doubt: Diagnostic) -> bool:
-    """Whether the run is also a violation for TLC, whichever way the doubt is resolved."""
-    return doubt.code == _UNCHECKED_ASSUMPTION or (doubt.code == _WEAKER_FAIRNESS and failure.kind != "liveness")
+def _is_real_despite(failure: PropertyResult, warning: Diagnostic) -> bool:
+    """Whether the run is also a violation for TLC, whatever the warning says."""
+    return warning.code == _UNCHECKED_ASSUMPTION or (warning.code == _WEAKER_FAIRNESS and failure.kind != "liveness")
 
 
 def is_simulation(verdict: Verdict) -> bool:

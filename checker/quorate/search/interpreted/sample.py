@@ -51,7 +51,7 @@ class SampledSteps:
 
     def __init__(self, problem: Problem, found: Collection[int], work: int) -> None:
         self.problem, self._found_subjects, self._work = problem, found, work
-        self.meter, self.chance = Meter(0), random.Random(0)
+        self.meter, self.rng = Meter(0), random.Random(0)
         self._reached: dict[State, None] = {}
         self._steps: dict[tuple[State, State], None] = {}
         self._cut_steps: list[tuple[State, State]] = []  # by a constraint
@@ -80,14 +80,14 @@ class SampledSteps:
     def initial(self) -> State:
         """Return a random state in which the search begins."""
         if self.problem.starts:
-            return self.chance.choice(self.problem.starts)
-        pattern = self.chance.choice(self._patterns)
+            return self.rng.choice(self.problem.starts)
+        pattern = self.rng.choice(self._patterns)
         pools = self.problem.interpreter.machine(pattern).variable_values(pattern)
-        return (*map(self.chance.choice, pools), pattern[-1])
+        return (*map(self.rng.choice, pools), pattern[-1])
 
     @cached_property
     def _patterns(self) -> Sequence[State]:
-        return self.problem.interpreter.sample_patterns(_RANDOM_STARTS, self.chance)
+        return self.problem.interpreter.sample_patterns(_RANDOM_STARTS, self.rng)
 
     def add_reached(self, state: State) -> bool:
         """Add a reachable state. Returns whether it is new."""
@@ -100,7 +100,7 @@ class SampledSteps:
         """Return all steps from a reachable state, after checking them for errors and a deadlock."""
         expansion = self._record_expansion(state, self.interpreter.expand(state))
         if expansion.beyond:
-            self._cut_steps.append((state, self.chance.choice(expansion.beyond)))
+            self._cut_steps.append((state, self.rng.choice(expansion.beyond)))
         if self.problem.deadlock and expansion.stuck:
             try:
                 if not self.interpreter.may_stop(state):
@@ -114,7 +114,7 @@ class SampledSteps:
             self._require_found(ERROR, "a step is undefined or out of range")
         self.meter.spend((1 + len(expansion.steps)) * (4 + len(state)))
         if expansion.steps:
-            self._steps[state, self.chance.choice(expansion.steps)[1]] = None
+            self._steps[state, self.rng.choice(expansion.steps)[1]] = None
         return expansion
 
     def new_successor(self, expansion: Expansion) -> State | None:
@@ -123,7 +123,7 @@ class SampledSteps:
         for action, after in expansion.steps:
             if after not in self._reached:
                 new.setdefault(action, []).append(after)
-        return self.chance.choice(self.chance.choice([*new.values()])) if new else None
+        return self.rng.choice(self.rng.choice([*new.values()])) if new else None
 
     def add_random_runs(self, runs: list[list[State]]) -> None:
         """Add runs from the initial states, until they find nothing new."""
@@ -140,12 +140,12 @@ class SampledSteps:
     def _some_successor(self, state: State, avoided: Sequence[State]) -> State | None:
         """Return a random successor of a state that is not `avoided`, or None if there is none."""
         actions = range(len(self.problem.interpreter.spec.actions))
-        for action in self.chance.sample(actions, len(actions)):
+        for action in self.rng.sample(actions, len(actions)):
             steps = self._record_expansion(state, self.interpreter.expand_action(action, state)).steps
             self.meter.spend(len(steps) * len(avoided) // 2)
             others: list[State] = [after for _, after in steps if after not in avoided]
             if others:
-                return self.chance.choice(others)
+                return self.rng.choice(others)
         return None
 
     # --- goals
@@ -165,7 +165,7 @@ class SampledSteps:
             cases = [*(self._steps if goal.kind == "step" else states), *(self._cut_steps if goal.is_violation else ())]
             with self._limit_work(share):
                 self.meter.spend(len(cases))
-                self._evaluate_goal(subject, goal, self.chance.sample(cases, len(cases)))
+                self._evaluate_goal(subject, goal, self.rng.sample(cases, len(cases)))
             work -= share - max(0, self.meter.left)
 
     def _evaluate_goal(self, subject: int, goal: Goal, cases: Iterable[tuple[State | None, State]]) -> None:

@@ -144,9 +144,9 @@ class Diagnosis:
                 cuts.extend(self._sample_cuts(interpreter, Random(seed)))
         return self._blocking_bounds(cuts, self.wider.met)
 
-    def _sample_cuts(self, interpreter: Interpreter, chance: Random) -> Iterator[CutStep]:
+    def _sample_cuts(self, interpreter: Interpreter, rng: Random) -> Iterator[CutStep]:
         """Yield the cut steps of a depth-first search, which tries the steps in random order."""
-        todo = interpreter.sample_initial(1, chance)
+        todo = interpreter.sample_initial(1, rng)
         seen = set[State]()
         work = 0
         while todo and work < _MAX_STEPS:
@@ -155,7 +155,7 @@ class Diagnosis:
                 outcomes = [*interpreter.steps(state)]
                 yield from self._primary_cuts(outcomes)
                 work += len(outcomes) + 1
-                chance.shuffle(outcomes)
+                rng.shuffle(outcomes)
                 todo += (step.state for step in outcomes if isinstance(step, EnabledStep))
 
     def _cut_steps_at(self, state: State) -> list[CutStep]:

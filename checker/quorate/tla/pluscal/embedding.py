@@ -43,10 +43,10 @@ class EmbeddedAlgorithm:
         offset: int,
         comment: Comment | None,
         markers: tuple[int, int] | None,
-        doubt: BadAlgorithm | None,
+        header_error: BadAlgorithm | None,
     ) -> None:
         self.header, self.markers = header, markers
-        self._text, self._offset, self._comment, self._header_error = text, offset, comment, doubt
+        self._text, self._offset, self._comment, self._header_error = text, offset, comment, header_error
         self._code_lines = text.code.split("\n")
         self._translate = cache(lambda options: translate(self._algorithm, options))
 

@@ -261,8 +261,8 @@ class ModuleVerdicts:
         runs = self._runs
         case = runs.written.actions.get(o.action)
         action = case.word if case else o.action
-        if not is_real and (doubt := self._explain_unconfirmed_counterexample(o, action)):
-            message = f"the translation has a counterexample to induction, but {doubt}"
+        if not is_real and (why_unconfirmed := self._explain_unconfirmed_counterexample(o, action)):
+            message = f"the translation has a counterexample to induction, but {why_unconfirmed}"
             o = replace(o, status=Status.UNKNOWN, message=message, failure=None, diagnosis=None)
         return replace(
             o,

@@ -198,10 +198,10 @@ def _draw_subsets(m: Machine, host: Host, count: int, mean_size: int, items: Any
     _require_counts(count, mean_size)
     check_size(count)
     elements = _sorted_elements(m, items)
-    chance = host.use_random()
+    rng = host.use_random()
     if mean_size > len(elements) or count > 1 << len(elements):
         raise Undefined("this set has too few elements for such random subsets", None, "use smaller numbers")
-    masks = ([chance.randrange(len(elements)) < mean_size for _ in elements] for _ in m.count_as_work(range(count)))
+    masks = ([rng.randrange(len(elements)) < mean_size for _ in elements] for _ in m.count_as_work(range(count)))
     return frozenset(frozenset(compress(elements, mask)) for mask in masks)
 
 

@@ -186,17 +186,17 @@ class Evaluator:
             m.is_backwards = False
         return states
 
-    def random_initial_states(self, count: int, work: int, chance: Random) -> list[State]:
+    def random_initial_states(self, count: int, work: int, rng: Random) -> list[State]:
         """Return up to `count` initial states, each from random choices, as far as this work finds them."""
         m, states = self._machine, list[State]()
-        m.chance = chance
+        m.rng = rng
         try:
             with self.work_limit(work), suppress(Refusal):
                 for number in range(count):
                     m.is_backwards = number % 2 == 1
                     states.extend(islice(self.initial_states(), 1))
         finally:
-            m.chance, m.is_backwards = None, False
+            m.rng, m.is_backwards = None, False
         return states
 
     def is_initial(self, state: State) -> bool:

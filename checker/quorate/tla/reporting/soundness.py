@@ -1,4 +1,4 @@
-"""The doubts about a module that no further search can settle. They make a result unknown."""
+"""The soundness warnings about a module: those that make a result unknown, since no further search can settle them."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -14,9 +14,9 @@ NO_BEHAVIOUR = "vacuous: the specification has no behaviour"
 _FAIRNESS_ADVICE = "make each fair action a part of `Next`, and check the other temporal conjuncts"
 
 
-def with_doubts(verdict: Verdict, warnings: Iterable[Diagnostic]) -> Verdict:
-    """Return the verdict without the claims that are in doubt. Its violations stay, because their runs are real."""
-    for reason in _describe_doubts(warnings):
+def without_unsound_claims(verdict: Verdict, warnings: Iterable[Diagnostic]) -> Verdict:
+    """Return the verdict without the claims that may be unsound. Its violations stay, because their runs are real."""
+    for reason in _describe_soundness_warnings(warnings):
         return without_claims(verdict, verdict.reason or reason)
     vacuous = [each for each in verdict.properties if each.status is Status.HOLDS and each.message == NO_BEHAVIOUR]
     if not vacuous:
@@ -34,7 +34,7 @@ def with_doubts(verdict: Verdict, warnings: Iterable[Diagnostic]) -> Verdict:
     return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=f"{vacuous[0].name} is not decided: {message}")
 
 
-def _describe_doubts(warnings: Iterable[Diagnostic]) -> Iterator[str]:
+def _describe_soundness_warnings(warnings: Iterable[Diagnostic]) -> Iterator[str]:
     """Yield a reason for each warning that concerns all results. A question to TLC is not about the design."""
     for code, span in ((each.code, each.span) for each in warnings if each.span):
         if code == CompatibilityWarning.TIE.value[0]:

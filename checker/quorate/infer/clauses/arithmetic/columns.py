@@ -20,8 +20,8 @@ class Columns:
     """`column` gives a signed byte for each row, or no bytes if the term has no circuit."""
 
     def __init__(self, terms: Terms, grammar: ClauseGrammar, blocks: Sequence[StateBlock]) -> None:
-        self._terms, self._grammar, self._gates, chance = terms, grammar, blocks[0].circuit.gates, random.Random(0)
-        self._blocks = [(block, chance.randbytes(MAX_HOLES)) for block in islice(cycle(blocks), _BLOCKS)]
+        self._terms, self._grammar, self._gates, rng = terms, grammar, blocks[0].circuit.gates, random.Random(0)
+        self._blocks = [(block, rng.randbytes(MAX_HOLES)) for block in islice(cycle(blocks), _BLOCKS)]
         self._domains: dict[Term, int] = {}
         self.column, self.rows_by_value = cache(self._compute_column), cache(self._compute_rows_by_value)
 

@@ -19,9 +19,9 @@ class ConservedFormSearch:
     """The search in at most `most` of the `rows`, which have a bit each. The `constants` distinguish the valuations."""
 
     def __init__(self, columns: Columns, constants: Sequence[bytes], rows: int, most: int) -> None:
-        self._columns, chance, firsts = columns, random.Random(0), dict[tuple[int, ...], int]()
+        self._columns, rng, firsts = columns, random.Random(0), dict[tuple[int, ...], int]()
         listed = [row for row, bit in enumerate(f"{rows:0{len(constants[0])}b}") if bit == "1"]
-        self._weights = {row: chance.getrandbits(48) for row in chance.sample(listed, min(most, len(listed)))}
+        self._weights = {row: rng.getrandbits(48) for row in rng.sample(listed, min(most, len(listed)))}
         for row, weight in [*self._weights.items()]:
             self._weights[firsts.setdefault(tuple(each[row] for each in constants), row)] -= weight
 

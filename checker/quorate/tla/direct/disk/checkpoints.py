@@ -229,11 +229,11 @@ class Checkpoints:
             self._runtime.set_stopped(False)
 
     def _random_walk_states(self, walker: Search) -> Iterator[bytes]:
-        chance = Random(0)
+        rng = Random(0)
         starts = [each.packed for each in self._search.samples()] or [self._search.state(0)]
-        for state in chance.choices(starts, k=_WALKS):
+        for state in rng.choices(starts, k=_WALKS):
             for _ in range(_LONGEST_WALK):
                 yield state
                 if not (successors := walker.successors(state, _MAX_STEPS)):
                     break
-                state = chance.choice(sorted(successors))
+                state = rng.choice(sorted(successors))

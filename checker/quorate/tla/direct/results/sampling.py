@@ -31,7 +31,7 @@ class Sampler:
 
     def __init__(self, system: System, reference: Evaluator, replay: Replay, *, may_clash: bool) -> None:
         self._system, self._reference, self._replay, self._met_incomparable = system, reference, replay, may_clash
-        self._chance = random.Random(0)
+        self._rng = random.Random(0)
         self._known_successors: dict[ExactKey, list[Row]] = {}
 
     def _successors(self, row: Row) -> list[Row]:
@@ -66,13 +66,13 @@ class Sampler:
         samples = sorted(search.results.samples(), key=lambda each: each.depth)
         runtime.accelerator.install_cached_code()  # after a search on disk
         with self._limited_work():
-            for each in self._chance.sample(samples, len(samples)):
+            for each in self._rng.sample(samples, len(samples)):
                 row = search.unpack(each.packed)
                 successors = [*dict.fromkeys(self._successors(row))]
                 if {*successors} != {step.values for step in runtime.successors(row)}:
                     raise Difference(f"the search has other steps than the module in a state at depth {each.depth}")
                 runtime.compare_generated_steps(runtime.variable_words(runtime.pack(row)))
-                for after in self._chance.sample(successors, min(len(successors), _MAX_STEPS)):
+                for after in self._rng.sample(successors, min(len(successors), _MAX_STEPS)):
                     check([row, after])
 
     def _check_last_state(
@@ -112,14 +112,14 @@ class Sampler:
             starts = [(*each.values(),) for each in islice(self._reference.initial_states(), _MAX_INITIAL)]
             starts = [each for each in starts if self._replay.is_within_constraints(each, None)]
             for _ in range(_WALKS if starts else 0):
-                self._check_lasso(*self._random_lasso(self._chance.choice(starts)), claims)
+                self._check_lasso(*self._random_lasso(self._rng.choice(starts)), claims)
 
     def _random_lasso(self, start: Row) -> tuple[list[Row], int]:
         """Return a random run and the start of its loop. A run that returns to none of its states stops at its last."""
         run = [start]
         while len(run) < _MAX_WALK_LENGTH:
             moves = [each for each in self._successors(run[-1]) if each != run[-1]]
-            if not moves or not self._replay.is_within_constraints(after := self._chance.choice(moves), run[-1]):
+            if not moves or not self._replay.is_within_constraints(after := self._rng.choice(moves), run[-1]):
                 break
             if after in run:
                 return run, run.index(after)

@@ -107,7 +107,7 @@ def _as_sample(verdict: Verdict, values: str, note: str) -> Verdict:
     unseen = {Status.HOLDS: "violated", Status.UNREACHED: "reached"}
     results = (
         replace(each, status=Status.UNKNOWN, message=f"not {unseen[each.status]} with these {values}")
-        if each.status in unseen and each.message != NO_BEHAVIOUR  # a doubt, which `with_doubts` must see
+        if each.status in unseen and each.message != NO_BEHAVIOUR  # `soundness.py` must see this message
         else each
         for each in verdict.properties
     )

@@ -157,8 +157,8 @@ class ModuleHunter(Hunter):
         self._free_bytes = self.options.budget.memory_left
         self.share_memory(self._free_bytes // 2)
 
-    def sample_starts(self, chance: Random) -> Sequence[Row]:
-        return chance.sample(self.walker.starts, SAMPLED_STARTS)
+    def sample_starts(self, rng: Random) -> Sequence[Row]:
+        return rng.sample(self.walker.starts, SAMPLED_STARTS)
 
     def has_enough(self) -> bool:
         stop_on = self.walker.stop_on

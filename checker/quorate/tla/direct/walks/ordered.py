@@ -35,7 +35,7 @@ class OrderedWalks(OrderedSearch):
         self, system: System, reference: Evaluator, host: Host, options: Options, walks: Walks, work: int = sys.maxsize
     ) -> None:
         super().__init__(system, reference, host, options, uses_view=False)
-        self._walks, self._chance, self._max_work = walks, Random(walks.seed), reference.work + work
+        self._walks, self._rng, self._max_work = walks, Random(walks.seed), reference.work + work
         self._walks_taken = self._states = self._depth = 0
         self._run: list[State] = []  # of the current walk
         self._depths: dict[ExactKey, list[int]] = {}  # at which it was in each state
@@ -53,7 +53,7 @@ class OrderedWalks(OrderedSearch):
             return End.FOUND
         starts = self._visits
         while starts and self._walks_taken < self._walks.number and not self._is_over():
-            self._walk(self._chance.choice(starts), progress, has_deadlock=has_deadlock)
+            self._walk(self._rng.choice(starts), progress, has_deadlock=has_deadlock)
             self._walks_taken += 1
         return End.FOUND if self._should_stop() else End.COMPLETE
 
@@ -73,7 +73,7 @@ class OrderedWalks(OrderedSearch):
                 if after.choice and self._key_of(after) != self._key_of(visit):
                     by_action.setdefault(after.choice.action, []).append(after)
             if by_action:
-                visit = self._chance.choice(self._chance.choice([*by_action.values()]))
+                visit = self._rng.choice(self._rng.choice([*by_action.values()]))
                 self._go_to(visit)
             elif self._host.draws == draws:  # or else the next draw may change the state
                 return

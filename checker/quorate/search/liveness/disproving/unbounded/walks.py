@@ -18,9 +18,9 @@ def random_walks(graph: AbstractGraph) -> Iterator[Node]:
 
     Every other run is wary. The rest find the loops in which a fair step to the goal is enabled now and then.
     """
-    chance = Random(0)
+    rng = Random(0)
     for is_wary in cycle((False, True)) if graph.initial else ():
-        yield from _FairWalker(graph, chance, 0.7, is_wary).walk(chance.choice(graph.initial), _WALK_STEPS)
+        yield from _FairWalker(graph, rng, 0.7, is_wary).walk(rng.choice(graph.initial), _WALK_STEPS)
 
 
 def walk_onwards(graph: AbstractGraph, start: Node) -> Iterator[Node]:
@@ -46,7 +46,7 @@ class _FairWalker:
     """
 
     graph: AbstractGraph
-    chance: Random
+    rng: Random
     strictness: float
     is_wary: bool = False
 
@@ -82,11 +82,11 @@ class _FairWalker:
     def _choose_edge(self, node: Node, edges: Sequence[ShiftEdge], waiting: Sequence[Group]) -> ShiftEdge:
         excluded = self.graph.view.violation.excluded
         good = [edge for edge in edges if edge.target.key.assumed and edge.step.taken.action not in excluded]
-        if node.key.assumed and self.chance.random() < self.strictness:
+        if node.key.assumed and self.rng.random() < self.strictness:
             oldest = next((edge for group in waiting for edge in good if edge.step.group == group), None)
             if oldest is not None:
                 return oldest
-        among = good if good and (node.key.assumed or self.chance.random() < 0.5) else edges
-        action = self.chance.choice([*dict.fromkeys(edge.step.taken.action for edge in among)])
+        among = good if good and (node.key.assumed or self.rng.random() < 0.5) else edges
+        action = self.rng.choice([*dict.fromkeys(edge.step.taken.action for edge in among)])
         of_action = [edge for edge in among if edge.step.taken.action == action]
-        return min(self.chance.choices(of_action, k=3), key=lambda edge: sum(edge.target.extent))
+        return min(self.rng.choices(of_action, k=3), key=lambda edge: sum(edge.target.extent))
