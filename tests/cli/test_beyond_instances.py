@@ -223,6 +223,36 @@ def test_ci_looks_unless_that_is_turned_off_and_a_baseline_excuses_the_run(comma
     assert "`baseline`" not in command(BOOTS, "ci")[1] and "`baseline`" in command(CORRECT, "ci")[1]
 
 
+COPIES = """spec Copies
+sort Node
+role Node
+    fault crash
+    fault stop
+    durable backup: Bool = true
+    durable primary: Bool = true
+    on restart
+        if backup
+            backup := false
+        else
+            primary := false
+invariant NothingIsLost
+    forall n in Node: n.primary
+instance small
+    Node = 2
+    crashes <= 1
+    allow deadlock
+"""
+OTHER_ROLE = ("    fault stop\n", ""), ("invariant", "single role Client\n    fault stop\ninvariant")
+AFTER_A_STOP = (("n.primary", "n.primary or forall m in Node: not m.stopped"),)
+
+
+@pytest.mark.parametrize("edits", [(), OTHER_ROLE, AFTER_A_STOP], ids=["alone", "another role", "after a stop"])
+@pytest.mark.every_commit
+def test_the_look_raises_the_restarts_beside_nodes_that_stop(edits, command):
+    code, printed = command(replaced(COPIES, *edits), "check a.spec")
+    assert code == 1 and f"with crashes={3 if edits == AFTER_A_STOP else 2})" in " ".join(printed.split())
+
+
 # --- no false alarms --------------------------------------------------------------------------------
 
 STOPS = """spec Stops
@@ -274,6 +304,12 @@ NO_NEWS = {
     "a pool stops a fair run": replaced(POOL, ("instance", ENTERS)) + "    allow deadlock\n",
     "a pool cannot grow": replaced(POOL, ("single role", "assume size(Ticket) <= 2\nsingle role")),
     "a majority stops": STOPS,
+    "a majority stops beside restarts": replaced(
+        COPIES, ("forall n in Node: n.primary", "exists n in Node: not n.stopped")
+    ),
+    "two roles stop beside restarts": replaced(
+        COPIES, OTHER_ROLE[1], ("n.primary", "not (n.stopped and Client.stopped)")
+    ),
     "a role has one node": replaced(PAIR, ("state inside", "role Client\n    durable idle: Bool = true\nstate inside")),
     "an order ends": ENDS,
     "a guard finds no element": replaced(

@@ -12,7 +12,7 @@ from quorate.language.analyses.sizes import all_sizes
 from quorate.language.analyses.unbounded_orders import node_orders, unbounded_orders
 from quorate.language.analyses.unbounded_types import instance_type_bounds
 from quorate.language.canonical import canonical_form
-from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT, counts_action
+from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT, counts_action, with_stop_limit
 from quorate.search.agenda import open_results
 from quorate.support.frozen import frozen
 
@@ -43,6 +43,12 @@ class LargerSettings:
         return self.allowed.spec
 
     @property
+    def searched_spec(self) -> ir.Spec:
+        """The spec in which no more nodes stop for good than the instance allows, whatever the limit on crashes."""
+        most = dict(self.decl.limits).get("crashes")
+        return self.spec if most is None else with_stop_limit(self.spec, most)
+
+    @property
     def declared_values(self) -> dict[str, int]:
         """The sizes, bounds and limits of the instance."""
         bounds = {each.name: each.most for each in instance_type_bounds(self.spec, self.decl)}
@@ -64,7 +70,7 @@ class LargerSettings:
             name: most + BOUND_INCREMENT for name, most in self.decl.limits if most and self._limit_has_effect(name)
         }
         settings: dict[str, int | None] = {name: most for name, most in limits.items() if name != "crashes"}
-        if "crashes" in limits and not self._has_stop_actions:
+        if "crashes" in limits and any(action.kind == "crash" for action in self.spec.actions):
             settings["crashes"] = None
         kept = observed_types(self.spec, self.spec.actions) if keep_observed else set()
         return self._longer(settings, filter(self._may_grow, self._orders - kept))
@@ -90,8 +96,8 @@ class LargerSettings:
 
     def notes(self, settings: Settings) -> Iterator[str]:
         """Yield the reasons why the largest of the settings leave something as it is."""
-        if self._has_stop_actions and dict(self.decl.limits).get("crashes"):
-            yield "the limit on crashes was kept, because it also limits the nodes that stop for good"
+        if any(action.kind == "stop" for action in self.spec.actions) and dict(self.decl.limits).get("crashes"):
+            yield "the limit on crashes was kept for the nodes that stop for good"
         sizes = [name for name in all_sizes(self.spec, self.decl) if name not in {*settings, *self.spec.fixed_sizes}]
         if lone := [name for name in sizes if name in self._single_node_roles]:
             yield f"a role with one node may be meant to have only one; to try two, add `--set {lone[0]}=2`"
@@ -116,10 +122,6 @@ class LargerSettings:
     def _single_node_roles(self) -> set[str]:
         """The roles with one node, such as the leader."""
         return {role.name for role in self.spec.roles if dict(self.decl.sizes).get(role.name) == 1}
-
-    @property
-    def _has_stop_actions(self) -> bool:
-        return any(action.kind == "stop" for action in self.spec.actions)
 
     def _limit_has_effect(self, limit: str) -> bool:
         if limit in ACTION_KINDS_BY_LIMIT:

@@ -129,6 +129,10 @@ class SearchBeyond:
         return LargerSettings(AllowedSizes(self.spec, listing_work=work.INTERPRETER_WORK // 4), self.decl)
 
     @cached_property
+    def _searched(self) -> ir.Spec:
+        return self._larger_settings.searched_spec
+
+    @cached_property
     def _higher_bounds(self) -> Settings:
         return self._larger_settings.higher_bounds(keep_observed=True)
 
@@ -214,7 +218,7 @@ class SearchBeyond:
 
         plan = Hunt(0, _FAIR_ROUNDS, _STEPS, offers=work.affordable_offers(self._model_size), follows_leads=False)
         decl = self._larger_settings.instance(self._higher_bounds, [name])
-        hunt = LivenessHunt(self.spec, decl, plan, self._options(budget), work.limit_slow_steps(progress))
+        hunt = LivenessHunt(self._searched, decl, plan, self._options(budget), work.limit_slow_steps(progress))
         try:
             with _until_superseded():
                 while not hunt.is_over:
@@ -261,7 +265,7 @@ class SearchBeyond:
         try:
             with _until_superseded(), suppress(TooCostly):
                 verdict = check(
-                    self.spec, self._larger_settings.instance(settings, names), options, progress, engine=engine
+                    self._searched, self._larger_settings.instance(settings, names), options, progress, engine=engine
                 )
                 self._record_verdict(settings, verdict, options.budget)
                 return bool(verdict.violations) or not verdict.cut
@@ -279,7 +283,7 @@ class SearchBeyond:
 
         plan = Hunt(0, rounds, _STEPS, offers=work.affordable_offers(self._model_size)) if rounds else Hunt(seed=1)
         try:
-            verdict = hunt(self.spec, self._larger_settings.instance(settings, names), plan, options, progress)
+            verdict = hunt(self._searched, self._larger_settings.instance(settings, names), plan, options, progress)
         except SpecError as error:
             self._record_trial(settings, 0, error.diagnostics[0].message)
             return set()

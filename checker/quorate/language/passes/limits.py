@@ -64,6 +64,23 @@ def _with_step_counter(spec: ir.Spec, name: str, kinds: tuple[str, ...], max_ste
     return replace(spec, variables=(*spec.variables, counter), actions=tuple(map(counting, spec.actions)))
 
 
+def with_stop_limit(spec: ir.Spec, max_stops: int) -> ir.Spec:
+    """The spec in which at most so many nodes stop. It has no new variable, so its runs are runs of `spec`."""
+    roles = {action.role for action in spec.actions if action.kind == "stop"}
+    flags = [build.read(v) for v in spec.variables if v.role in roles and v.name == f"{v.role}.stopped"]
+
+    def count_stopped(flag: ir.Read) -> ir.Expr:
+        node = ir.Binder("n", build.key_type(flag), None, flag.span)
+        return ir.Size(type=t.Int(), span=flag.span, operand=build.set_where(node, build.at(flag, build.use(node))))
+
+    def limited(action: ir.ActionDecl) -> ir.ActionDecl:
+        total = reduce(lambda a, b: ir.Binary("+", a, b, type=t.Int(), span=action.span), map(count_stopped, flags))
+        few = build.compare(total, "<", _integer(max_stops, action.span))
+        return replace(action, body=(ir.Require(few, action.span), *action.body))
+
+    return replace(spec, actions=tuple(limited(a) if a.kind == "stop" else a for a in spec.actions)) if roles else spec
+
+
 def _with_message_limit(spec: ir.Spec, max_messages: int, changes_only: bool) -> ir.Spec:
     """The spec without steps that lead to more than `max_messages` messages.
 
