@@ -86,8 +86,9 @@ class NativeRuns:
         return None
 
     def dead_end(self, question: RunQuery) -> Sequence[State] | None:
+        needed = [action.qualified in question.needed for action in self.goals.interpreter.spec.actions]
         for _, wanted in self._queries(question):
-            found = self.graph.dead_end(wanted)
+            found = self.graph.dead_end(wanted, needed)
             self._check_graph_status()
             if found is not None:
                 return tuple(map(self.model.unpack_state, found[0]))

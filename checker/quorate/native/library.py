@@ -522,13 +522,13 @@ class NativeFairGraph:
         """The packed states of a run, and where its loop begins. None if there is none, or the status has changed."""
         return self._run(self._c.fair_run, wanted)
 
-    def dead_end(self, wanted: NativeQuery) -> tuple[list[bytes], int] | None:
+    def dead_end(self, wanted: NativeQuery, needed: Sequence[bool]) -> tuple[list[bytes], int] | None:
         """The same for a run to a dead end; see dead_ends.h."""
-        return self._run(self._c.fair_dead_end, wanted)
+        return self._run(self._c.fair_dead_end, wanted, bytes(needed) if any(needed) else None)
 
-    def _run(self, look: Callable[..., int], wanted: NativeQuery) -> tuple[list[bytes], int] | None:
+    def _run(self, look: Callable[..., int], wanted: NativeQuery, *more: object) -> tuple[list[bytes], int] | None:
         question = _to_c_query(wanted)
-        status = self._search.call(lambda: look(self._graph, ctypes.byref(question)))
+        status = self._search.call(lambda: look(self._graph, ctypes.byref(question), *more))
         if FairStatus(status) is not FairStatus.RUN:
             return None
         loop_from = ctypes.c_uint32()

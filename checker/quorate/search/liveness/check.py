@@ -34,7 +34,13 @@ from quorate.search.liveness.proving.over_approximation import OverApproximation
 from quorate.search.liveness.queries import FairRuns, FoundRun, GraphUnfinished, RunQuery, RunsOf, UndefinedFormula
 from quorate.search.liveness.reference import ReferenceRuns
 from quorate.search.liveness.results import LivenessResults, liveness_result, result_of_error, undecided_result
-from quorate.search.liveness.vacuity import NO_FAIR_RUN, dead_end_note, missing_run_reason, vacuity_reason
+from quorate.search.liveness.vacuity import (
+    NO_FAIR_RUN,
+    dead_end_note,
+    missing_run_reason,
+    stuck_state_reason,
+    vacuity_reason,
+)
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.forecast import command_line
@@ -334,9 +340,14 @@ class _PropertyChecker:
                 why = note_text(why, describe_obstacle([property_.name], bound, self.confirmation.command))
             return undecided_result(property_, why)
         vacuous = vacuity_reason(self.runs, property_) or (why and f"vacuous: {why}")
-        if not vacuous and (hidden := dead_end_note(self.runs, self.confirmation.steps.interpreter, property_)):
+        if vacuous:
+            return self.vacuous_result(vacuous)
+        interpreter = self.confirmation.steps.interpreter
+        if not self.options.assumes_premises and (stuck := stuck_state_reason(self.runs, interpreter, property_)):
+            return undecided_result(property_, stuck)
+        if hidden := dead_end_note(self.runs, interpreter, property_):
             self.notes.append(hidden)
-        return self.vacuous_result(vacuous) if vacuous else _holding_result(property_, "", all_runs=all_runs)
+        return _holding_result(property_, "", all_runs=all_runs)
 
     def vacuous_result(self, reason: str) -> PropertyResult:
         """The result for a property that says nothing about the runs of the instance."""

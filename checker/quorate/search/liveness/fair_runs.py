@@ -54,9 +54,14 @@ def find_fair_run(
 
 
 def path_to_dead_end(
-    graph: FairGraph, initial: Collection[int], states: Collection[int], wanted: RunPattern, open_: Iterable[int]
+    graph: FairGraph,
+    initial: Collection[int],
+    states: Collection[int],
+    wanted: RunPattern,
+    open_: Iterable[int],
+    is_candidate: Callable[[int], bool],
 ) -> tuple[int, ...] | None:
-    """Return a shortest path that matches `wanted` and leads to a dead end, or None.
+    """Return a shortest path that matches `wanted` and leads to a dead end that `is_candidate`, or None.
 
     From a dead end, no fair run satisfies `finally_` and `excluded`, and no path leads to one of the states `open_`.
     """
@@ -70,7 +75,8 @@ def path_to_dead_end(
         new = set(sources[todo.pop()]) - ends
         ends |= new
         todo += new
-    dead = set(filter(wanted.again, graph.reachable_states(filter(wanted.begin, states), wanted.during) - ends))
+    pending = graph.reachable_states(filter(wanted.begin, states), wanted.during)
+    dead = {state for state in pending - ends if wanted.again(state) and is_candidate(state)}
     return shortest_path(graph, initial, wanted, dead) if dead else None
 
 

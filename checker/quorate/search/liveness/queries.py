@@ -20,11 +20,13 @@ class RunQuery:
     """A query for fair runs that satisfy the assumptions of a property. With a `clause`, they must violate it.
 
     With `within_bounds`, a step that a bound of the instance disables does not count as enabled.
+    `needed` is for `dead_end`, and has the names of some steps.
     """
 
     property_: ir.Liveness
     clause: ir.LeadsTo | None
     within_bounds: bool = False
+    needed: frozenset[str] = frozenset()
 
 
 @frozen
@@ -101,7 +103,8 @@ class FairRuns(Protocol):
     def dead_end(self, query: RunQuery) -> Sequence[State] | None:
         """Return a shortest run to a state from which no fair run satisfies the assumptions, nor might beyond a bound.
 
-        With a clause, its goal is pending in this state.
+        With a clause, its goal is pending in this state. If steps are `needed`, one of them is enabled there, and no
+        bound excuses the state.
         """
 
     def truncated_runs(self, property_: ir.Liveness) -> Iterator[TruncatedRun]:

@@ -60,10 +60,16 @@ class ReferenceRuns:
 
     def dead_end(self, query: RunQuery) -> Sequence[State] | None:
         space = self._space
+        needed = {n for n, action in enumerate(self._interpreter.spec.actions) if action.qualified in query.needed}
+
+        def is_candidate(state: int) -> bool:
+            enabled = {step.action for step in space.graph.steps[state]}.union(space.bounded.get(state, ()))
+            return not needed or not needed.isdisjoint(enabled)
+
         for _, valuation_states, wanted in self._run_patterns(query):
-            open_ = (state for state, actions in space.bounded.items() if actions - wanted.excluded)
+            open_ = (state for state, actions in space.bounded.items() if actions - wanted.excluded and not needed)
             if path := path_to_dead_end(
-                space.graph, space.initial.intersection(valuation_states), valuation_states, wanted, open_
+                space.graph, space.initial.intersection(valuation_states), valuation_states, wanted, open_, is_candidate
             ):
                 return self._states_on_path(path)
         return None

@@ -7,8 +7,9 @@ from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_recurrence_action
 from quorate.search.liveness.advice import step_name
+from quorate.search.liveness.assumptions import join_words
 from quorate.search.liveness.queries import FairRuns, RunQuery
-from quorate.verdict.notes import Note, NoteKind, note_text
+from quorate.verdict.notes import Note, NoteKind, gap_note, note_text
 
 NO_FAIR_RUN = "no fair run satisfies the assumptions"
 
@@ -43,14 +44,29 @@ def missing_run_reason(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) ->
     """Return why there is no result if the assumptions of the property leave no fair run, or else an empty text."""
     if not (property_.assumed or property_.excluded) or _has_fair_run(runs, property_):
         return ""
-    fair = {action.qualified for action in spec.actions if action.fairness and not is_recurrence_action(action)}
-    both = [name for name in property_.excluded if name in fair]
-    others = tuple(name for name in property_.excluded if name not in fair)
+    both = _excluded_fair_steps(spec, property_)
+    others = tuple(name for name in property_.excluded if name not in both)
     if not both or not _has_fair_run(runs, replace(property_, excluded=others)):
         return NO_FAIR_RUN
     lines = " with ".join(f"`assuming no {name}`" for name in both)
     fact = f"{lines} contradicts the fairness of the same steps, so no run is left to check"
     return note_text(Note(NoteKind.ASSUMPTION, fact, "remove one of them"))
+
+
+def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:
+    """Return why there is no result if a pending goal has no fair run that avoids the excluded fair steps.
+
+    Fairness demands these steps and the assumption forbids them, so each bug that keeps them enabled would pass.
+    """
+    both = _excluded_fair_steps(interpreter.spec, property_)
+    if not both or not (
+        where := _describe_dead_end(runs, interpreter, RunQuery(property_, None, needed=frozenset(both)))
+    ):
+        return ""
+    lines = " with ".join(f"`assuming no {name}`" for name in both)
+    fact = f"{where}, its goal is pending, but {lines} contradicts fairness in each run, so a bug there would pass"
+    advice = f"remove the assumption, or `fair` from {join_words(both)}"
+    return note_text(Note(NoteKind.ASSUMPTION, fact, advice))
 
 
 def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:
@@ -60,18 +76,28 @@ def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Livene
         return ""  # a fair run goes on from each state
     if any(map(is_recurrence_action, actions)) and runs.bound_disables_fair_step():
         return ""  # a step that is assumed to recur cannot do so within the bounds
-    if runs.dead_end(RunQuery(property_, None)) is None:
+    where = _describe_dead_end(runs, interpreter, RunQuery(property_, None))
+    return where and gap_note(
+        f"warning: {property_.name} says nothing about a reachable state in which its goal is pending, so a bug there "
+        f"would pass: {where}, no fair run satisfies its assumptions"
+    )
+
+
+def _excluded_fair_steps(spec: ir.Spec, property_: ir.Liveness) -> list[str]:
+    fair = {action.qualified for action in spec.actions if action.fairness and not is_recurrence_action(action)}
+    return [name for name in property_.excluded if name in fair]
+
+
+def _describe_dead_end(runs: FairRuns, interpreter: Interpreter, query: RunQuery) -> str:
+    """Return the steps to a dead end in which the goal of some clause is pending, or an empty text."""
+    if runs.dead_end(query) is None:
         return ""
-    paths = (runs.dead_end(RunQuery(property_, clause)) for clause in property_.clauses)
+    paths = (runs.dead_end(replace(query, clause=clause)) for clause in query.property_.clauses)
     if (path := next(filter(None, paths), None)) is None:
         return ""
-    run = Run.from_states(interpreter, path)
+    run, actions = Run.from_states(interpreter, path), interpreter.spec.actions
     names = [
         step_name(interpreter, run.start, step) for step in run.steps if not is_recurrence_action(actions[step.action])
     ]
     shown = names if len(names) <= _MAX_STEPS else [f"{len(names) - _MAX_STEPS} steps", *names[-_MAX_STEPS:]]
-    where = f"after {', '.join(shown)}" if shown else "in an initial state"
-    return (
-        f"warning: {property_.name} says nothing about a reachable state in which its goal is pending, so a bug there "
-        f"would pass: {where}, no fair run satisfies its assumptions"
-    )
+    return f"after {', '.join(shown)}" if shown else "in an initial state"

@@ -4,8 +4,8 @@
 
 #include "fair_search.h"
 
-/* Sets `alive` for the states in which such a run can stop or loop, or in which a bound hides how it goes on. */
-static void mark_ends(FairGraph *g, const FairQuestion *q, uint8_t *alive)
+/* Sets `alive` for the states in which such a run can stop or loop, or in which a bound excuses that it cannot. */
+static void mark_ends(FairGraph *g, const FairQuestion *q, bool excuses, uint8_t *alive)
 {
     FairQuestion any = {.lasting = q->lasting, .excluded = q->excluded};
     uint32_t kept = g->array_count;
@@ -17,7 +17,7 @@ static void mark_ends(FairGraph *g, const FairQuestion *q, uint8_t *alive)
         for (uint32_t s = 0; s < g->states; s++) {
             alive[s] = (g->mark[s] & FAIR) != 0;
             for (const Edge *edge = g->edges + g->first[s]; edge < g->edges + g->first[s + 1]; edge++)
-                alive[s] |= edge->target == NONE && !q->excluded[action_of_edge(*edge)];
+                alive[s] |= excuses && edge->target == NONE && !q->excluded[action_of_edge(*edge)];
         }
     }
     free_arrays(g, kept);
@@ -46,19 +46,28 @@ static void mark_sources(FairGraph *g, uint8_t *alive)
     free_arrays(g, kept);
 }
 
-/* Looks for a shortest run to a dead end in the region of a question. FOUND_RUN: `fair_path` has it. */
-uint32_t fair_dead_end(FairGraph *g, const FairQuestion *q)
+static bool enables_one_of(const FairGraph *g, const uint8_t *actions, uint32_t s)
+{
+    for (const Edge *edge = g->edges + g->first[s]; edge < g->edges + g->first[s + 1]; edge++)
+        if (actions[action_of_edge(*edge)]) return true;
+    return false;
+}
+
+/* Looks for a shortest run to a dead end in the region of a question. FOUND_RUN: `fair_path` has it.
+ * Unless `needed` is NULL, one of the actions that it marks is enabled there, and no bound excuses the state. */
+uint32_t fair_dead_end(FairGraph *g, const FairQuestion *q, const uint8_t *needed)
 {
     uint32_t kept = g->array_count;
     uint8_t *alive = new_array(g, g->states, 1);
     g->path_length = 0;
-    mark_ends(g, q, alive);
+    mark_ends(g, q, !needed, alive);
     mark_sources(g, alive);
     uint32_t *list = new_array(g, g->states, sizeof *list);
     if (g->status == FOUND_NONE) {
         mark_region(g, q, list);
         for (uint32_t s = 0; s < g->states; s++)
-            if (g->mark[s] == REGION && !alive[s] && misses(g, q, s)) g->mark[s] |= FAIR;
+            if (g->mark[s] == REGION && !alive[s] && misses(g, q, s) && (!needed || enables_one_of(g, needed, s)))
+                g->mark[s] |= FAIR;
         put_run(g, q, false);
     }
     free_arrays(g, kept);
