@@ -50,7 +50,7 @@ CASES = (
     Case("raft-3-3-2", RAFT, "Server = 3; Value = 1; Term = 4; Index = 3"),
     Case("raft-3-4-2", RAFT, "Server = 3; Value = 1; Term = 5; Index = 3"),
     Case("figure-8", FIGURE_8, "Server = 3; Value = 1; Term = 5; Index = 2; expect violated LeaderCompleteness; "
-         "check LeaderCompleteness"),
+         "check LeaderCompleteness; allow unchecked errors"),
     Case("paxos-5-4-2", "specs/paxos_proposers.spec", "Acceptor = 5; Ballot = 4; Value = 2"),
     Case("zab-5-2-1", "specs/zab.spec", "Server = 5; Value = 1; Epoch = 3; Index = 2; timeouts <= 0; crashes <= 1"),
     Case("dbft-4-3-2", "bench/reports/neo_320.spec", "Node = 4; View = 3; Block = 2; f = 1; faulty = 1 of Node; "

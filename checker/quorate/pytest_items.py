@@ -384,11 +384,11 @@ class PropertyTest(pytest.Item):
     def _warn_if_unchecked(self) -> None:
         result = self.parent.result()
         entries = [each for each in result.unchecked_entries if self.name in (each.item.name, VERDICT_TEST)]
-        if Assurance.SAMPLED not in result.accepted:  # the bound on lies limits each answer, also if others fail
-            entries += [each for each in result.entries if each.item == REPEATED_LIES and each not in entries]
-        if entries and result.verdict is not None:
-            message = sanitize(unchecked_warning(entries, result.verdict))
-            if self.parent.settings.deny_warnings:
+        lies = [each for each in result.entries if each.item == REPEATED_LIES]  # their bound limits each answer
+        lies *= Assurance.SAMPLED not in result.accepted
+        if (entries or lies) and result.verdict is not None:
+            message = sanitize(unchecked_warning(lies or entries, result.verdict))
+            if lies or self.parent.settings.deny_warnings:
                 pytest.fail(f"{Word.UNKNOWN}: {message}", pytrace=False)
             self.warn(pytest.PytestWarning(message))
 

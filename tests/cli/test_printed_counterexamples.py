@@ -47,7 +47,7 @@ EXPECTED_VIOLATIONS = (
     ("paxos_duel", "duel"),
 )
 
-COMPILED = {"chubby", "dynamo_anomalies", "floodset"}
+COMPILED = {"chubby", "dynamo_anomalies", "floodset", "primary_backup", "raft_same_term", "signed_broadcast_replay"}
 """Expected violations that take the interpreter too long."""
 
 
@@ -64,10 +64,12 @@ def output(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) 
     return check
 
 
+@pytest.mark.optimised
 @pytest.mark.parametrize("path", sorted((ROOT / "specs" / "naive").glob("*.spec")), ids=lambda p: p.stem)
 def test_naive_specs(path: Path, output: Output, golden: Golden, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)
-    golden(f"naive_{path.stem}", output(str(path.relative_to(ROOT))))
+    engine = "plain" if path.stem in COMPILED else "interpreter"
+    golden(f"naive_{path.stem}", output(str(path.relative_to(ROOT)), engine))
 
 
 @pytest.mark.slow

@@ -73,8 +73,8 @@ def test_the_report_says_what_is_covered_and_what_is_not(tmp_path, capsys, monke
         VOTING, ("timeout start\n", "timeout start\n        require term == zero or term.prev == zero\n")
     )
     code, text = printed(may_stop, tmp_path, capsys, "check", "--engine", "reduced", *outputs)
-    assert code == 0
-    assert "holds: every reachable state, covered by" in text and "not fully checked: deadlocks" in text
+    assert code == 4
+    assert "unknown: not fully checked: deadlocks" in text and "in every reachable state, covered by" in text
     assert "never taken: Node.resign" in text
     assert "the bound of Term disabled steps; runs that need more than 2 are not covered" in text
     assert "vacuous: the left side of `a in a.votes => a.term == zero`" in text

@@ -3,7 +3,7 @@
 import pytest
 import quorate
 from quorate.check.engines import engine
-from quorate.verdict import Status
+from quorate.verdict import Outcome, Status
 
 from tests.search.exploring import result, verdict_of
 
@@ -94,7 +94,7 @@ def test_each_of_these_violations_is_missed_if_the_lies_wait(name, network, monk
 @pytest.mark.parametrize("name", ["step_reads_sent", "copies", "ahead", "positions", "step_property"])
 def test_without_a_limit_on_messages_the_verdict_names_the_bound(name):
     verdict = verdict_of(noticing(name, "fifo", ""))
-    assert result(verdict, "P").status is Status.HOLDS
+    assert result(verdict, "P").status is Status.HOLDS and verdict.outcome is Outcome.UNKNOWN
     assert "the limit equal lies in transit <= 1 disabled steps" in quorate.as_text(verdict)
     assert verdict.unchecked == ("repeated lies",) and "add a limit such as" in " ".join(
         quorate.as_text(verdict).split()

@@ -382,7 +382,7 @@ def test_search_ends_when_all_checked_properties_are_found(name: Literal["interp
     """An instance that demonstrates one bug does not need to explore the rest of a large state space."""
     lines = "instance i\n    check B, Three\n    expect violated B after 4 steps\n"
     verdict = verdict_of(TWO + "reachable Three\n    x == 3\n" + lines, engine=engine(name))
-    assert (verdict.assurance, verdict.outcome) == (Assurance.VIOLATED, Outcome.PASSED)
+    assert (verdict.assurance, verdict.unchecked) == (Assurance.VIOLATED, ("no errors",))  # left to the follow-up
     assert verdict.census.states == 5
     later = verdict_of(TWO + "reachable Five\n    x == 5\n" + replaced(lines, ("Three", "Five")), engine=engine(name))
     assert statuses(later)["Five"] is Status.REACHED

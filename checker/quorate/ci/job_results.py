@@ -14,11 +14,12 @@ from quorate.ci.settings import JobLimits, ProjectSettings, Required, matches_pa
 from quorate.ci.spec_files import is_tla_file
 from quorate.report.findings import collect_findings
 from quorate.report.results import Report, Result, invalid_result
+from quorate.report.text.unchecked import unchecked_warning
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.children import Crash
 from quorate.verdict import Assurance, Outcome, Status, Verdict
 from quorate.verdict.agenda import NO_ERRORS, WHOLE_PROOF, Standing, Topic
-from quorate.verdict.check import COMPLETE, ERROR_NAMES, Entry, checklist, outcome
+from quorate.verdict.check import COMPLETE, ERROR_NAMES, Entry, checklist, outcome, uncovered
 
 _ACCEPTED: dict[Required, frozenset[Assurance]] = {
     "sampled": COMPLETE | {Assurance.BOUNDED, Assurance.SAMPLED},
@@ -54,7 +55,7 @@ def _answer_to_result(settings: ProjectSettings, job: Job, answer: JobAnswer, *,
         case JobInterrupted():
             return replace(plain, outcome=Outcome.INTERRUPTED, message="interrupted")
         case JobVerdict(verdict):
-            return _assess_verdict(settings, job, replace(plain, verdict=verdict), verdict)
+            return _assess_verdict(settings, job, plain, verdict)
 
 
 def _internal_error(crash: Crash, job: Job) -> Diagnostic:
@@ -66,9 +67,13 @@ def _internal_error(crash: Crash, job: Job) -> Diagnostic:
 def _assess_verdict(settings: ProjectSettings, job: Job, result: Result, verdict: Verdict) -> Result:
     """Return the result with its outcome, given the baseline and the required assurance."""
     path = settings.relative(job.file)
+    verdict = replace(verdict, accepts_sample=job.limits.assurance == "sampled" or bool(job.limits.hunt))
     names = dict.fromkeys((*(p.name for p in verdict.failures), *_excusable_gaps(verdict)))
     excused = tuple(name for name in names if any(matches_pattern(b, path, job.name, name) for b in settings.baseline))
-    result = replace(result, outcome=outcome(verdict, excused), known=excused, accepted=_ACCEPTED[job.limits.assurance])
+    result = replace(result, verdict=verdict, outcome=outcome(verdict, excused), known=excused)
+    result = replace(result, accepted=_ACCEPTED[job.limits.assurance])
+    if result.outcome is not verdict.outcome and (entries := uncovered(verdict, excused)):
+        return replace(result, message=unchecked_warning(entries, verdict))  # the verdict knows no baseline
     holding = {p.name for p in verdict.properties if p.status is Status.HOLDS}
     relying = tuple(p.name for p in job.outline.liveness if p.assumes_delivery and p.name in holding)
     result = replace(result, assume_delivery=relying)
@@ -115,7 +120,7 @@ def _why_not_excused(result: Result) -> str:
 
 
 def _weakening_text(limits: JobLimits, verdict: Verdict, unchecked: Iterable[Entry]) -> str:
-    """How the settings or a module have weakened the search, or an empty text. Any other gap is a warning."""
+    """How the settings or a module have weakened the search, or an empty text."""
     if limits.hunt:
         return "sampled by a hunt"
     if verdict.assurance is Assurance.SAMPLED and verdict.seed is None:  # walks have a seed

@@ -17,7 +17,7 @@ from quorate.report.text.verdicts import answer, status_cell
 from quorate.support.frozen import frozen
 from quorate.verdict import ObligationResult, Outcome, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import Standing
-from quorate.verdict.check import Entry
+from quorate.verdict.check import Entry, uncovered
 from quorate.verdict.words import Word
 
 CaseStatus = Literal["", "failure", "error", "skipped"]
@@ -93,9 +93,12 @@ def overall_case(result: Result) -> Case:
 def _checklist_cases(result: Result) -> Iterator[Case]:
     if (verdict := result.verdict) is not None:
         unchecked = {entry.item for entry in result.unchecked_entries}
+        open_entries = uncovered(verdict, result.known)
         for entry in result.entries:
             if entry.item in unchecked:
                 yield Case(entry.item.name, "skipped", NOT_CHECKED, unchecked_warning([entry], verdict))
+            elif entry in open_entries:
+                yield Case(entry.item.name, *_undecided_status(result), unchecked_warning([entry], verdict))
             elif result.outcome is Outcome.WEAK and entry.falls_short_of(result.accepted):
                 yield replace(overall_case(result), name=entry.item.name)
             elif entry.standing is Standing.PASSED and entry.falls_short_of(result.accepted):

@@ -20,7 +20,7 @@ class Standing(Enum):
     FAILED = auto()
     KNOWN = auto()  # violated or undecided, as the baseline says
     UNDECIDED = auto()  # open, so the check is inconclusive
-    UNCHECKED = auto()  # open, because the search that was asked for does not cover it; this is a warning
+    UNCHECKED = auto()  # open, because no search has covered it; it passes only in a sample or under a view
 
 
 @frozen

@@ -1,11 +1,12 @@
 """The verdict about a spec, from a search or a proof, and the outcome that follows from it.
 
 The outcome is read from a *checklist*, which says how far the results settle each item of the agenda. An item without a
-result is open, so no engine can pass by leaving something out. Each case in which this is only a warning is listed.
+result is open, so no engine can pass by leaving something out. An open item passes only if the user has asked for a
+sample or a part, or if it holds under the user's view.
 """
 
 from collections.abc import Collection, Iterator
-from dataclasses import field
+from dataclasses import field, replace
 from typing import assert_never
 
 from quorate.support.frozen import frozen
@@ -180,6 +181,8 @@ class Verdict:
     """The translations of PlusCal that were checked, and are not known to be those of their algorithms."""
     look: Look | None = None
     """The searches beyond the instance, if there were any. The violation of their run is among the `properties`."""
+    accepts_sample: bool = False
+    """Whether the settings of a project ask for no more than a sample, so that what no search has covered passes."""
 
     @property
     def larger(self) -> Verdict | None:
@@ -266,8 +269,14 @@ class Verdict:
 
     @property
     def unchecked(self) -> tuple[str, ...]:
-        """The names of the items that are open although the verdict passes."""
+        """The names of the items that no search has covered, if all else passes."""
         return tuple(each.item.name for each in unchecked(self))
+
+    @property
+    def skips_errors(self) -> bool:
+        """Whether `allow unchecked errors` has left errors out, and no search has excluded them anyway."""
+        is_waived = bool(self.agenda) and self.graph is None and not {NO_ERRORS, WHOLE_PROOF} & {*self.agenda}
+        return is_waived and self.error_free is None and not self.failures
 
 
 # --- the checklist ----------------------------------------------------------------------------------
@@ -278,12 +287,15 @@ COMPLETE = frozenset({Assurance.EXHAUSTIVE, Assurance.INDUCTIVE, Assurance.PROVE
 _PARTIAL_ASSURANCES = (Assurance.SAMPLED, Assurance.SELECTED)
 """The user has asked for a part of the work, which shows no property to hold."""
 
+_SUCCESSES = (Outcome.PASSED, Outcome.KNOWN)
+
 
 @frozen
 class Entry:
     """An item with its standing, and with the `result` or `expectation` from which this follows.
 
     `assurance` is the scope in which it has passed. A run that settles an item does so for the whole instance.
+    An entry that `is_assumed` is open only because a view may hide its violation.
     """
 
     item: Item
@@ -291,6 +303,7 @@ class Entry:
     assurance: Assurance = Assurance.INCONCLUSIVE
     result: PropertyResult | None = None
     expectation: Expectation | None = None
+    is_assumed: bool = False
 
     @property
     def is_open(self) -> bool:
@@ -319,6 +332,13 @@ def checklist(verdict: Verdict, known: Collection[str] = ()) -> tuple[Entry, ...
 
 def outcome(verdict: Verdict, known: Collection[str] = ()) -> Outcome:
     """The outcome of a verdict, if the `known` results are accepted."""
+    if uncovered(verdict, known):
+        return Outcome.BUDGET if verdict.cut else Outcome.UNKNOWN
+    return outcome_of_covered(verdict, known)
+
+
+def outcome_of_covered(verdict: Verdict, known: Collection[str] = ()) -> Outcome:
+    """The outcome without the entries that no search has covered."""
     entries = checklist(verdict, known)
     standings = {each.standing for each in entries}
     if Standing.FAILED in standings:
@@ -337,12 +357,16 @@ def outcome(verdict: Verdict, known: Collection[str] = ()) -> Outcome:
 def unchecked(
     verdict: Verdict, known: Collection[str] = (), accepted: Collection[Assurance] = COMPLETE | {Assurance.BOUNDED}
 ) -> tuple[Entry, ...]:
-    """The entries that lack an `accepted` assurance although the verdict passes. A sample has no agenda, so none."""
-    if not verdict.agenda or Assurance.SAMPLED in accepted:
-        return ()
-    if outcome(verdict, known) not in (Outcome.PASSED, Outcome.KNOWN):
+    """The entries that lack an `accepted` assurance although all else passes. A sample has no agenda, so none."""
+    if not verdict.agenda or Assurance.SAMPLED in accepted or outcome_of_covered(verdict, known) not in _SUCCESSES:
         return ()
     return tuple(each for each in checklist(verdict, known) if each.falls_short_of(accepted))
+
+
+def uncovered(verdict: Verdict, known: Collection[str] = ()) -> tuple[Entry, ...]:
+    """The `unchecked` entries that keep a verdict from passing."""
+    entries = () if verdict.accepts_sample or verdict.assurance is Assurance.SELECTED else unchecked(verdict, known)
+    return tuple(each for each in entries if each.is_open and not each.is_assumed)
 
 
 def _item_of(verdict: Verdict, result: PropertyResult) -> Item:
@@ -356,11 +380,9 @@ def _entry_for_item(verdict: Verdict, item: Item, known: Collection[str]) -> Ent
         return _entry_for_result(verdict, item, result, known)
     match item.topic:
         case Topic.PROPERTY:
-            return _open_entry(item, is_warning=False)
-        case Topic.DEADLOCK:  # not every engine looks for one
-            return _open_entry(item, is_warning=True)
-        case Topic.LIES:  # only a limit on messages settles it
-            return _open_entry(item, is_warning=True)
+            return Entry(item, Standing.UNDECIDED)
+        case Topic.DEADLOCK | Topic.LIES:  # not every engine looks for deadlocks, and none for repeated lies
+            return Entry(item, Standing.UNCHECKED)
         case Topic.ERRORS if verdict.error_free is not None:
             return _unchecked_if_view_assumed(verdict, Entry(item, Standing.PASSED, verdict.error_free))
         case Topic.ERRORS if _is_liveness_known(verdict, known):
@@ -369,12 +391,14 @@ def _entry_for_item(verdict: Verdict, item: Item, known: Collection[str]) -> Ent
             return Entry(item, Standing.PASSED, verdict.assurance)
         case Topic.PROOF if _are_obligations_known(verdict, known):
             return Entry(item, Standing.KNOWN)
-        case Topic.ERRORS | Topic.PROOF:  # an expected or known violation can end the work
-            return _open_entry(item, is_warning=verdict.assurance is not Assurance.INCONCLUSIVE)
+        case Topic.ERRORS if verdict.assurance is not Assurance.INCONCLUSIVE:  # a known violation can end a search
+            return Entry(item, Standing.UNCHECKED)
+        case Topic.ERRORS | Topic.PROOF:
+            return Entry(item, _standing_without_result(verdict))
         case Topic.EXPECTATION:
             for expectation in (e for e in verdict.expectations if e.place == item.place):
                 return _entry_for_expectation(verdict, item, expectation)
-            return _open_entry(item, is_warning=verdict.assurance in _PARTIAL_ASSURANCES)
+            return Entry(item, _standing_without_result(verdict))
         case _:
             assert_never(item.topic)
 
@@ -438,9 +462,9 @@ def scope_of_holding(verdict: Verdict) -> Assurance:
 def _unchecked_if_view_assumed(verdict: Verdict, passed: Entry) -> Entry:
     """A claim about all states is open as long as it assumes a view."""
     if verdict.assumes_view:
-        return Entry(passed.item, Standing.UNCHECKED, result=passed.result, expectation=passed.expectation)
+        return replace(passed, standing=Standing.UNCHECKED, assurance=Assurance.INCONCLUSIVE, is_assumed=True)
     return passed
 
 
-def _open_entry(item: Item, *, is_warning: bool) -> Entry:
-    return Entry(item, Standing.UNCHECKED if is_warning else Standing.UNDECIDED)
+def _standing_without_result(verdict: Verdict) -> Standing:
+    return Standing.UNCHECKED if verdict.assurance in _PARTIAL_ASSURANCES else Standing.UNDECIDED

@@ -112,9 +112,10 @@ def test_a_steered_search_never_holds(options):
     assert not verdict.expectations and "`expect states 324` is not compared" in verdict.notes[0]
 
 
-def test_an_expected_number_of_steps_is_not_compared():
+def test_the_follow_up_compares_a_number_of_steps_and_keeps_the_steered_run():
     verdict = check(replaced(GRID, ("expect states 324", "expect violated Low after 3 steps")), via=["Wide"])
-    assert [(e.text, e.met) for e in verdict.expectations] == [("violated Low", True)] and len(actions(verdict)) == 5
+    assert [(e.text, e.met) for e in verdict.expectations] == [("violated Low after 3 steps", True)]
+    assert len(actions(verdict)) == 5
 
 
 def test_liveness_is_not_decided():
