@@ -419,9 +419,14 @@ instance i
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator", "plain"])
-@pytest.mark.parametrize(
-    "assumption", ["assuming no retry", "assuming not sealed", "assuming always eventually not sealed"]
-)
+@pytest.mark.every_commit
+def test_a_state_that_only_an_excluded_fair_step_leaves_is_not_cleared(engine):
+    ends = result(verdict_of(replaced(SEALED, ("ASSUMPTION", "assuming no retry")), engine_named(engine)), "Ends")
+    assert ends.status is Status.UNKNOWN and ends.message.startswith("after `seal`,")
+
+
+@pytest.mark.parametrize("engine", ["interpreter", "evaluator", "plain"])
+@pytest.mark.parametrize("assumption", ["assuming not sealed", "assuming always eventually not sealed"])
 @pytest.mark.every_commit
 def test_a_state_that_the_assumptions_exclude_is_reported(assumption, engine):
     verdict = verdict_of(replaced(SEALED, ("ASSUMPTION", assumption)), engine_named(engine))

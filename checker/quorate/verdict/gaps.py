@@ -51,6 +51,8 @@ def open_run_gap(verdict: Verdict) -> str:
 
 def _search_gaps(verdict: Verdict) -> Iterator[str]:
     """Yield the runs that a search has left out."""
+    if verdict.skips_errors:
+        yield "not all errors were looked for, because of `allow unchecked errors`"
     if verdict.assurance is Assurance.VIOLATED:  # bounds do not invalidate a counterexample
         return
     if verdict.assurance is Assurance.SAMPLED:

@@ -93,7 +93,7 @@ def _result_to_json(result: Result, number: int | None) -> JsonObject:
 def verdict_to_json(verdict: Verdict) -> JsonObject:
     """One complete verdict; `verdict_from_json` is the inverse."""
     optional = ("contributions", "view", "assumes_view", "coverage", "agenda", "error_free", "scope", "is_large")
-    later = ("left_out", "error_free_but_liveness", "is_safe_without_ranges", "look")
+    later = ("left_out", "error_free_but_liveness", "is_safe_without_ranges", "look", "accepts_sample")
     of_modules = ("depth_limit", "unconfigured", "stale_translations")
     names = model_values(verdict)
     members = encode(quote_ambiguous_strings(verdict, names) if names else verdict)

@@ -39,7 +39,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.agenda import NO_DEADLOCK
-from quorate.verdict.check import FAILED_ASSERTION, checklist, unchecked
+from quorate.verdict.check import FAILED_ASSERTION, checklist, unchecked, uncovered
 from quorate.verdict.gaps import list_gaps, open_run_gap, property_gaps
 from quorate.verdict.notes import is_gap_note
 from quorate.verdict.trace import LONG_RUN
@@ -115,7 +115,7 @@ def _answer(verdict: Verdict) -> Cell:
     if gap := open_run_gap(verdict):
         rest += printable(f"; warning: {gap}")
         tone = "bad" if tone == "bad" else "warn"
-    if entries := unchecked(verdict):
+    if not uncovered(verdict) and (entries := unchecked(verdict)):
         return f"{word}{rest}; not fully checked: {abbreviate_names(entry_names(entries))}", "warn"
     return word + rest, tone
 
@@ -159,6 +159,9 @@ def _unknown_reason(verdict: Verdict) -> str:
         return PART_OF_A_PROOF
     word = Word.VIOLATED if _has_violating_run(verdict) else Word.UNREACHABLE
     expected = f"{word}{_expected_violations_text(verdict)}; " if verdict.violations else ""
+    if entries := uncovered(verdict):
+        found = expected.removesuffix("; ") or _no_violation_text(verdict)
+        return f"{printable(unchecked_warning(entries, verdict))}; {found}"
     if verdict.assurance is Assurance.INCONCLUSIVE and _is_partly_decided(verdict):
         return f"{verdict.reason}; {expected}not decided: {_undecided_names(verdict)}"
     if verdict.assurance is Assurance.INCONCLUSIVE:
@@ -598,7 +601,7 @@ def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
         yield from _wrap_note(_expectation_text(expectation), style, tone)
     for note in remarks(verdict):
         yield from (f"  {line}" for line in wrap_advice(printable(note), style.width - 2))
-    if entries := unchecked(verdict):
+    if not uncovered(verdict) and (entries := unchecked(verdict)):
         yield from _wrap_note(f"warning: {unchecked_warning(entries, verdict)}", style, "warn")
 
 
