@@ -9,11 +9,11 @@ from quorate.ci.checked import JobVerdict
 from quorate.ci.job_events import JobFinished, JobInterrupted, Overrun
 from quorate.ci.job_results import job_result
 from quorate.ci.jobs import Job
-from quorate.ci.plan import find_specs, order_jobs, plan_specs
+from quorate.ci.plan import order_jobs, plan_specs
 from quorate.ci.pool import Pool
 from quorate.ci.run_job import perform_job
 from quorate.ci.settings import JobLimits, ProjectSettings, find_settings, matches_pattern
-from quorate.ci.spec_files import looks_like_spec
+from quorate.ci.spec_files import looks_like_spec, specs_at
 from quorate.report.formats.cache import VerdictCache, is_final
 from quorate.support.children import Crash
 from quorate.support.digests import digest
@@ -67,8 +67,8 @@ def test_specs_in_hidden_or_foreign_directories_are_ignored(here: Path) -> None:
     (here / "named.spec").write_text("nothing of the kind")
     (here / "b/e.quorate").write_text("spec E\n")
     below_b = ("b/a.spec", "b/e.quorate", "b/c/d.spec")
-    assert find_specs(ProjectSettings(here), ()) == ("a.spec", *below_b)
-    assert find_specs(ProjectSettings(here), ("named.spec", "b", "b/a.spec")) == ("named.spec", *below_b)
+    assert specs_at([here], ProjectSettings(here)) == ("a.spec", *below_b)
+    assert specs_at(map(Path, ("named.spec", "b", "b/a.spec")), ProjectSettings(here)) == ("named.spec", *below_b)
 
 
 def test_patterns_match_files_instances_and_violations() -> None:
@@ -224,7 +224,7 @@ def test_ci_checks_all_specs_of_this_repository(monkeypatch: pytest.MonkeyPatch)
     settings = find_settings(ROOT)
     assert settings.file == ROOT / "pyproject.toml" and settings.deny_warnings and settings.baseline == ()
     assert settings.limits.assurance == "exhaustive"
-    files = find_specs(settings, ())
+    files = specs_at([settings.root / path for path in settings.paths], settings)
     assert set(files) == {path.relative_to(ROOT).as_posix() for path in ROOT.glob("specs/**/*.spec")}
     found = plan_specs(settings, files, VerdictCache.default())
     assert not any(job.skipped for job in found.jobs)

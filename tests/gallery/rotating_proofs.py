@@ -11,8 +11,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from quorate.ci.jobs import Job
-from quorate.ci.plan import find_specs, order_jobs, plan_specs
+from quorate.ci.plan import order_jobs, plan_specs
 from quorate.ci.settings import find_settings
+from quorate.ci.spec_files import specs_at
 from quorate.report.formats.cache import VerdictCache
 
 from tests.catalogue import ROOT
@@ -21,10 +22,14 @@ from tests.plugins.rotations import TURNS, rotation
 ALWAYS = {"specs/paxos.spec", "specs/raft.spec", "specs/zab.spec"}
 
 
+def specs_of(project):
+    return specs_at([project.root / path for path in project.paths], project)
+
+
 def proofs() -> list[Job]:
     """Return the proofs of the gallery. `quorate ci` then finds the outlines of its specs in the cache."""
     project = find_settings(ROOT)
-    jobs = plan_specs(project, find_specs(project, ()), VerdictCache.default()).jobs
+    jobs = plan_specs(project, specs_of(project), VerdictCache.default()).jobs
     return order_jobs(job for job in jobs if job.kind == "proof")
 
 

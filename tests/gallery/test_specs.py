@@ -6,9 +6,10 @@ from typing import Any
 
 import pytest
 from quorate.check.engines import engine
-from quorate.ci.plan import find_specs, plan_specs
+from quorate.ci.plan import plan_specs
 from quorate.ci.run_job import perform_job
 from quorate.ci.settings import find_settings
+from quorate.ci.spec_files import specs_at
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.traverse import walk_parts
@@ -57,7 +58,7 @@ def _name(path: Path) -> str:
 def _explore(path: Path, name: str) -> Verdict:
     """The verdict of `quorate ci`, from its cache if it has run with the same spec and program."""
     cache, settings = VerdictCache.default(), find_settings(ROOT)
-    (job,) = (job for job in plan_specs(settings, find_specs(settings, [str(path)]), cache).jobs if job.name == name)
+    (job,) = (job for job in plan_specs(settings, specs_at([path], settings), cache).jobs if job.name == name)
     return cache.load_verdict(job.key) or perform_job(job).verdict
 
 

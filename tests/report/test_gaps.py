@@ -9,7 +9,6 @@ import pytest
 import quorate
 from quorate.playground.answers import Request, answer
 from quorate.report.formats.json import verdict_from_json, verdict_to_json
-from quorate.verdict.gaps import list_gaps
 
 from tests.entry_points import run_through, write_project
 
@@ -110,7 +109,7 @@ def test_each_surface_has_the_same_gaps(case, tmp_path, monkeypatch):
     of_check, lists = gaps_in_reports(tmp_path, "check", case.file)
     of_ci, lists_of_ci = gaps_in_reports(tmp_path, "ci", "--only-specs", case.file)  # the second run is cached
     shown = run_through("command", tmp_path, "show", "out.json").out
-    assert [list(list_gaps(verdict)), *lists, *lists_of_ci] == [case.gaps] * 7
+    assert [list(verdict.not_covered), *lists, *lists_of_ci] == [case.gaps] * 7
     texts = [of_check, of_ci, one_line(shown), one_line(quorate.as_text(verdict))]
     if case.file.endswith(".spec"):
         texts.append(one_line(answer(Request("check", case.file, FILES[case.file]), lambda _: None)["report"]))
@@ -133,7 +132,7 @@ def test_the_gap_of_an_option_or_a_proof_is_in_each_report(command, gap, tmp_pat
 
 def test_a_saved_verdict_keeps_the_gaps_among_its_notes():
     verdict = quorate.loads(CLOCK).check()
-    assert list_gaps(verdict_from_json(json.loads(json.dumps(verdict_to_json(verdict))))) == (*CASES[1].gaps,)
+    assert verdict_from_json(json.loads(json.dumps(verdict_to_json(verdict)))).not_covered == (*CASES[1].gaps,)
 
 
 def test_the_page_explains_a_false_lemma(tmp_path):

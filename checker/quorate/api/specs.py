@@ -129,7 +129,7 @@ class Spec:
         method = Method(engine, looks=look, grow_seconds=grow)
         return self._run_search(
             Subject(instance, sizes, start, via),
-            lambda checker: checker.look_beyond(checker.check(options, progress, method), progress),
+            lambda checker: checker.check(options, progress, method).look_beyond(progress),
         )
 
     def _run_search(self, subject: Subject, search: Callable[[Checker], Verdict]) -> Verdict:

@@ -1,7 +1,7 @@
 """The interface through which the commands, the API, `ci` and pytest check one instance of a spec or of a module."""
 
 from collections.abc import Collection, Sequence
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, nullcontext
 from typing import TYPE_CHECKING, Protocol
 
 from quorate.support.frozen import frozen
@@ -29,14 +29,29 @@ class Method:
     may_hunt: bool = True
     """Whether a hunt and the other engines may take the place of the plain search."""
     keeps_states: bool = False
-    """Whether `Checker.open_dump` follows."""
+    """Whether `Check.open_dump` follows."""
     looks: bool = False
-    """Whether `Checker.look_beyond` follows for a short look."""
+    """Whether `Check.look_beyond` follows for a short look."""
     grow_seconds: float | None = None
-    """The time for `Checker.look_beyond` to search larger instances, in place of a short look."""
+    """The time for `Check.look_beyond` to search larger instances, in place of a short look."""
 
 
 DEFAULT_METHOD = Method()
+
+
+@frozen
+class Check:
+    """A finished check: its verdict, and the steps that its `Method` lets follow. The base class has none."""
+
+    verdict: Verdict
+
+    def look_beyond(self, progress: OnProgress = None) -> Verdict:
+        """Return the verdict with the result of the search beyond the instance."""
+        return self.verdict
+
+    def open_dump(self) -> AbstractContextManager[Dump | None]:
+        """Provide the states that the check has kept, if there are any, and then release them."""
+        return nullcontext()
 
 
 class Checker(Protocol):
@@ -70,14 +85,8 @@ class Checker(Protocol):
     def can_use_disk(self) -> bool:
         """Return whether a check uses `Method.storage`. Otherwise it ignores that, with a note."""
 
-    def check(self, options: Options, progress: OnProgress = None, method: Method = DEFAULT_METHOD) -> Verdict:
+    def check(self, options: Options, progress: OnProgress = None, method: Method = DEFAULT_METHOD) -> Check:
         """Search all states, and compare the verdict with the expectations of the instance."""
-
-    def look_beyond(self, verdict: Verdict, progress: OnProgress = None) -> Verdict:
-        """Return the verdict of the last check, with the search beyond the instance that its method asks for."""
-
-    def open_dump(self) -> AbstractContextManager[Dump | None]:
-        """Provide the states that the last check has kept, if there are any, and then release them."""
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for a violation. Without one, the verdict is inconclusive."""

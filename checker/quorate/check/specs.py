@@ -6,12 +6,13 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING
 
-from quorate.check.checker import DEFAULT_METHOD, Method
+from quorate.check.checker import DEFAULT_METHOD, Check, Method
 from quorate.check.scenarios.verdicts import check_with_scenarios, scenario_agenda
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
 from quorate.search.agenda import instance_agenda, open_results
+from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.check.beyond.search import SearchBeyond
@@ -43,9 +44,6 @@ class SpecChecker:
     """Whether a saved run has chosen the instance, so that a recommended command does not name it."""
     look_meters: dict[str, Meter] = field(default_factory=dict)
     """The work of the short look of each file. Checkers that share this also share that work."""
-    _method: Method = field(default=DEFAULT_METHOD, init=False)
-    _beyond: SearchBeyond | None = field(default=None, init=False)
-    _kept: list[VisitedStates] = field(default_factory=list, init=False)
 
     @property
     def name(self) -> str:
@@ -73,19 +71,19 @@ class SpecChecker:
     def can_use_disk(self) -> bool:
         return True
 
-    def check(self, options: Options, progress: OnProgress = None, method: Method = DEFAULT_METHOD) -> Verdict:
+    def check(self, options: Options, progress: OnProgress = None, method: Method = DEFAULT_METHOD) -> Check:
         from quorate.check.instance import Invocation, check_instance
 
         spec, decl = (self.spec, self.decl) if method.liveness else _drop_liveness(self.spec, self.decl)
+        kept: list[VisitedStates] = []
         if method.keeps_states:
-            options = replace(options, symmetry=_symmetry_for_dump(decl, options), keep_states=self._kept.append)
-        self._method = method
-        self._beyond = self._prepare_search_beyond(spec, decl, options)
+            options = replace(options, symmetry=_symmetry_for_dump(decl, options), keep_states=kept.append)
+        beyond = self._prepare_search_beyond(spec, decl, options, method)
         search = partial(
             check_instance,
             spec,
             decl,
-            options if self._beyond is None else replace(options, is_refuted=self._beyond.is_refuted),
+            options if beyond is None else replace(options, is_refuted=beyond.is_refuted),
             progress,
             engine=method.engine,
             route=self.route,
@@ -93,11 +91,14 @@ class SpecChecker:
             invocation=Invocation(None if self.is_implied else decl.name, options.arguments),
             may_hunt=method.may_hunt,
         )
-        return self._add_watches(check_with_scenarios(self.spec, self.decl, options.budget, search))
+        verdict = self.add_watches(check_with_scenarios(self.spec, self.decl, options.budget, search))
+        return _SpecCheck(verdict, self, beyond, method.grow_seconds, kept)
 
-    def _prepare_search_beyond(self, spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> SearchBeyond | None:
-        is_short = self._method.grow_seconds is None
-        if is_short and not self._method.looks:
+    def _prepare_search_beyond(
+        self, spec: ir.Spec, decl: ir.InstanceDecl, options: Options, method: Method
+    ) -> SearchBeyond | None:
+        is_short = method.grow_seconds is None
+        if is_short and not method.looks:
             return None
         from quorate.check.beyond.search import SearchBeyond
 
@@ -106,50 +107,58 @@ class SpecChecker:
             search.meter = self.look_meters.setdefault(self.path, search.meter)
         return search
 
-    def look_beyond(self, verdict: Verdict, progress: OnProgress = None) -> Verdict:
-        if self._beyond is None:
-            return verdict
-        if (seconds := self._method.grow_seconds) is None:
-            verdict = self._beyond.add_short_look(verdict, progress)
-        else:
-            verdict = self._beyond.search_larger_instances(verdict, seconds, progress)
-        return verdict if verdict.look is None else self._add_watches(verdict)
-
-    @contextmanager
-    def open_dump(self) -> Iterator[Dump | None]:
-        from quorate.check.dumps import spec_dump
-
-        yield spec_dump(self.spec, self._kept.pop()) if self._kept else None
-
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         from quorate.hunt.hunt import hunt
 
         if self.route is None:
-            return self._add_watches(hunt(self.spec, self.decl, plan, options, progress, self.witnesses))
+            return self.add_watches(hunt(self.spec, self.decl, plan, options, progress, self.witnesses))
         from quorate.check.steering.hunting import hunt_along
 
-        return self._add_watches(hunt_along(self.spec, self.decl, self.route, plan, options, progress, self.witnesses))
+        return self.add_watches(hunt_along(self.spec, self.decl, self.route, plan, options, progress, self.witnesses))
 
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
         from quorate.hunt.sampled import run_sample_hunt
 
         search = partial(run_sample_hunt, self.spec, self.decl, rounds, options, progress)
         verdict = check_with_scenarios(self.spec, self.decl, options.budget, search)
-        return self._add_watches(replace(verdict, agenda=self.agenda()))
+        return self.add_watches(replace(verdict, agenda=self.agenda()))
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
         from quorate.native.walks.sampling import sample
         from quorate.search.interpreted.simulate import simulate
 
-        return self._add_watches(simulate(self.spec, self.decl, walks, options, progress, sampler=sample))
+        return self.add_watches(simulate(self.spec, self.decl, walks, options, progress, sampler=sample))
 
     def state_graph(self, purpose: str, max_states: int, options: Options, progress: OnProgress) -> StateGraph:
         from quorate.search.interpreted.state_graph import state_graph
 
         return state_graph(self.spec, self.decl, max_states, options, progress)
 
-    def _add_watches(self, verdict: Verdict) -> Verdict:
+    def add_watches(self, verdict: Verdict) -> Verdict:
         return verdict if self.watcher is None else self.watcher.annotate_verdict(verdict)
+
+
+@frozen
+class _SpecCheck(Check):
+    checker: SpecChecker
+    beyond: SearchBeyond | None
+    grow_seconds: float | None
+    kept: list[VisitedStates]
+
+    def look_beyond(self, progress: OnProgress = None) -> Verdict:
+        if self.beyond is None:
+            return self.verdict
+        if self.grow_seconds is None:
+            verdict = self.beyond.add_short_look(self.verdict, progress)
+        else:
+            verdict = self.beyond.search_larger_instances(self.verdict, self.grow_seconds, progress)
+        return verdict if verdict.look is None else self.checker.add_watches(verdict)
+
+    @contextmanager
+    def open_dump(self) -> Iterator[Dump | None]:
+        from quorate.check.dumps import spec_dump
+
+        yield spec_dump(self.checker.spec, self.kept.pop()) if self.kept else None
 
 
 def _drop_liveness(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[ir.Spec, ir.InstanceDecl]:

@@ -50,17 +50,6 @@ class JobPlan:
         return JobPlan(*lists, names, self.gaps + other.gaps)
 
 
-# --- files ------------------------------------------------------------------------------------------
-
-
-def find_specs(settings: ProjectSettings, paths: Iterable[str]) -> tuple[str, ...]:
-    """Return the specs at these paths, or else at those of the settings. See `specs_at`."""
-    return specs_at([Path(path) for path in paths] or [settings.root / path for path in settings.paths], settings)
-
-
-# --- jobs -------------------------------------------------------------------------------------------
-
-
 def plan_specs(
     settings: ProjectSettings, files: Sequence[str], cache: VerdictCache, changed: frozenset[Path] | None = None
 ) -> JobPlan:

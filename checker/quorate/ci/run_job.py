@@ -90,7 +90,7 @@ def _check_instance(job: Job, threads: int | None, progress: Callable[[Progress]
         verdict = checker.sample(limits.hunt, options, progress)
     else:
         options = replace(options, denies_warnings=job.denies_warnings, proved=frozenset(job.proved))
-        verdict = checker.look_beyond(checker.check(options, progress, Method(looks=limits.look)), progress)
+        verdict = checker.check(options, progress, Method(looks=limits.look)).look_beyond(progress)
     return JobVerdict(replace(verdict, agenda=verdict.agenda or checker.agenda()), checker.warnings)
 
 

@@ -9,25 +9,25 @@ from quorate.report.results import Result
 from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
-    from quorate.check.checker import Checker
+    from quorate.check.checker import Check, Checker
     from quorate.cli.exploration import Exploration
 
 
 def look_beyond_instances(
-    run: Exploration, checkers: Iterable[Checker], results: Sequence[Result], *, grows: bool
+    run: Exploration, checks: Iterable[tuple[Checker, Check]], results: Sequence[Result], *, grows: bool
 ) -> list[Result]:
     """Search beyond each instance, print what is found, and return the new results.
 
     The search is a short look, unless it `grows`. An interrupt keeps the verdicts so far.
     """
-    by_instance = {(checker.path, checker.instance_name): checker for checker in checkers}
+    by_instance = {(checker.path, checker.instance_name): check for checker, check in checks}
     searched = list(results)
     for number, result in enumerate(results):
         if (before := result.verdict) is None:
             continue
         try:
             with SearchProgress(run.console, f"{before.spec} {before.instance}") as progress:
-                verdict = by_instance[result.file, result.name].look_beyond(before, progress)
+                verdict = replace(by_instance[result.file, result.name], verdict=before).look_beyond(progress)
         except KeyboardInterrupt:
             verdict = replace(before, cut="interrupted")
         searched[number] = replace(result, verdict=verdict, outcome=verdict.outcome)

@@ -122,8 +122,7 @@ def _check_instance(spec: ir.Spec, request: Request, notify: Notify) -> Verdict:
         notify({"line": f"{count(now.states, 'state')}, depth {now.depth}"})
 
     checker = SpecChecker(spec, decl, request.name)
-    verdict = checker.check(Options(states=MAX_STATES), progress, Method("interpreter", looks=True))
-    return checker.look_beyond(verdict, progress)
+    return checker.check(Options(states=MAX_STATES), progress, Method("interpreter", looks=True)).look_beyond(progress)
 
 
 @dataclass

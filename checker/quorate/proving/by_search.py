@@ -41,9 +41,9 @@ def prove_by_search(
     with suppress(SpecError), budget.suppress_own_stop():
         instance = ModuleInstance(request)
         instance.require_unchanged(proof.sources)
-        if instance.has_inputs or instance.module.stale_translations or not instance.can_use_disk():
-            return None  # only the direct evaluator can use a disk, and only without effects that can limit a search
-        searched = instance.check(limits, lambda _: observer.tick(), Method(liveness=False, may_hunt=False))
+        if instance.module.stale_translations or not instance.is_direct_and_pure():
+            return None
+        searched = instance.check(limits, lambda _: observer.tick(), Method(liveness=False, may_hunt=False)).verdict
         if searched.cut == "interrupted":
             raise KeyboardInterrupt
         skipped = {x.name for x in instance.undecided_results(limits) if x.kind == "liveness"}

@@ -57,6 +57,7 @@ RULES = {
         Rule("untested-implication", "The left side of an implication is never true in any instance."),
         Rule("vacuous-liveness", "A liveness property is vacuous."),
         Rule("vacuous-refinement", "No step changes the image of a refinement."),
+        Rule("only-initially", "A property of a module is checked only in the initial states."),
         Rule("only-within-bounds", "A liveness property is checked only on the runs within the bounds of an instance."),
         Rule("open-run", "A run beyond the bounds of an instance may violate a liveness property."),
         Rule("only-checked", "A liveness property of a proved spec is only checked in instances."),
@@ -334,7 +335,7 @@ def _file_warnings(file: str, verdicts: list[Verdict], needed: set[Place]) -> It
     qualified = [p for verdict in verdicts for p in verdict.qualified]
     for p in {p.name: p for p in qualified if p.vacuous or not p.only_within_bounds}.values():
         title = f"{p.name}: {p.message}"
-        rule = "vacuous-liveness" if p.kind == "liveness" else "vacuous-refinement"
+        rule = {"liveness": "vacuous-liveness", "initial": "only-initially"}.get(p.kind, "vacuous-refinement")
         yield Finding(rule, "warning", file, title, title, p.name, p.place)
     for item in (item for verdict in verdicts for item in verdict.left_out):
         if names := [v.instance for v in verdicts if any(p.name == item.name for p in v.properties)]:

@@ -250,6 +250,13 @@ class Verdict:
         return any(o.failure and o.failure.spurious for o in self.obligations)
 
     @property
+    def not_covered(self) -> tuple[str, ...]:
+        """A phrase for each thing that the verdict does not cover. Each report shows this list."""
+        from quorate.verdict.gaps import list_gaps
+
+        return list_gaps(self)
+
+    @property
     def qualified(self) -> tuple[PropertyResult, ...]:
         """Liveness and initial properties that hold, and proved ones, with a `message` that limits what this means."""
         limited = (p for p in self.properties if p.status is Status.HOLDS and p.message)

@@ -33,7 +33,11 @@ _COUNTER = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1\n"
 
 
 def checked(directory, text, **request):
-    return ModuleInstance(Request(written(directory, text), **request)).check(Options(threads=1, stop_at_first=False))
+    return (
+        ModuleInstance(Request(written(directory, text), **request))
+        .check(Options(threads=1, stop_at_first=False))
+        .verdict
+    )
 
 
 def error_of(verdict):
@@ -145,7 +149,7 @@ def test_a_wrong_assumption_is_an_error(assumption, message, tmp_path):
 
 def test_an_assumption_with_a_missing_operator_of_the_library_leaves_the_result_unknown(tmp_path):
     module = ModuleInstance(Request(written(tmp_path, f"ASSUME JavaTime > 0\n{_COUNTER}")))
-    assert "cannot be evaluated" in result_of(module.check(Options(threads=1)))
+    assert "cannot be evaluated" in result_of(module.check(Options(threads=1)).verdict)
     assert [each.code for each in module.warnings] == ["Q1109"]
 
 
@@ -154,7 +158,7 @@ def test_a_false_assertion_is_called_that(is_translated, tmp_path, monkeypatch):
     if is_translated:
         force_translation(monkeypatch)
     path = written(tmp_path, _COUNTER.replace("x < 3", 'Assert(x < 2, "too high")'))
-    verdict = ModuleInstance(Request(path)).check(Options(threads=1))
+    verdict = ModuleInstance(Request(path)).check(Options(threads=1)).verdict
     assert answer(verdict)[0] == "violated: failed assertion after 2 steps"
 
 
@@ -198,7 +202,7 @@ def test_a_refusal_has_the_first_reason(tmp_path):
     with pytest.raises(Refusal, match="would not have TLC's value"):
         checked(tmp_path, text + 'Idle == TLCGet("queue") = 0\n-- CONSTRAINT Idle')
     module = ModuleInstance(Request(written(tmp_path, text)))
-    assert result_of(module.check(Options(threads=1))) == "violated"
+    assert result_of(module.check(Options(threads=1)).verdict) == "violated"
     with pytest.raises(Refusal, match="needs a translation, because it has a liveness property"):
         module.sample(1, Options(threads=1))
 
@@ -222,7 +226,7 @@ MoreInv == Inv /\\ TRUE
             assert not ModuleInstance(Request(path)).warnings
         assert refusal.value.diagnostics[0].code == "Q1106"
     else:  # only the search meets the limit
-        verdict = ModuleInstance(Request(path)).check(Options(threads=1))
+        verdict = ModuleInstance(Request(path)).check(Options(threads=1)).verdict
         assert verdict.outcome is Outcome.UNKNOWN and "this recursion is too deep" in verdict.reason
 
 
@@ -322,7 +326,7 @@ Spec == x = 0 /\\ y = 0 /\\ [][Next]_vars /\\ {fairness}
 
 def outcome_of(path):
     try:
-        verdict = ModuleInstance(Request(path)).check(Options(threads=1))
+        verdict = ModuleInstance(Request(path)).check(Options(threads=1)).verdict
     except Refusal:
         return "error"
     return "holds" if (result := result_of(verdict)).isdigit() else result

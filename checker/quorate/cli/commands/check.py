@@ -27,7 +27,7 @@ from quorate.cli.steering import steering_options
 from quorate.support.budget import Budget
 
 if TYPE_CHECKING:
-    from quorate.check.checker import Checker
+    from quorate.check.checker import Check, Checker
     from quorate.cli.exploration import Exploration
     from quorate.language.ir import EngineChoice
     from quorate.native.disk.storage import Storage
@@ -136,35 +136,36 @@ def command(
         looks=look,
         grow_seconds=grow,
     )
-    checked: list[tuple[Checker, Verdict]] = []
+    checked: list[tuple[Checker, Check]] = []
 
     def check_instance(checker: Checker, budget: Budget, progress: SearchProgress) -> Verdict:
         chosen = Options(
             budget=budget, stop_at_first=not go_on, deadlock=run.deadlock, arguments=run.arguments, **options
         )
         progress.wanted = checker.undecided_results(chosen, liveness=liveness)
-        verdict = checker.check(chosen, progress, method)
+        done = checker.check(chosen, progress, method)
         if not liveness:
             skipped = [result.name for result in checker.undecided_results(chosen) if result.kind == "liveness"]
-            verdict = note_skipped_liveness(verdict, skipped)
-        checked.append((checker, verdict))
-        return verdict
+            done = replace(done, verdict=note_skipped_liveness(done.verdict, skipped))
+        checked.append((checker, done))
+        return done.verdict
 
     def look_beyond(results: list[Result]) -> list[Result]:
-        return look_beyond_instances(run, (checker for checker, _ in checked), results, grows=grow is not None)
+        return look_beyond_instances(run, checked, results, grows=grow is not None)
 
     single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
     with show_prints(run.console.note, MAX_LINES):
         code = run.explore_all(
             check_instance, single=single, timeout=timeout, memory=memory, afterwards=look_beyond, seed=seed
         )
-    for checker, verdict in checked:
+    for checker, done in checked:
+        verdict = done.verdict
         if storage is not None and checker.can_use_disk():
             print_resume_advice(run.console, verdict, storage)
         if dump is not None:
             from quorate.cli.output.state_dump import write_dump
 
-            with checker.open_dump() as states:
+            with done.open_dump() as states:
                 write_dump(verdict, states, dump, run.console)
         if wanted.option and code is not Exit.INTERRUPTED:
             wanted.write(checker, Options(options["depth"], deadlock=run.deadlock), verdict, run.console)

@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -24,10 +24,9 @@ from quorate.support.budget import Budget, Stopped, Stopwatch
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.version import __version__
 from quorate.tla import errors
-from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
-    from quorate.check.modules import ModuleInstance
+    from quorate.check.modules import ModuleCheck, ModuleInstance
     from quorate.search.progress import OnProgress
     from quorate.tla.resolve.expressions import Definition, Expr
 
@@ -110,9 +109,9 @@ def _check_and_dump(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
     console.print_messages(tlc.starting_messages(current_time()))
     budget = Budget(arguments.limit_seconds)
     with ExitStack() as searches:
-        searches.callback(model.release_states)
         with TlcProgress(console, model.name) as progress, ResourceGuard(arguments.limit_seconds):
-            verdict = _search(model, arguments, budget, progress, console)
+            done = searches.enter_context(closing(_search(model, arguments, budget, progress, console)))
+        verdict = done.verdict
         replace(console, quiet=False).diagnose(compatibility := select_compatibility_warnings(model.warnings))
         console.diagnose(each for each in model.warnings if each not in (*warnings, *compatibility))
         result = tlc.tlc_result(verdict, compatibility, continues=arguments.continues)
@@ -121,7 +120,7 @@ def _check_and_dump(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
         if verdict.cut != "interrupted":
             try:
                 with SearchProgress(console, f"dump of {model.name}") as progress:
-                    write_dumps(arguments, model, verdict, model.kept_states, budget, progress)
+                    write_dumps(arguments, model, verdict, done.kept, budget, progress)
             except (SpecError, Stopped) as error:
                 failure = tlc_error(result.code or TlcExit.OTHER, "A dump is not written.")
                 return _print_error(failure, _diagnostics_of(error), arguments, console)
@@ -157,7 +156,8 @@ def _find_write_in_steps(model: ModuleInstance) -> Expr | Definition | None:
 
 def _search(
     model: ModuleInstance, arguments: TlcArguments, budget: Budget, progress: OnProgress, console: TlcConsole
-) -> Verdict:
+) -> ModuleCheck:
+    from quorate.check.modules import ModuleCheck
     from quorate.cli.tlc.metadir import check_with_metadir
     from quorate.search.options import Options
     from quorate.search.walks import ENDLESS, Walks
@@ -170,7 +170,7 @@ def _search(
     verdict = model.simulate(walks, options, progress)
     if not (verdict.failures or verdict.cut):
         model.refuse_translation("-simulate", budget)  # whose walks test only the steps that they take
-    return verdict
+    return ModuleCheck(verdict)
 
 
 def _print_error(

@@ -11,7 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.check.checker import Method
-from quorate.check.modules import ModuleInstance
+from quorate.check.modules import ModuleCheck, ModuleInstance
 from quorate.cli.errors import usage_error
 from quorate.cli.tlc.arguments import TlcArguments
 from quorate.cli.tlc.output import TlcConsole, current_time
@@ -35,31 +35,33 @@ _HINTS = {
 }
 """They replace the hints of a search on disk, which name the options of `check`."""
 
-_Check = Callable[[Storage | None], Verdict]
+_Check = Callable[[Storage], Verdict]
 
 
 def check_with_metadir(
     model: ModuleInstance, options: Options, progress: OnProgress, arguments: TlcArguments, console: TlcConsole
-) -> Verdict:
-    """Return the verdict of a check, which uses the disk if it must or if the arguments say so. Raises SpecError."""
+) -> ModuleCheck:
+    """Run a check, which uses the disk if it must or if the arguments say so. Raises SpecError."""
 
-    def check(storage: Storage | None) -> Verdict:
-        return model.check(options, progress, Method(storage=storage, keeps_states=bool(arguments.states_file)))
+    def check(storage: Storage) -> Verdict:
+        return model.check(options, progress, Method(storage=storage)).verdict
 
     if arguments.recovers:
-        return _recover(Path(arguments.recovers), check, model, arguments, console)
+        return ModuleCheck(_recover(Path(arguments.recovers), check, model, arguments, console))
     if arguments.checkpoint_minutes:
         if not (obstacle := _find_obstacle(model, arguments)):
-            return _start(check, arguments, console)
+            return ModuleCheck(_start(check, arguments, console))
         console.note(f"note: `-checkpoint` has no effect with {obstacle}")
-    verdict = check(None)
+    in_memory = model.check(options, progress, Method(keeps_states=bool(arguments.states_file)))
+    verdict = in_memory.verdict
     has_answer = verdict.failures and not arguments.continues
     if verdict.cut != "memory" or not verdict.census.frontier or has_answer:  # liveness has no frontier
-        return verdict
+        return in_memory
     if obstacle := _find_obstacle(model, arguments):
-        return replace(verdict, notes=(*verdict.notes, f"the states cannot move to disk with {obstacle}"))
+        notes = (*verdict.notes, f"the states cannot move to disk with {obstacle}")
+        return replace(in_memory, verdict=replace(verdict, notes=notes))
     console.note(f"note: memory is full after {verdict.census.states:,} states; the search starts again with the disk")
-    return _start(check, arguments, console)
+    return ModuleCheck(_start(check, arguments, console))
 
 
 def _find_obstacle(model: ModuleInstance, arguments: TlcArguments) -> str:

@@ -36,6 +36,7 @@ from quorate.tla.resolve.expressions import Op
 from quorate.tla.resolve.model import Model
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, Item, Topic
+from quorate.verdict.notes import gap_note
 
 if TYPE_CHECKING:
     from quorate.hunt.rounds import Hunt
@@ -321,7 +322,7 @@ class DirectCheck:
         results = [
             result for result in self.undecided_results(options, liveness=liveness) if result.kind != POSTCONDITION_KIND
         ]
-        notes = [f"`{name}` of the module is left out" for name in sorted({*self._request.without})]
+        notes = [gap_note(f"`{name}` of the module is left out") for name in sorted({*self._request.without})]
         verdict = Verdict(
             self.name, self._request.instance, _ENGINE, Assurance.INCONCLUSIVE, (*results,), self._model.sizes()
         )

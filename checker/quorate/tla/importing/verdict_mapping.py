@@ -22,7 +22,7 @@ from quorate.tla.write.spec import WrittenSpec
 from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict, show
 from quorate.verdict.agenda import NO_DEADLOCK, Item
 from quorate.verdict.check import ERROR_NAMES
-from quorate.verdict.notes import NoteKind, note_text, notes_in
+from quorate.verdict.notes import NoteKind, gap_note, note_text, notes_in
 from quorate.verdict.trace import ReadPart, Watched
 
 _RESERVED_NAMES = frozenset({NO_DEADLOCK.name, *ERROR_NAMES.values()})
@@ -252,7 +252,7 @@ class VerdictMapper:
 
     @property
     def left_out_notes(self) -> list[str]:
-        return [f"`{name}` of the module is left out" for name in sorted(self.translation.left_out)]
+        return [gap_note(f"`{name}` of the module is left out") for name in sorted(self.translation.left_out)]
 
     def rename_actions(self, text: str) -> str:
         """Return a text with the module's names of actions. Several actions of the spec can come from one."""

@@ -193,8 +193,8 @@ class ModuleVerdicts:
     def _convert_note(self, text: str) -> str:
         """Return the facts of a note, and its advice to add an assumption."""
 
-        def parts(note: Note) -> Iterator[str]:
-            yield self._runs.rename_actions(note.fact)
+        def parts(note: Note) -> Iterator[Note | str]:
+            yield Note(note.kind, self._runs.rename_actions(note.fact))
             if note.assumption:
                 yield (
                     "if the real system guarantees it, add to the module: "
