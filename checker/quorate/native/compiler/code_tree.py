@@ -7,9 +7,9 @@ evaluated operand around it.
 
 import re
 from collections.abc import Callable, Sequence
-from dataclasses import field, fields
+from dataclasses import field
 from functools import cache, reduce
-from typing import Any
+from typing import Any, get_type_hints
 
 from quorate import bounds
 from quorate.support.frozen import frozen, frozen_by_identity
@@ -406,8 +406,8 @@ def is_short(term: Term) -> bool:
 @cache
 def _child_fields(kind: Any) -> tuple[tuple[str, bool], ...]:
     """The fields that contain terms or statements, in order of evaluation, and whether each contains several."""
-    several = {"Term": False, "Source": False, "Body": True, "tuple[Term, ...]": True}
-    return tuple((f.name, several[f.type]) for f in fields(kind) if f.type in several)
+    several = {Term: False, Source: False, Body: True, tuple[Term, ...]: True}
+    return tuple((name, several[hint]) for name, hint in get_type_hints(kind).items() if hint in several)
 
 
 def children(node: Any) -> list[Any]:
