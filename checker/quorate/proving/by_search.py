@@ -21,7 +21,7 @@ from quorate.verdict import Assurance, Outcome, ProofGraph, ProofScope, Status, 
 from quorate.verdict.agenda import WHOLE_PROOF, Item, Topic
 
 _MAX_STATES, _MAX_DEPTH, _MAX_SECONDS = 1_000_000, 2_000, 60.0
-"""The limits of the search, so that the prover soon gets an infinite module. The time includes a first compilation."""
+"""Limits that end the search of an infinite module soon, so that the prover gets it. The time includes compiling."""
 
 
 def prove_by_search(

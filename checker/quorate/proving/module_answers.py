@@ -1,4 +1,8 @@
-"""The results of a search for lemmas in a translation, in the words of its module."""
+"""Restates the results of a search for lemmas, which runs on a translated spec, in the terms of its TLA+ module.
+
+`assumed` is that translation, with the assumptions that the search has added. A *repair* is the lemmas and assumptions
+that a proof lacks.
+"""
 
 from dataclasses import replace
 
@@ -8,11 +12,11 @@ from quorate.verdict.repair import ProofRepair
 
 
 class TranslationCorrected(Exception):
-    """The comparison with the module has changed the translation in which a search runs."""
+    """The translation was corrected during a search, because it differed from the module. The search must restart."""
 
 
 def translate_result(repair: ProofRepair, assumed: ModuleTranslation) -> ProofRepair:
-    """Return the result of the search in the words of the module, without its repair."""
+    """Return the result of the search with the module's names and formulas, but without the lemmas that it found."""
     verdicts = assumed.verdict_translator()
     verdict = repair.verdict
     if repair.repaired:  # its notes and messages are about that repair
@@ -70,7 +74,10 @@ def translate_checkpoint(so_far: ProofRepair, assumed: ModuleTranslation) -> Pro
 
 
 def verdict_without_repair(repaired: Verdict) -> Verdict:
-    """Return the verdict about the module without its repair, in which every property is undecided."""
+    """Return the verdict about the unchanged module, given the one with the new lemmas and assumptions.
+
+    The rows of lemmas are dropped, and every property is unknown.
+    """
     without_lemmas = (result for result in repaired.properties if result.kind != "lemma")
     rows = tuple(
         replace(result, status=Status.UNKNOWN, message="", trace=None, clauses=()) for result in without_lemmas

@@ -1,8 +1,8 @@
-"""Finds the assumptions and the lemmas that the proof of a module lacks.
+"""Finds the assumptions and the lemmas that the proof of a TLA+ module lacks.
 
-The search for lemmas runs on the translation, with constants like the configured ones. The module is then proved with
-the text of the lemmas, and with the assumptions that these seem to need. So no verdict rests on the search or on the
-printer.
+The search for lemmas runs on the module's translation to a spec. It assumes *proposals*: formulas about the constants
+that the configuration satisfies, such as `N >= 1`. The lemmas are then printed as TLA+, and the module is proved again
+with that text and with the proposals that seem needed. So a bug in the search or the printer cannot give a false proof.
 """
 
 from collections.abc import Iterator, Sequence
@@ -45,7 +45,10 @@ _PARTIAL_SECONDS = 30.0  # the most for a proof with the lemmas of an unfinished
 
 @frozen
 class ModuleLemmaSearch:
-    """The search in a module. If it `shows_checkpoints`, the observer gets its early answers."""
+    """The search for the lemmas and assumptions of a module.
+
+    `shows_checkpoints`: whether the observer gets what is proved so far, while the search runs.
+    """
 
     search: LemmaSearch
     shows_checkpoints: bool
@@ -55,9 +58,10 @@ class ModuleLemmaSearch:
         return self.search.observer
 
     def run(self, proof: ModuleTranslation, options: ProofOptions) -> ProofRepair:
-        """Search for lemmas, and again with more assumptions while other constants than the configured ones fail.
+        """Search for lemmas, and repeat with more assumptions about the constants while the proof fails.
 
-        A later search counts only if it proves safety, or finds a run with constants that are more like those.
+        The result of a later search replaces the earlier one only if it proves safety, finds a violation, or is
+        interrupted.
         """
         clock = Stopwatch()
         with self.observer.stage("checking", options.total):
@@ -143,7 +147,12 @@ def _first_proposals(proof: ModuleTranslation) -> Iterator[Proposal]:
 
 
 def _further_proposals(proof: ModuleTranslation, repair: ProofRepair) -> Iterator[Proposal]:
-    """Yield the orders that exclude a violation. Numbers are fixed only without one, since that would hide most."""
+    """Yield more assumptions to try after a failed search.
+
+    After a violation, these are comparisons of constants that exclude it, such as `Low < Size`. Without one, each
+    constant factor or divisor is fixed to its configured value. That is not tried after a violation, because it would
+    hide most.
+    """
     verdict = repair.repaired or repair.verdict
     if is_refuted(verdict):
         yield from propose_orders(proof.runs, dict(verdict.sizes))
@@ -175,7 +184,7 @@ def partial_proof_options(options: ProofOptions) -> ProofOptions:
 
 
 def has_proved_lemmas(verdict: Verdict, lemmas: Sequence[NewLemma]) -> bool:
-    """Return whether these lemmas hold. Unless they have their names in the verdict, all lemmas must."""
+    """Return whether these lemmas hold. If the verdict has none of their names, all of its lemmas must hold."""
     rows = [result for result in verdict.properties if result.kind == "lemma"]
     named = [result for result in rows if result.name in {lemma.name for lemma in lemmas}]
     return {result.status for result in named or rows} == {Status.HOLDS}
@@ -189,8 +198,9 @@ def _new_clauses(repair: ProofRepair, assumed: ModuleTranslation) -> list[ir.Exp
 
 
 class _LemmaProver:
-    """Proves a module with the lines of new lemmas.
+    """Proves a module with new lemmas, under different choices of assumptions.
 
+    `lines`: the conjunction of the lemmas, in TLA+.
     `derives`: whether an invariant may follow from others, without an induction of its own.
     """
 
@@ -207,7 +217,7 @@ class _LemmaProver:
         self.brief = replace(options, timeout=min(options.timeout, _TRIAL_SECONDS), explore=0.0).without_explanations()
 
     def prove(self, assumptions: Sequence[str], options: ProofOptions) -> Verdict:
-        """Return the verdict with the lemmas and these assumptions. Without any, it has the liveness properties."""
+        """Return the verdict with the lemmas and these assumptions. It leaves out liveness unless both are empty."""
         proof = self._proof.with_formulas(assumptions=assumptions, lemmas=self._bodies)
         return proof.prove(options, observer=self._observer, hints=self.hints, derives=self._derives)
 

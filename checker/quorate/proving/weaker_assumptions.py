@@ -1,4 +1,4 @@
-"""Chooses among the assumptions under which the translation of a module was proved."""
+"""Drops or weakens the assumptions about constants that the proof of a TLA+ module does not seem to need."""
 
 import re
 from collections.abc import Callable, Iterator, Sequence
@@ -21,9 +21,13 @@ def propose_weaker_assumptions(
     hints: HintCache,
     tick: Callable[[], None],
 ) -> Iterator[list[str]]:
-    """Yield at most two choices that may be enough for the `repair` of a module which has `assumed` all proposals.
+    """Yield at most two lists of assumptions that are weaker than all `proposals`, and may still prove the module.
 
-    The first does without the ranges that no property needs, because most of these are guesses of the translation.
+    `assumed`: the module's translation with all proposals as assumptions.
+    `repair`: the proof that the search for lemmas has found for it.
+
+    The first list need not prove the ranges of variables that no property depends on, because the translation has
+    guessed most of them. The second keeps all ranges provable.
     """
     if not (proposals and repair.proved):
         return
@@ -47,7 +51,10 @@ def propose_weaker_assumptions(
 
 
 def _added_assumptions(assumed: ModuleTranslation) -> Iterator[tuple[int, str]]:
-    """Yield the formulas of the request, each with its line in the translation, which is before all lemmas."""
+    """Yield the line in the translated spec and the TLA+ text of each assumption that was added to the module.
+
+    These lines precede all lemmas, so they are the same in the spec with new lemmas.
+    """
     for clause in (clause for x in assumed.spec.properties if x.kind == "assume" for clause in x.clauses):
         if (span := assumed.runs.origin(clause.span.line)) and span.source.name == ADDED_ASSUMPTION:
             yield clause.span.line, span.source.text

@@ -6,5 +6,6 @@
   fairness. The choice of an engine, the expectations that a verdict decides, and its notes follow from this value.
 * A view belongs to a search, not to the spec. Only `check` puts it into a `Problem`, so all else sees every state.
   Stored states are real ones, beside their view. Only `language/passes/views.py` can show that a view hides nothing.
-* The state `graph` and the random `walks` in Python serve specs and modules alike, through a `Stepper` (`stepper.py`).
+* The state `graph` serves specs and modules alike, through a `Stepper` (`stepper.py`). The walker in `walks` is only
+  for specs: modules share its options, and have their own walks in `tla/direct/walks/`.
 """

@@ -1,4 +1,7 @@
-"""Compares a written spec with the reference evaluator: its initial states, steps, constraints, view and properties."""
+"""Differential test of a translated spec against its TLA+ module, which the reference evaluator runs.
+
+It compares the initial states, steps, constraints, view and properties.
+"""
 
 import random
 from collections.abc import Callable, Sequence
@@ -42,10 +45,10 @@ class TranslationMismatch(Exception):
 
 
 class Comparison:
-    """Compares a written spec with its module in the sampled states and runs.
+    """Compares a translated spec with its module in the sampled states and runs.
 
-    Raises Difference or TranslationMismatch, or Undefined if only the module is undefined. With a `meter`, it raises
-    TooCostly at the limit of that.
+    Raises Difference if they disagree, TranslationMismatch if only the spec is undefined, and Undefined if only the
+    module is. With a `meter`, it raises TooCostly when the meter's limit on work is reached.
     """
 
     def __init__(
@@ -106,9 +109,9 @@ class Comparison:
         return Difference(f"the translation differs from the module: {what}, in the state {state[:2000]}")
 
     def _compare_initial_states(self) -> Sequence[Row]:
-        """Compare the initial states of both sides, and return those from which to go on.
+        """Compare the initial states of the spec and the module, and return those from which to sample runs.
 
-        If there are many, samples that agree are enough for a proof, and for a plain `Init`.
+        If there are many, a sample is enough for a proof, and for an `Init` that is a conjunction of simple choices.
         """
         samples, interpreter = self._samples, self._interpreter
         try:
@@ -128,9 +131,10 @@ class Comparison:
         return expected
 
     def _compare_initial_samples(self) -> Sequence[Row]:
-        """Return some initial states of both sides, or none if samples are not enough to compare them.
+        """Return a sample of initial states that the spec and the module share, or [] if all must be compared.
 
-        A proof is valid if the spec has further initial states, so only those of the module are tested for it.
+        A proof stays valid if the spec has more initial states than the module. So for a proof, this only tests that
+        the module's states are initial in the spec.
         """
         samples, is_for_proof = self._samples, self._spec.source.is_for_proof
         if not (is_for_proof or self._translation.start.is_plain):
@@ -270,9 +274,10 @@ class Comparison:
             return all((start if self._written.properties[p.name].is_initial else lasso).satisfies(p) for p in parts)
 
         def in_module(name: str) -> bool:
-            """Whether the module's property holds.
+            """Whether the module's property holds on the lasso.
 
-            A proof may have only the safety of a property. It must imply the conjuncts that TLC checks as such.
+            A translation for a proof may have only the safety part of a property. If that part holds, the module's
+            safety conjuncts must hold too, and the others are ignored.
             """
             if self._reference.satisfies(name, states, loop_from):
                 return True

@@ -1,4 +1,4 @@
-"""The values of a written spec as values of TLA+."""
+"""Converts values between a translated spec and the TLA+ module from which it comes."""
 
 import itertools
 from collections.abc import Callable, Iterable, Mapping
@@ -53,7 +53,8 @@ class Decoder:
     def value(self, shown: ShownValue, type_: Type) -> Value:
         """Return the TLA+ value for a value that a report of the spec shows.
 
-        Without a type, the sentinel that `none` stands for is not known, and the word stays.
+        The spec's `none` stands for a special value of the module, such as `Nil`: the sentinel of `type_`. If the type
+        has no sentinel or is not known, the result is the model value `none`.
         """
         ty = self._ty
         match shown:

@@ -1,4 +1,8 @@
-"""Imports a module: translates it, writes and loads the spec, and compares the two. Wrong guesses are corrected."""
+"""Imports a TLA+ module: translates it, writes and loads the spec, and compares the two.
+
+The translation guesses what TLA+ does not declare, such as the ranges of variables. If a wrong guess makes the spec
+undefined in a state, the guess is corrected and the spec is written again.
+"""
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
@@ -41,10 +45,13 @@ _LIMIT_CODES = frozenset({"Q0105", "Q0108", "Q0417", "Q0508", "Q0612"})
 
 
 class Import:
-    """A spec that agrees with its module in all sampled states. Raises SpecError, and Difference for its own faults.
+    """A spec that agrees with its module in all sampled states.
 
-    For a proof, a long comparison is postponed. Nothing may be called proved until the spec `is_compared`. If
-    the translation for a proof has an abstraction, the exact spec is compared, and that of the abstraction is `loaded`.
+    Raises SpecError for a fault of the module, and Difference for a bug of the importer.
+
+    For a proof, a long comparison is postponed until `finish_comparison`. Nothing may be reported as proved before
+    `is_compared` is true. If the translation for a proof abstracts some values, the exact spec is compared, but
+    `loaded` is the abstract one.
     """
 
     loaded: LoadedSpec
@@ -82,9 +89,10 @@ class Import:
             self._write_with_set_fallback()
 
     def _write_with_set_fallback(self) -> None:
-        """Write a spec that agrees with the module, if necessary without sorts for sets of strings or numbers.
+        """Write a spec that agrees with the module.
 
-        These sets stay as they are configured if the spec with their sorts is refused.
+        For a proof, a configured set of strings or numbers can become a sort of any size. If that spec is refused,
+        translate again with these sets as they are configured.
         """
         choices = self._choices
         try:
@@ -194,8 +202,8 @@ class Import:
     def _guess_ranges(self) -> Ranges:
         """Guess the ranges of the variables from the sampled states.
 
-        An initial value outside of a range would be no error, so the ranges cover all initial states. A proof is about
-        all ranges, so it needs only those of the states that are compared.
+        The spec would silently lack an initial state that is outside of the ranges, so they must cover all initial
+        states. A proof holds for all ranges, so there they only need to cover the states that are compared.
         """
         samples, translation = self._samples, self._translation
         if not (translation.start.is_plain or self._request.for_proof):
@@ -295,7 +303,11 @@ class Import:
 
     @contextmanager
     def _errors_in_module(self) -> Iterator[None]:
-        """Give the errors of the spec their places in the module. Only a limit is not a fault of the importer."""
+        """Restate the errors of the translated spec as errors of the module, at its places.
+
+        An exceeded limit becomes TooLarge, and a few known errors get their own message. Any other is a bug of the
+        importer, and becomes a Difference.
+        """
         try:
             yield
         except Refusal:
@@ -354,10 +366,11 @@ class Import:
 
 
 def import_as_fallback(request: Request, reason: Refusal | Unavailable) -> Import:
-    """Import a module that is not checked directly for this reason.
+    """Import a module that the direct evaluator cannot check, for the given `reason`.
 
-    If both refuse it, the translation may name something that only it lacks. So the first reason is raised, or else
-    the refusal says why the module is translated.
+    If the import fails too, its error may be about a construct that only the translation lacks. So a refusal of the
+    direct evaluator is raised instead, unless both are at the same place. If that evaluator is only unavailable, the
+    import's error also says why a translation was needed.
     """
     try:
         return Import(request)

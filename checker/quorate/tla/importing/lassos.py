@@ -11,7 +11,10 @@ from quorate.search.liveness.replay import due_groups
 
 
 class Lasso:
-    """A behaviour that goes on with `states[loop_from]` after its last state. Behaviours share the `cache`."""
+    """A behaviour that goes on with `states[loop_from]` after its last state.
+
+    `known` caches the values of formulas, and several lassos can share it.
+    """
 
     def __init__(
         self, interpreter: Interpreter, known: dict[Any, Any], states: Sequence[State], loop_from: int
@@ -40,7 +43,7 @@ class Lasso:
         return not is_assumed or all(self._satisfies_clause(*choice) for choice in choices)
 
     def is_fair(self, fair_steps: FairSteps) -> bool:
-        """Whether the loop takes a step of each fairness group that is due in it."""
+        """Whether the loop is fair: it takes a step for each fairness condition that is enabled often enough in it."""
         loop = self._steps[self._loop_from :]
         enabled = [fair_steps.enabled(state) for state, _ in loop]
         pairs = zip(enabled, loop, strict=True)
@@ -65,7 +68,7 @@ class Lasso:
             yield from self._bindings(binders[1:], {**names, binders[0].uid: value})
 
     def _truth_by_position(self, formula: ir.Expr, steps: Sequence[ir.StepMatch], names: Env) -> list[bool]:
-        """Return for each position whether the next step is one of these; without any, whether the formula is true."""
+        """Return for each position whether its step is one of `steps`. Without `steps`, whether `formula` holds."""
         evaluate = self._evaluate
         if not steps:
             return [evaluate(formula, state, names) for state in self._states]

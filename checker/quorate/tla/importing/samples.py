@@ -1,4 +1,7 @@
-"""The first states and random runs of a module, from the reference evaluator. The seed is fixed, and work counted."""
+"""Samples the states of a module with the reference evaluator: its shortest runs, and some random ones.
+
+The samples are repeatable, because the seed is fixed and the limits count work instead of time.
+"""
 
 import random
 from collections.abc import Container, Iterable, Iterator, Sequence
@@ -16,12 +19,12 @@ type Row = tuple[Value, ...]
 """A state as the values of the variables, in their order."""
 
 _MAX_INITIAL, _MAX_INITIAL_ON_DEMAND = 10_000, 1_000_000
-"""So many initial states are always listed, and so many on demand."""
+"""The most initial states that `initial_states` lists, and the most that `all_initial_states` does."""
 
 _SHORTEST_RUNS, _WALKS, _MAX_WALK_LENGTH = 12, 40, 60
 _WORK_FOR_SOME = 100_000
 _MAX_STATES, _MAX_EFFORT = 200, 2_000_000
-"""The samples end at so many states, or at this product of their number and the evaluator's work."""
+"""Sampling ends at this many states, or when their number times the evaluator's work exceeds this effort."""
 _BRIEF_WORK = 100_000
 """Brief samples also end at this work, which is about a second."""
 
@@ -46,7 +49,7 @@ class Samples:
         return (tuple(state.values()) for state in states)
 
     def initial_states(self) -> list[Row]:
-        """Return the first initial states. They are all if it then `has_all_initial`."""
+        """Return the first initial states. Afterwards, `has_all_initial` says whether there are no others."""
         return self._list_initial(_MAX_INITIAL) if self._initial is None else self._initial
 
     def all_initial_states(self, span: Span | None) -> list[Row]:
@@ -119,9 +122,10 @@ class Samples:
                 run.clear()
 
     def sample_runs(self, starts: Sequence[Row]) -> Iterator[list[Row]]:
-        """Yield runs from these states, each one state longer than an earlier one: the shortest, then random ones.
+        """Yield runs from these states: the shortest ones, then random walks. Each prefix is yielded before its run.
 
-        The consumer can end a run by emptying it. The last state of a run can be one of its earlier ones.
+        The consumer can stop a run from growing by emptying the yielded list. The last state of a run can repeat an
+        earlier one.
         """
         rng, visited, work = random.Random(0), set[Row](), 0
         ends = [[row] for row in starts[:_SHORTEST_RUNS] if self.satisfies_constraints(row)]

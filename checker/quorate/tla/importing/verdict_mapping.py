@@ -1,4 +1,4 @@
-"""A verdict about a written spec as one about its module. The reference evaluator replays each counterexample."""
+"""Turns a verdict about a translated spec into one about its TLA+ module, and replays each counterexample there."""
 
 import re
 from bisect import bisect_left
@@ -58,7 +58,8 @@ class VerdictMapper:
     def confirm_verdict(self, verdict: Verdict) -> Verdict:
         """Replay each counterexample of a verdict in the module. Raises TranslationMismatch or Difference.
 
-        A run that the module does not confirm for a known reason decides nothing.
+        A violation becomes unknown if the module cannot confirm it for a known reason, for example because its run is
+        unfair.
         """
         for result in (each for each in verdict.properties if each.status is Status.REACHED):
             self._confirm_witness(result)
@@ -152,9 +153,10 @@ class VerdictMapper:
             raise Difference("a counterexample of the translation is not a run of the module")
 
     def is_in_module(self, trace: Trace, *, is_start: bool) -> bool:
-        """Whether the module surely has what a counterexample to induction shows.
+        """Whether the module confirms a counterexample to induction. False if it cannot be evaluated.
 
-        This is an initial state if it `is_start`, and otherwise a step, or a state in which a step is undefined.
+        With `is_start`, the trace's state must be initial. Otherwise, a trace of two states must be a step of the
+        module, and in a trace of one state a step must be undefined.
         """
         before, *after = self._decode_states(trace)
         try:
@@ -245,7 +247,10 @@ class VerdictMapper:
 
     @cached_property
     def property_names(self) -> Mapping[str, str]:
-        """The names that the spec has changed, with those of the module. Of several parts, the first gets it."""
+        """Maps the spec's name of each renamed property to its name in the module.
+
+        If a property is split into several, only the first part gets the module's name.
+        """
         parts = [*self.written.properties.items()][::-1]
         first = {part.word: name for name, part in parts if part.word == part.origin not in _RESERVED_NAMES}
         return {name: word for word, name in first.items() if name != word}
@@ -260,7 +265,10 @@ class VerdictMapper:
         return re.sub(r"\w+", lambda word: actions[word[0]].word if word[0] in actions else word[0], text)
 
     def with_module_name[Named: (PropertyResult, Item)](self, named: Named) -> Named:
-        """Return it with the module's name. The invariant for a claim about initial states gets that kind."""
+        """Return a result or an item of the agenda with the module's name for its property.
+
+        A property about initial states is an invariant in the spec, so its result also gets `INITIAL_KIND` back.
+        """
         changes: dict[str, Any] = {"name": self.property_names.get(named.name, named.name)}
         part = self.written.properties.get(named.name)
         if part and part.is_initial and isinstance(named, PropertyResult) and not named.is_error:

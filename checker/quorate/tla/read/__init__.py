@@ -1,6 +1,7 @@
 """Reads the files of a model: its `modules` as syntax trees, and its `configuration`.
 
-`lexical` separates code from comments, `nesting` tests the limits, and `parsing` runs tree-sitter. `precedence` and
-`long_forms` correct what that parser guesses. `toolbox` and `java_overrides` say which text TLC would use, and
-`word_order` in which order it would meet the strings.
+`lexical` separates code from comments, `nesting` refuses text that is too deep for the parser, and `parsing` runs
+tree-sitter. `precedence` refuses the operators that this parser groups wrongly, and `long_forms` keeps generated chains
+and lists cheap. `toolbox` finds the files of the Toolbox's models, `java_overrides` the definitions that TLC replaces
+by Java code, and `word_order` the order in which TLC sorts strings and model values.
 """

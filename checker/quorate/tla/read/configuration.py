@@ -43,7 +43,11 @@ class Setting:
 
 @dataclass
 class Configuration:
-    """The sections of a configuration. `code` is its text without comments. `words` are those of the settings."""
+    """The sections of a configuration.
+
+    `code`: its text without comments.
+    `words`: the strings and model values of all settings, in the order of the text, by which TLC sorts them.
+    """
 
     source: Source
     code: str
@@ -98,7 +102,7 @@ _DISTINCTIVE_KEYWORDS = (
     "ACTION_CONSTRAINTS",
     "POSTCONDITIONS",
 )
-"""Unlike `init` or `alias`, these words begin no file of another tool, however they are spelled."""
+"""Keywords with which no `.cfg` file of another tool begins, in any spelling. `init` or `alias` could begin one."""
 _FOREIGN_COMMENTS = ("#", ";", "//")
 
 
@@ -245,7 +249,7 @@ class _Reader:
         return bool(self.words and self.words[-1].text == text and self.words.pop())
 
     def _read_operator(self, following: str) -> Word:
-        """Take a name, or the symbol of an infix operator if this pattern follows it."""
+        """Consume a name, or the symbol of an infix operator if the regular expression `following` matches after it."""
         first = self.words[-1].span if self.words else self._end
         start = self._places.offset(first.line, first.column)
         written = re.compile(rf"(?:{_INFIX})(?={following})").match(self.code, start)

@@ -30,7 +30,10 @@ def is_own_configuration(module: Path) -> bool:
 
 
 def _is_plain(header: re.Match[str]) -> bool:
-    """Whether its name is one word. TLC reads a header with a directory only if `-config` has the same path."""
+    """Whether the name in a `---- CONFIG name ----` line is one word, and not a path.
+
+    TLC reads a header with a directory only if `-config` has the same path.
+    """
     return bool(re.fullmatch(r"\w+", header["name"]))
 
 

@@ -1,7 +1,8 @@
-"""The definitions in a user's modules in whose place TLC can run Java code with another result.
+"""Finds the user's definitions that TLC may replace by Java code with another result.
 
-TLC has such code for some operators of the CommunityModules, and uses it in any module of the same name. It computes
-what the published definitions say. `library/published.json` has their digests, from all versions.
+TLC has such code for some operators of the CommunityModules, and uses it in any module of the same name. The code
+computes what the published definitions say, so only a changed definition matters. `library/published.json` has the
+digests of the published definitions, from all versions.
 """
 
 import json
@@ -124,7 +125,7 @@ def _is_binder(node: Node) -> bool:
 
 
 def _is_reference(node: Node) -> bool:
-    """The grammar also calls the name of a field a reference, as in `G.node`."""
+    """Whether a node is the use of a name. The grammar gives the field in `G.node` the same type of node."""
     return node.type == "identifier_ref" and not (node.prev_sibling and node.prev_sibling.type == ".")
 
 

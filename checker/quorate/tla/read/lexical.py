@@ -23,7 +23,7 @@ BACKSLASH_OPERATORS = """
 _WIDE_CHARACTER = re.compile("[\U00010000-\U0010ffff]")
 _MARKS = re.compile(rf"{STRING}|/\\|\\\*.*|\(\*|(?P<header>{_HEADER})|(?P<footer>={{4,}})")
 _STRING_IN_COMMENT = r'"(?:(?!\(\*|\*\))[^"\\\n]|\\.)*"'
-"""A string of PlusCal. A single quotation mark in a nested comment begins none."""
+"""A string inside a comment, as in PlusCal. It cannot span `(*` or `*)`, so a lone `"` does not hide one."""
 _COMMENT_BRACKET = re.compile(r"\(\*|\*\)")
 
 
@@ -90,11 +90,12 @@ def separate_comments(source: Source, module: int | None = None) -> Text:
 
 
 def _align_columns(source: Source, module: int | None) -> tuple[Source, int | None]:
-    """Return the file with the columns of TLC's parser, on which lists depend, and the module's offset in it.
+    """Return the file with blanks added so that its columns are those of TLC's parser, and the module's new offset.
 
-    TLC has a tab stop every eight columns, and counts the units of UTF-16. A string keeps its characters, so blanks
-    after it make up the difference, as they do after each other wide character of an algorithm. Outside of strings, a
-    no-break space becomes a space. Other modules stay as they are.
+    The nesting of bulleted lists depends on columns. TLC has a tab stop every eight columns, and counts the units of
+    UTF-16. The text of a string must not change, so the padding for its tabs and wide characters follows it. Padding
+    also follows each other wide character of a PlusCal algorithm. Outside of strings, a no-break space becomes a space.
+    The other modules of the file stay as they are.
     """
     text, parts, done, column = source.text, list[str](), 0, 0
 

@@ -22,7 +22,7 @@ def continues_chain(node: Node, part: Node) -> bool:
 
 
 def links_of_long_chain(node: Node) -> list[Node]:
-    """Return the operations of `a @@ b @@ c` from the innermost one, if there are many. They have one operator."""
+    """Return the operations of a long chain of one operator, such as `a @@ b @@ …`, innermost first. Else return []."""
     symbol, links = node.named_children[1].type, list[Node]()
     while node.type == "bound_infix_op" and node.named_children[1].type == symbol:
         links.append(node)
@@ -33,9 +33,11 @@ def links_of_long_chain(node: Node) -> list[Node]:
 def join_in_halves[Part](
     links: Sequence[Node], read: Callable[[Node], Part], join: Callable[[Node, list[Part]], Part]
 ) -> Part:
-    """Return a balanced tree for a chain, whose value takes `n log n` steps and not `n * n`.
+    """Return a balanced tree for a chain of an associative operator, so that its value takes `n log n` steps.
 
-    `join` gets two parts, and the link that ends with the second.
+    `links`: the operations of the chain, from `links_of_long_chain`.
+    `read`: converts one operand.
+    `join`: combines two adjacent parts. It also gets the operation whose right operand ends the second part.
     """
     operands = [links[0].named_children[0], *(link.named_children[-1] for link in links)]
 

@@ -18,18 +18,19 @@ _OTHER_TOKENS = (
     r"<(?:\d+|[*+])>\w*",
     r"(?:\]|>>|〉|⟩)_",
 )
-"""The tokens that contain letters or digits but are not words, or that decide where a word begins."""
+"""The tokens that are skipped, so that their letters do not count as words: strings, `\\in`, `<1>a` and the like."""
 
 _COLON = re.compile(":(?!>)")
-"""A unit without it has no `{e : x \\in S}`."""
+"""Matches the colon of `{e : x \\in S}`, the only form whose strings SANY does not read from left to right."""
 _TOKEN = re.compile("|".join([*_OTHER_TOKENS, r"([WS]F_|\w+)"]), re.ASCII)
 
 
 @frozen
 class ModuleWords:
-    """`tokens` has the identifiers, keywords and numbers. The words include those of the `nested` modules.
+    """The imports and the words of a module, each word at its first occurrence.
 
-    The order of the `unordered` strings is not known, because they are in a proof that the grammar cannot read.
+    `tokens`: the identifiers, keywords and numbers. Like `strings`, they include those of the `nested` modules.
+    `unordered`: the strings whose position is not known, because they are in a proof that the grammar cannot read.
     """
 
     extends: tuple[str, ...] = ()
@@ -73,9 +74,10 @@ def _read_imports(module: Node) -> ModuleWords:
 
 
 def _string_nodes(module: Node) -> Iterator[Node]:
-    """Yield the strings in the order of SANY's semantic analysis.
+    """Yield the nodes that contain the module's strings, in the order of SANY's semantic analysis.
 
-    A unit is yielded whole if it has a syntax error, or if that order is the one of its text.
+    A definition or other top-level node is yielded whole if it has a syntax error, or if SANY reads its strings from
+    left to right.
     """
     todo = module.named_children[::-1]
     in_order = {unit for unit in todo if unit.type != "module" and not _COLON.search(re.sub(STRING, "", text_of(unit)))}

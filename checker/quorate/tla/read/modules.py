@@ -44,17 +44,24 @@ _WITHOUT_OPERATORS = {
     "FoldsTheorems": "Folds, FiniteSets",
     "SequenceTheorems": "Sequences, Functions, FiniteSets",
 }
-"""Modules whose operators are built in, only for proofs, or not supported; and the modules that each extends."""
+"""The modules that need no file, because their operators are built in, only for proofs, or not supported.
+
+Each is read as an empty module that extends the modules in its value.
+"""
 
 PROOF_NODE_TYPES = frozenset({"terminal_proof", "non_terminal_proof", "use_or_hide"})
 
 
 @frozen_by_identity
 class Module:
-    """The syntax tree of a module, without comments. Its code begins with `added_lines` that its source lacks.
+    """The syntax tree of a module, without comments.
 
-    With `origins`, the spans of its translation of PlusCal are in the algorithm. With a `mismatch`, the two differ.
-    `names` and `termination` are those of its `Reading`.
+    `added_lines`: the number of lines before the source in the parsed code, such as the header around an expression.
+    `origins`: maps the places in a translation of PlusCal to those in its algorithm.
+    `mismatch`: how the translation in the file differs from its algorithm, if it does.
+    `names`: the names that the translation of the algorithm generates or changes.
+    `termination`: the place of the PlusCal option `termination`, if the algorithm has it.
+    `untranslated`: an algorithm without a marked translation in the file.
     """
 
     name: str
@@ -74,7 +81,7 @@ class Module:
 
     @property
     def is_in_java(self) -> bool:
-        """Whether it is one of TLC's library, whose operators only compute values. No action looks into them."""
+        """Whether it is in TLC's library. A call of its operators is a value, and is never expanded as an action."""
         return self.in_library and self.name not in OF_APALACHE
 
     def contains(self, span: Span) -> bool:
@@ -104,9 +111,11 @@ class Module:
 class Modules:
     """The `root` module, and all that it uses, by name. Raises SpecError if one is missing or invalid.
 
-    The algorithms of PlusCal in the `translated` modules are translated. With `retranslate`, so are those that have
-    another translation. A model of the Toolbox gets a copy in its folder only if there is no other module of that name,
-    unless it `prefers_copies` as TLC does.
+    `libraries`: further directories with modules.
+    `translated`: the names of the modules whose PlusCal algorithm is translated in memory.
+    `retranslate`: also translate each algorithm whose file has a different translation.
+    `prefers_copies`: for a model of the Toolbox, read the copies in its folder first, as TLC does. Otherwise a copy is
+    read only if there is no other module of its name.
     """
 
     def __init__(

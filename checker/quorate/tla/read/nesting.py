@@ -1,7 +1,7 @@
-"""Limits on nesting that are tested before parsing.
+"""Limits on nesting that are tested before parsing, because deeper input would break the tree-sitter parser.
 
-The parser overflows a buffer of 1,024 bytes, in which an open list of bullets takes three, and an open proof four.
-It keeps a column in 16 bits.
+The parser keeps its state in a buffer of 1,024 bytes, and does not test for overflow. Each open bulleted list takes
+three bytes of it, and each open proof four. The parser also stores a column in 16 bits.
 """
 
 import re

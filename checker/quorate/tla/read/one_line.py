@@ -1,4 +1,4 @@
-"""A formula on one line. The columns of a bulleted list show its nesting, so there it needs parentheses."""
+"""Writes a formula on one line. A bulleted list nests by its columns, so it becomes infix with parentheses."""
 
 import re
 from collections.abc import Iterator

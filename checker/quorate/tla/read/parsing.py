@@ -1,7 +1,7 @@
 """Runs the parser of tree-sitter on code without comments.
 
-For each token, the parser counts the characters before it in its line, in 16 bits. So it gets a long line as several
-rows. The points of nodes refer to those rows: use `locate_byte` instead.
+For each token, the parser counts the characters before it in its line, in 16 bits. So a long line is passed to it as
+several shorter rows. The `start_point` and `end_point` of a node refer to those rows: use `locate_byte` instead.
 """
 
 import re
@@ -30,7 +30,10 @@ def parse_code(code: str) -> Node:
 
 
 def _split_long_lines(code: str) -> Iterator[Range]:
-    """Yield adjacent ranges that cover the code. Each further one goes on in a new row, right of all bullets."""
+    """Yield adjacent ranges that cover the code, and that present a long line to the parser as several rows.
+
+    Each further row of a line begins to the right of all its bullets, so it closes no list.
+    """
     start_point, start_byte = (0, 0), 0
     row = byte = 0
     for line in code.split("\n"):
@@ -64,7 +67,7 @@ def _index_bytes(code: str) -> tuple[list[int], list[int]]:
 
 
 def name_of_infix(text: str) -> str | None:
-    """Return the name under which scopes have an infix operator. None if the text is not the symbol of one."""
+    """Return the internal name of an infix operator, such as `\\plus` for `+`. None if the text is not one."""
     tree = parse_code(f"---- MODULE M ----\na {text} b == 0\n====")
     units = [] if tree.has_error else tree.named_children[0].named_children
     name = units[3].child_by_field_name("name") if len(units) == 5 else None

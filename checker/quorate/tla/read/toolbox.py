@@ -9,7 +9,7 @@ from pathlib import Path
 
 MODEL = "MC"
 _TRACES = ("TE", "SpecTE")
-"""The modules and configurations that only repeat a counterexample."""
+"""The names of the files that are generated to replay a counterexample, and that are not models."""
 
 
 def spec_directory(file: str | Path) -> Path | None:

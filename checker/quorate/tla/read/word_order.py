@@ -1,7 +1,8 @@
-"""The order of strings and model values in TLC, which ranks each word when it first meets it.
+"""The order in which TLC sorts strings and model values, which decides the value of a `CHOOSE`.
 
-TLC meets the values of the configuration, the parser's own words, the tokens of each module in the order of loading,
-and then the strings of each module, which follows those that it imports.
+TLC gives each word a rank when it first reads it. It reads the values of the configuration, then the parser's own
+words, then the tokens of each module in the order of loading. Last come the strings of each module, after those of the
+modules that it imports.
 """
 
 import json
@@ -25,16 +26,17 @@ _PARSER_WORDS = ("STRING", "FALSE", "TRUE", "BOOLEAN", "SUBSET", "UNION", "DOMAI
 PLAIN_WORD = re.compile(
     r"(?!N_|Formal_|NewParam|Token |Not a node|LAMBDA|null(?:ODN|OpArg|LabelNode))(?:\w[\w .,:/-]*)?", re.ASCII
 )
-"""A word that is not a symbol or an internal name of the parser, whose ranks are not recorded."""
+"""Matches the words whose rank can be known. The ranks of symbols and of SANY's internal names are not recorded."""
 
 _LAZY_UNION = re.compile(r"\bUNION\b(?!\s*\{)|\bUNION\s*\{[^:]*(?:\\in\b|∈)|\bFlattenSet\b")
 """A union whose operand is not plainly a list of sets or `{e : x \\in S}`. TLC may not sort its elements."""
 
 
 def tlc_order(modules: Modules, config: Configuration, root: str | None = None) -> Order:
-    """Return the order of TLC with `-noGenerateSpecTE`, which also knows the ranks without that option.
+    """Return the order of TLC with `-noGenerateSpecTE`. Its `other_ranks` are the ranks without that option.
 
-    If TLC is given another `root`, the words that it does not meet come last.
+    `root`: the module that TLC is started with, if that is not the root of `modules`. The words that TLC does not read
+    from there come last.
     """
     loader = _Loader(modules, root or modules.root.name)
     ranks = loader.rank_words(config)
@@ -50,9 +52,10 @@ def tlc_order(modules: Modules, config: Configuration, root: str | None = None) 
 
 
 def text_order(modules: Modules, config: Configuration) -> Order:
-    """Return the order of the first release with modules on disk, which took the words as the texts have them.
+    """Return the legacy order, in which words rank by their first occurrence in the configuration and the modules.
 
-    A search that it began keeps this order. `library/former_words.json` has the words that its library had.
+    A search on disk that an earlier release began must keep this order. `library/former_words.json` has the words of
+    that release's library.
     """
     library = _read_data("former_words.json")
     texts = (library.get(name, "") if x.in_library else x.text.code for name, x in modules.by_name.items())
@@ -86,7 +89,7 @@ class _Import(NamedTuple):
 
 
 class _Loader:
-    """Follows SANY as it loads the files of a model."""
+    """Simulates the order in which SANY, the parser of TLC, loads the files of a model."""
 
     def __init__(self, modules: Modules, root: str) -> None:
         self._modules, self._root = modules, root

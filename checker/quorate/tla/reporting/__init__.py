@@ -1,5 +1,6 @@
 """Completes the verdict about a module, whichever evaluator has searched it.
 
-`shown`, `clauses`, `slicing` and `watching` put its runs into the words of the module. `expectations` compares it with
-the settings. `weak_claims` and `soundness` limit what it claims.
+`shown`, `clauses`, `slicing` and `watching` give its runs their values in TLA+, failing clauses, key steps and watched
+expressions. `expectations` compares it with the violations that the settings expect. `weak_claims` marks the results
+that depend only on the initial states, and `soundness` makes those unknown that may be wrong.
 """

@@ -1,4 +1,4 @@
-"""What the steps in the runs of a module read, and the key steps that follow from it."""
+"""Dynamic slicing of a module's counterexample: finds what each step reads, and so the steps that cause it."""
 
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
@@ -33,9 +33,11 @@ def add_slice(result: PropertyResult, formula: str, model: Model, run: Sequence[
 
 
 class ModuleRunReader:
-    """The `RunReader` for a result about a module. Each action counts as awaited, since fairness can be any formula.
+    """The `RunReader` for a module: finds the parts of the state that the failing clause and each step read.
 
-    It has an evaluator of its own, so that the work and the ties of a check stay the same.
+    In a stuck run, it takes the guards of all disabled actions. Fairness can be any formula, so the fair actions are
+    not known. It has its own evaluator, so it adds neither work nor ambiguous `CHOOSE`s to those that the check has
+    recorded.
     """
 
     def __init__(self, result: PropertyResult, formula: str, model: Model, run: Sequence[State]) -> None:

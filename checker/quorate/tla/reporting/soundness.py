@@ -1,4 +1,7 @@
-"""The soundness warnings about a module: those that make a result unknown, since no further search can settle them."""
+"""Makes the results of a module unknown if they may be unsound, and no further search can settle that.
+
+Examples are a `CHOOSE` whose value in TLC is not known, and an `ASSUME` that cannot be evaluated.
+"""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -35,7 +38,11 @@ def without_unsound_claims(verdict: Verdict, warnings: Iterable[Diagnostic]) -> 
 
 
 def _describe_soundness_warnings(warnings: Iterable[Diagnostic]) -> Iterator[str]:
-    """Yield a reason for each warning that concerns all results. A question to TLC is not about the design."""
+    """Yield a reason for each warning that makes all results unsound.
+
+    An unchecked `ASSUME` with `TLCGet("…")` does not count, because it is about TLC's settings and not about the
+    design.
+    """
     for code, span in ((each.code, each.span) for each in warnings if each.span):
         if code == CompatibilityWarning.TIE.value[0]:
             yield f"the result at {span.place} depends on an order of values that is not known, and one was tried"

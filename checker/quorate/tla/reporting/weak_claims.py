@@ -58,7 +58,10 @@ def _with_vacuity(result: PropertyResult, origin: str, module: LoadedModule) -> 
 
 
 def _find_unmet_premises(name: str, module: LoadedModule) -> tuple[list[Span], bool]:
-    """See `Evaluator`. This has one of its own, so that the work, the ties and the output of a check stay the same."""
+    """Return the premises of a property that no initial state meets, and whether each temporal conjunct has one.
+
+    It uses a new evaluator, so the check's counted work, ambiguous `CHOOSE`s and printed output stay the same.
+    """
     model = module.model
     reference = Evaluator(model.modules, model.config, model.order, is_exact=True)
     printer = on_print.set(None)

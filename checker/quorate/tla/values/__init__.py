@@ -1,1 +1,5 @@
-"""The values of TLA+, which the evaluators and the translation share: their `forms`, and the cases that TLC refuses."""
+"""The values of TLA+, which the evaluators and the translation share.
+
+`forms` has their representation in Python and their order. `incomparable` finds the values that TLC cannot compare, and
+`inexact` refuses the numbers of JSON that TLC would truncate.
+"""

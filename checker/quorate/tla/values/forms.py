@@ -1,4 +1,8 @@
-"""The values of TLA+. Each has one form, so Python's equality is that of TLA+, but see `is_same`."""
+"""The values of TLA+ as values of Python.
+
+Each value has one representation, so `==` is the equality of TLA+. The exception is that Python takes 1 for TRUE and 0
+for FALSE: `is_same` distinguishes them.
+"""
 
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass, field
@@ -8,7 +12,10 @@ from typing import Any, ClassVar
 
 
 class ModelValue:
-    """A value that a configuration introduces. It differs from all others. Each name has one, so comparing is quick."""
+    """A model value: a name from the configuration that differs from all other values.
+
+    There is one object for each name, so they are compared by identity.
+    """
 
     __slots__ = __match_args__ = ("name",)
     _all: ClassVar[dict[str, ModelValue]] = {}
@@ -72,7 +79,7 @@ PRINTING = ("Print", "PrintT")
 
 
 FOLDS = ("Fold", "SortedFold")
-"""TLC always sorts the set of the second one."""
+"""The built-in folds. TLC sorts the set of a `SortedFold`, but may take that of a `Fold` in another order."""
 ONLY_IN_LIBRARY = (*FOLDS, "IsFunction")
 """The built-in operators that only the library can use."""
 
@@ -133,17 +140,21 @@ def atom_text(atom: Atom) -> str:
 
 
 def has_one_text(value: Value) -> bool:
-    """Whether `ToString` of TLC is `Order.text`. For a set or a function, it depends on how TLC has computed that."""
+    """Whether TLC's `ToString` of a value is known to equal `Order.text`.
+
+    For a set or a function, TLC's text depends on how it has computed the value.
+    """
     if isinstance(value, str):
         return value.isprintable() and not {*value} & {*'"\\'}
     return all(map(has_one_text, value)) if isinstance(value, tuple) else isinstance(value, int | ModelValue)
 
 
 class Order:
-    """The order in which `CHOOSE` tries values. Of two `words`, the earlier one is smaller.
+    """The order in which `CHOOSE` tries values, and for which values it is known to be TLC's order.
 
-    `other_ranks` has the positive rank that TLC gives a word with other options, if both of its ranks are known.
-    If it is None, only numbers are known to have TLC's order.
+    `words`: the strings and the names of model values, the smallest first.
+    `other_ranks`: the rank, from 1, that TLC gives each word without `-noGenerateSpecTE`. It has only the words whose
+    rank is known with and without that option. If it is None, only numbers are known to have TLC's order.
     `has_lazy_unions`: TLC may fold a set of words without sorting it.
     `has_k_subsets`: a set of sets may come from `kSubset`, which TLC lists in an order of its own.
     """

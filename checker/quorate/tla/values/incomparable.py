@@ -45,7 +45,10 @@ def incomparable_with_element(items: frozenset[Value], value: Value) -> Incompar
 
 
 def has_kinds_of_elements(items: frozenset[Value], value: Value) -> bool:
-    """Whether each part of a value has the only kind that the elements of a set have there. Then all are comparable."""
+    """Whether a value has, at each position, the one kind that all elements of a set have there.
+
+    If so, it is comparable with each element.
+    """
     kinds = _element_kinds_by_path(id(items), items)
     return all(kinds.get(path, {kind}) == {kind} for path, kind in _part_kinds(value, ()))
 
@@ -66,7 +69,7 @@ def incomparable_within(value: Value, order: Order) -> IncomparableKinds | None:
 
 
 def have_same_kinds(first: frozenset[Value], second: frozenset[Value]) -> bool:
-    """Whether each part that the elements of both sets have is of one kind. Then all of them are comparable."""
+    """Whether the elements of two sets have one kind at each position that they share. Then all are comparable."""
     left, right = _element_kinds_by_path(id(first), first), _element_kinds_by_path(id(second), second)
     return all(len(left[path] | right[path]) == 1 for path in left.keys() & right.keys())
 

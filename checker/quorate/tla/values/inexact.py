@@ -1,4 +1,4 @@
-"""The error for the use of a number of JSON that TLC would cut."""
+"""The error for using a JSON number that has a fraction or needs over 32 bits, which TLC would truncate."""
 
 from quorate.tla.errors import Undefined
 from quorate.tla.values.forms import InexactNumber

@@ -105,10 +105,15 @@ _PARTIAL_FORMS = {Form.UNDEFINED, Form.RECUR, Form.INDEX, Form.CHOOSE, Form.EXTR
 class Term:
     """An expression with its type, and what it depends on.
 
-    It `reads` variables before the step, and `next_reads` has those after it. `open_calls` has the routines of which it
-    is a part, and that it calls. `cost` estimates the work of an evaluation, and `costly` counts the uses of named
-    terms with a high cost. It `is_typed` if no part has the empty type, and `can_fail` if one `is_partial`. These
-    include the parts of the routines that it calls. An INDEX `has_key` if that is evident.
+    `has_key`: for an INDEX, whether the function evidently has the key.
+    `reads`, `next`: the variables that it reads before the step, and after it.
+    `open`: the recursive routines that it both calls and is a part of.
+    `cost`: an estimate of the work of one evaluation.
+    `costly`: how often it uses each named term with a high cost.
+    `is_typed`: whether no part has the empty type.
+    `can_fail`: whether a part `is_partial`.
+
+    All but `has_key` include the parts of the routines that it calls.
     """
 
     form: Form
@@ -172,7 +177,7 @@ class Term:
 
     @property
     def may_read_state(self) -> bool:
-        """Whether it can depend on a state. The reads of a routine in `open_calls` are not known yet."""
+        """Whether it can depend on a state. The reads of a routine in `open` are not known yet."""
         return bool(self.reads or self.next or self.open)
 
     def _include_part(self, other: Term, bound: tuple[Local, ...], times: int) -> None:
