@@ -23,7 +23,7 @@ LIMITS = [
     ("Q0902", "prove.counting.sums", "_MAX_SUMS _MAX_POINTS"),
     ("Q1001", "history.values", "_MAX_DEPTH"),
     ("Q1021", "interpret.instance", "MAX_ELEMENTS"),
-    ("Q1106", "tla.nesting", "MAX_TREE_DEPTH MAX_CHAIN_LENGTH"),
+    ("Q1106", "tla.read.nesting", "MAX_TREE_DEPTH MAX_CHAIN_LENGTH"),
     ("limits", "native.kernels", "MAX_CAPACITY"),
     ("limits", "native.fair_limits", "MAX_GOALS"),
     ("limits", "native.fair_limits", "MAX_FAIR_STEPS MAX_STATES"),
