@@ -1,7 +1,7 @@
 """A spec with components means the same as that spec written out, and bad use is an error with its place."""
 
 import re
-from dataclasses import fields
+from typing import TypeAliasType, get_args, get_type_hints
 
 import pytest
 from quorate.export.tla import export
@@ -283,21 +283,25 @@ LOCAL_WORDS = {
 }
 
 
+def trees_in(hint):
+    if isinstance(hint, type) and issubclass(hint, s.Tree):
+        yield hint
+    for part in [hint.__value__] if isinstance(hint, TypeAliasType) else get_args(hint):
+        yield from trees_in(part)
+
+
 def test_each_word_of_a_copied_declaration_is_renamed_or_local() -> None:
     """A new construct that names a declaration needs an entry in `MEANINGS`, or the outer spec could capture it."""
     todo, seen, words = list(COPIED_ITEMS), {s.Word, s.ReplaceItem, s.ExtendItem}, set()
-    annotations = {
-        name: str(value) for name, value in vars(s).items() if name.endswith(("Tree", "Line", "Declaration"))
-    }
     while todo:
         if (tree := todo.pop()) in seen:
             continue
         seen.add(tree)
-        for field in fields(tree):
-            names = re.findall(r"\w+", re.sub(r"\w+", lambda word: annotations.get(word[0], word[0]), field.type))
-            todo += [each for name in names if isinstance(each := vars(s).get(name), type) and issubclass(each, s.Tree)]
-            if "Word" in names and field.name not in MEANINGS.get(tree, {}):
-                words.add(f"{tree.__name__}.{field.name}")
+        for name, hint in get_type_hints(tree).items():
+            parts = {*trees_in(hint)}
+            todo += parts
+            if s.Word in parts and name not in MEANINGS.get(tree, {}):
+                words.add(f"{tree.__name__}.{name}")
     assert words == LOCAL_WORDS
 
 
