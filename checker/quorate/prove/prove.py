@@ -67,6 +67,7 @@ from quorate.verdict import (
     cut_text,
 )
 from quorate.verdict.check import FAILED_ASSERTION
+from quorate.verdict.notes import gap_note
 
 
 @frozen
@@ -170,7 +171,7 @@ def _run_proof(
             *rechecks,
             *inherited_proofs.notes,
             *_network_notes(proof_plan.spec),
-            *delivery_notes(spec),
+            *map(gap_note, delivery_notes(spec)),
             *advice,
         ),
     ), accepted

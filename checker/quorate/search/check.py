@@ -154,7 +154,7 @@ def _with_notes(task: _InstanceCheck, answer: Answer, verdict: Verdict, liveness
     all_notes = (
         *state_count_notes(spec, decl),
         *length_mismatch_notes(decl, verdict),
-        *delivery_notes(spec),
+        *map(gap_note, delivery_notes(spec)),
         *answer.notes,
         *bound_notes(spec, decl, verdict),
         *map(gap_note, _omission_notes(task, answer)),

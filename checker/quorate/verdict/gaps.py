@@ -40,7 +40,7 @@ def proof_gaps(verdict: Verdict) -> Iterator[str]:
     """Yield the properties that a proof leaves out, and what a check can still find wrong."""
     if verdict.left_out:
         yield f"not proved: {', '.join(item.name for item in verdict.left_out)}"
-    if verdict.scope and verdict.scope.uncovered:
+    if verdict.scope and verdict.scope.uncovered and verdict.assurance is not Assurance.VIOLATED:
         yield f"not covered: {', '.join(verdict.scope.uncovered)}"
 
 

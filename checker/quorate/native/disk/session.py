@@ -24,8 +24,9 @@ from quorate.search.options import Options
 from quorate.search.problem import Problem
 from quorate.support.budget import Cause
 from quorate.support.frozen import frozen
+from quorate.verdict.notes import gap_note
 
-_ASSUMED = (
+_ASSUMED = gap_note(
     "the verdict assumes that the spec and the instance have not changed since another version of Quorate started the "
     "search; its first levels and a sample of the others were computed again, and are the same"
 )

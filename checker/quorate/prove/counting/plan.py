@@ -28,6 +28,7 @@ from quorate.prove.solver.results import DischargeResult
 from quorate.prove.solver.smtlib import ScriptWriter, Style
 from quorate.prove.solver.strategies import ENCODINGS
 from quorate.source import Span
+from quorate.verdict.notes import gap_note
 
 _SECONDS_PER_CANDIDATE = 0.05  # of work for a candidate
 
@@ -79,7 +80,7 @@ def counting_notes(plan: ProofPlan, results: Sequence[DischargeResult]) -> Itera
     }
     items |= {q.of for q in plan.spec.quorums if ty.Quorum(q.name) in items}
     if sorts := sorted(show_sort(each) for each in items if isinstance(each, ty.Sort)):
-        yield f"the proof counts the elements of {', '.join(sorts)}, so it covers only finitely many of them"
+        yield gap_note(f"the proof counts the elements of {', '.join(sorts)}, so it covers only finitely many of them")
 
 
 def _fact_name(number: int) -> str:

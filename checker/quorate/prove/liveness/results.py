@@ -19,6 +19,7 @@ from quorate.prove.solver.results import DischargeResult
 from quorate.search.liveness.assumptions import assumption_notes, fair_actions
 from quorate.verdict import PropertyResult, Status
 from quorate.verdict.check import UNSUPPORTED
+from quorate.verdict.notes import gap_note
 
 _KINDS_NEEDING_ENABLED_STEP = ("helpful", "stays", "strong")
 
@@ -86,12 +87,13 @@ def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator
     )
     ends = OrderEndAnalysis(plan.spec)
     if proved and (orders := " and ".join(sorted(ends.unbounded - ends.observed_orders.keys()))):
-        yield f"liveness is proved for {orders} without an end"
+        yield gap_note(f"liveness is proved for {orders} without an end")
     for order, span in ends.observed_orders.items() if proved else ():
-        yield f"liveness is proved for any finite number of elements of {order}: line {span.line} can observe its end"
+        why = f"line {span.line} can observe its end"
+        yield gap_note(f"liveness is proved for any finite number of elements of {order}: {why}")
     sorts = {name: None for claim in proved for name in _ranked_sort_names(plan, claim)}
     if sorts:
-        yield f"liveness is proved for any finite number of elements of {', '.join(sorts)}"
+        yield gap_note(f"liveness is proved for any finite number of elements of {', '.join(sorts)}")
 
 
 def _usable_fair_actions(plan: ProofPlan, p: ir.Liveness) -> list[ir.ActionDecl]:

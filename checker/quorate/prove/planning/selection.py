@@ -11,6 +11,7 @@ from quorate.language import ir
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.source import Diagnostic, SpecError, did_you_mean
 from quorate.verdict import Assurance, ProofGraph, PropertyResult, Status, Verdict
+from quorate.verdict.notes import gap_note
 
 
 def may_select(patterns: Sequence[str], p: ir.Property) -> bool:
@@ -90,5 +91,5 @@ def verdict_for_selection(verdict: Verdict, patterns: Sequence[str]) -> Verdict:
         properties=tuple(result(p) for p in verdict.properties if p.name in about),
         reason=verdict.reason if unproved else "",
         graph=ProofGraph(needs),
-        notes=(f"only the obligations of {', '.join(f'`{p}`' for p in patterns)} were tried",),
+        notes=(gap_note(f"only the obligations of {', '.join(f'`{p}`' for p in patterns)} were tried"),),
     )

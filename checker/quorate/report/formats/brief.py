@@ -39,7 +39,6 @@ from quorate.verdict import (
     Trace,
     Verdict,
 )
-from quorate.verdict.gaps import list_gaps
 from quorate.verdict.repair import ProofRepair
 from quorate.verdict.values import readable_sizes
 
@@ -101,7 +100,7 @@ def _result_json(result: Result, witnesses: Collection[str], *, is_row: bool) ->
     has_lemmas = result.repair is not None and result.repair.repaired is not None
     return found | _nonempty_members(
         scope=_scope_json(verdict),
-        not_covered=list_gaps(verdict),
+        not_covered=verdict.not_covered,
         violated=[each.name for each in verdict.failures if result.is_new(each)],
         known=result.known,
         unchecked=[each.item.name for each in result.unchecked_entries],

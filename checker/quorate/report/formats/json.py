@@ -32,7 +32,6 @@ from quorate.verdict import (
     value_from_json,
     value_to_json,
 )
-from quorate.verdict.gaps import list_gaps
 from quorate.verdict.notes import gap_note
 from quorate.verdict.values import NodeName, TlaLiteral
 
@@ -98,8 +97,6 @@ def verdict_to_json(verdict: Verdict) -> JsonObject:
     names = model_values(verdict)
     members = encode(quote_ambiguous_strings(verdict, names) if names else verdict)
     members = {name: value for name, value in members.items() if value or name not in (*optional, *later, *of_modules)}
-    if gaps := list_gaps(verdict):
-        members["not_covered"] = list(gaps)
     return with_node_places(members) if names is None else members | {"model_values": names}
 
 
@@ -167,7 +164,8 @@ def encode(data: Any) -> Any:
         case _ if dataclasses.is_dataclass(data):
             skipped = ("body", "reads") if isinstance(data, Step) else ()
             members = {f.name: encode(getattr(data, f.name)) for f in dataclasses.fields(data) if f.name not in skipped}
-            return {name: value for name, value in members.items() if value or name != "open_run"}
+            members |= {"not_covered": list(data.not_covered)} if isinstance(data, Verdict) else {}
+            return {name: value for name, value in members.items() if value or name not in ("open_run", "not_covered")}
         case _:
             return data
 
@@ -225,8 +223,6 @@ def read_document(data: object) -> tuple[Verdict, ...] | Trace:
 def verdict_from_json(data: Any) -> Verdict:
     """The inverse of `verdict_to_json`; raises NotAVerdict on anything else."""
     verdict = decode(Verdict, data)
-    gaps = _decode(tuple[str, ...], data.get("not_covered", []), "not_covered")
-    verdict = dataclasses.replace(verdict, notes=tuple(gap_note(x) if x in gaps else x for x in verdict.notes))
     if "model_values" not in data:
         return verdict
     names = _decode(tuple[str, ...], data["model_values"], "model_values")
@@ -317,6 +313,10 @@ def _decode(hint: Any, data: Any, what: str) -> Any:
 def _decode_class(class_: type, data: Any, what: str) -> Any:
     if class_ is Trace:
         return trace_from_json(data)
+    if class_ is Verdict:
+        verdict = _decode_fields(Verdict, _require_object(data, what))
+        gaps = _decode(tuple[str, ...], data.get("not_covered", []), "not_covered")
+        return dataclasses.replace(verdict, notes=tuple(gap_note(x) if x in gaps else x for x in verdict.notes))
     if class_ is RecordValue:
         value = _decode_value(data)
         if not isinstance(value, RecordValue):

@@ -60,7 +60,6 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import COMPLETE
-from quorate.verdict.gaps import list_gaps
 from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import sizes_text
@@ -383,7 +382,7 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
         details = conform.report(replace(result.log, trace=None), PLAIN)
         return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), (), (), details)
     details = proof_scope_table(verdict, PLAIN) or "\n\n".join(coverage_blocks(verdict, PLAIN, full=True))
-    gaps = tuple(map(printable, list_gaps(verdict)))
+    gaps = tuple(map(printable, verdict.not_covered))
     notes = tuple(map(printable, (*exploration.idle_action_notes(verdict), *exploration.remarks(verdict))))
     return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), gaps, notes, details)
 

@@ -40,7 +40,7 @@ from quorate.verdict import (
 )
 from quorate.verdict.agenda import NO_DEADLOCK
 from quorate.verdict.check import FAILED_ASSERTION, checklist, unchecked, uncovered
-from quorate.verdict.gaps import list_gaps, open_run_gap, property_gaps
+from quorate.verdict.gaps import open_run_gap, property_gaps
 from quorate.verdict.notes import is_gap_note
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import readable_sizes
@@ -607,7 +607,7 @@ def _note_lines(verdict: Verdict, style: Style) -> Iterator[str]:
 
 def gaps_beside(line: str, verdict: Verdict) -> list[str]:
     """The gaps of a verdict that a report shows below its answer, because that `line` does not have them."""
-    return [gap for gap in map(printable, list_gaps(verdict)) if gap not in line]
+    return [gap for gap in map(printable, verdict.not_covered) if gap not in line]
 
 
 def idle_action_notes(verdict: Verdict) -> Iterator[str]:

@@ -93,7 +93,7 @@ def _blocker_sentence(blocker: Blocker) -> str:
 
 def answer(found: ProofRepair, written: str = "") -> Cell:
     """The result on one line, and its tone. Its word is about the file as it is, with a repair only if `written`."""
-    return name_stale_translations(_answer(found, written), found.verdict)
+    return name_stale_translations(_answer(found, written), (written and found.repaired) or found.verdict)
 
 
 def _answer(found: ProofRepair, written: str) -> Cell:

@@ -15,6 +15,7 @@ from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_
 from quorate.search.answer import ERROR, End
 from quorate.search.interpreted.search import Limits, search
 from quorate.search.options import Options
+from quorate.verdict.notes import gap_note
 
 MAX_STATES = 500
 
@@ -58,7 +59,7 @@ def stored_for_errors(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) ->
 def unchecked_history_notes(spec: ir.Spec, decl: ir.InstanceDecl, searched: ir.Spec) -> tuple[str, ...]:
     """Return notes on the errors that a search does not look for, as it has only the variables of `searched`."""
     unstored = _unstored_variables(searched, prepare_for_safety(spec, decl, HistoryErrors.ALL))
-    return (_unstored_note(unstored, "were not looked for"),) if unstored else ()
+    return (gap_note(_unstored_note(unstored, "were not looked for")),) if unstored else ()
 
 
 def _unstored_variables(small: ir.Spec, whole: ir.Spec) -> list[str]:

@@ -8,6 +8,7 @@ from quorate.tla.errors import Refusal
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op, walk_reachable
 from quorate.tla.resolve.model import Model
+from quorate.verdict.notes import gap_note
 
 _MAX_NAMES = 5
 _USUAL_NAME = re.compile(r"Inv|Type_?O[Kk]|Safe|Correct|Consisten")
@@ -31,7 +32,7 @@ def describe_unlisted(model: Model, *, has_deadlock: bool) -> Iterator[str]:
         verb = "is" if len(names) == 1 else "are"
         listed = ", ".join(f"`{name}`" for name in names)
         note += f"; {listed} {verb} defined but not listed: add `INVARIANT {' '.join(names)}`"
-    yield note
+    yield gap_note(note)
 
 
 def _find_likely_invariants(model: Model, used: set[Expr | Definition]) -> list[str]:
