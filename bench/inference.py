@@ -40,13 +40,17 @@ RAFT_PARTS = ("election", "matching", "no_helpers", "insights", "four")
 
 @dataclass(frozen=True)
 class Case:
-    """A spec that is proved in a copy of the gallery and of its other `bases`. `search`: it lacks lemmas."""
+    """A spec that is proved in a copy of the gallery and of its other `bases`.
+
+    `search`: it lacks lemmas. `without`: the source of clauses that is switched off, if any.
+    """
 
     name: str
     text: str
     search: bool = True
     seed: int = 0
     bases: tuple[Path, ...] = ()
+    without: str = ""
 
 
 def without_proof(name: str) -> Case:
@@ -151,8 +155,14 @@ def _reduced(text: str, properties: Sequence[str], ghosts: bool) -> str:
     return "\n".join(kept)
 
 
-def run_case(case: Case, limit: float, checkout: Path = ROOT) -> tuple[float | None, bool]:
-    """The CPU seconds until a case is proved, or None beyond the limit, and whether its text has changed."""
+def run_case(
+    case: Case, limit: float, checkout: Path = ROOT, compiled: Path | None = None
+) -> tuple[float | None, bool]:
+    """The CPU seconds until a case is proved, or None beyond the limit, and whether its text has changed.
+
+    The cache is empty, except for the compiled code in the directory `compiled`.
+    """
+    program = ("-m", "bench.without_source", case.without) if case.without else ("-m", "quorate")
     command = ("infer", "--write", "--time-limit", f"{PATIENCE * limit:g}") if case.search else ("prove",)
     options = ("--seed", str(case.seed), "--jobs", "1")
     limited = ("sh", "-c", f'ulimit -t {ceil(limit)} && exec "$@"', "sh")
@@ -161,8 +171,10 @@ def run_case(case: Case, limit: float, checkout: Path = ROOT) -> tuple[float | N
         for base in (base for base in case.bases if not path.with_name(base.name).exists()):
             copy(base, path.parent)
         path.write_text(case.text, encoding="utf-8")
+        if compiled:
+            Path(cache, "native").symlink_to(compiled)
         try:
-            finished = run([*limited, *python(checkout, cache), "-m", "quorate", *command, str(path), *options], ROOT)
+            finished = run([*limited, *python(checkout, cache), *program, *command, str(path), *options], ROOT)
         except Failed:
             return None, False
         return finished.cpu if finished.cpu <= limit else None, path.read_text(encoding="utf-8") != case.text

@@ -1,12 +1,16 @@
 """The cases of the benchmark of the search for lemmas are specs, and have the parts that they should."""
 
 from itertools import islice
+from pkgutil import resolve_name
 
 import pytest
+from quorate.infer.clauses.source import ClauseSource
 from quorate.language import ir
 from quorate.language.load import load_source
+from quorate.prove.prove import spec_with_proof_network
 from quorate.source import Source
 
+from bench.ablation import Times, is_decided
 from bench.inference import (
     EDITS,
     INSIGHTS,
@@ -20,6 +24,7 @@ from bench.inference import (
     raft_part,
     seconds,
 )
+from bench.without_source import SWITCHES, switch_off
 
 
 def loaded(case: Case) -> ir.Spec:
@@ -69,3 +74,38 @@ def test_a_case_has_a_time_only_if_it_is_proved() -> None:
     (case,) = files(PROTOCOLS, ["toy_consensus_epr"])
     assert seconds(case, 600) is not None
     assert seconds(Case(case.name, case.text, search=False), 600) is None
+
+
+@pytest.mark.parametrize("source", SWITCHES)
+def test_a_switch_replaces_entry_points_that_exist_and_restores_them(source: str) -> None:
+    def replaced_names() -> set[str]:
+        entries = SWITCHES[source].items()
+        return {name for name, stub in entries if resolve_name(f"quorate.infer.clauses.{name}") is stub}
+
+    with switch_off(source):
+        assert replaced_names() == SWITCHES[source].keys()
+    assert not replaced_names()
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_source_that_is_switched_off_proposes_no_clause() -> None:
+    spec = spec_with_proof_network(loaded(*files(PROTOCOLS, ["toy_consensus_epr"])))
+    assert ClauseSource(spec).derived_candidates
+    with switch_off("derivation"):
+        assert not ClauseSource(spec).derived_candidates
+
+
+@pytest.mark.parametrize(
+    ("with_source", "without_source", "expected"),
+    [
+        ((9, 15), (None, None), True),
+        ((9, 16), (None, None), False),
+        ((9, None), (None, None), False),
+        ((9, 15), (None, 29), False),
+    ],
+)
+def test_a_source_decides_a_case_only_with_a_margin_and_with_each_seed(
+    with_source: Times, without_source: Times, expected: bool
+) -> None:
+    assert is_decided(with_source, without_source, limit=30) == expected
