@@ -140,3 +140,26 @@ def test_a_scripted_module_that_cannot_be_read_is_listed_beside_one_that_fits() 
 def test_a_module_that_another_one_uses_is_not_named(capsys: pytest.CaptureFixture[str]) -> None:
     assert pairs({"Door.tla": "---- MODULE Door ----\nEXTENDS Gate\n====\n"}) == {"Door small"}
     assert capsys.readouterr().err.split(":")[-1].split() == ["small.cfg", "with", "Hatch.tla"]
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "for d in a b; do tlc -config common.cfg $d/Gate.tla; done",
+        "for f in */Gate.tla; do tlc -config common.cfg $f; done",
+        "tlc -config common.cfg a/Gate.tla\nfor m in $(ls b); do tlc -config common.cfg b/$m; done",
+    ],
+)
+def test_modules_of_one_name_are_all_listed(script):
+    files = {"a/Gate.tla": GATE, "b/Gate.tla": GATE, "common.cfg": "INIT Init NEXT Next", "check.sh": script}
+    write_project(Path.cwd(), files)
+    assert {"a/Gate.tla", "b/Gate.tla"} <= {table["path"] for table in listed()}
+
+
+def test_a_module_is_named_although_an_unchecked_one_uses_it(capsys):
+    files = {"Gate.tla": GATE, "Door.tla": GATE.replace("Gate", "Door"), "Gate.cfg": "INIT Init NEXT Next"}
+    write_project(
+        Path.cwd(), files | {"Proofs.tla": "---- MODULE Proofs ----\nVARIABLE up\nD == INSTANCE Door\n====\n"}
+    )
+    listed()
+    assert "Gate.cfg with Door.tla" in " ".join(capsys.readouterr().err.split())

@@ -93,6 +93,16 @@ def test_a_copy_is_read_only_if_neither_the_project_nor_a_library_has_the_module
     assert run(["init"]) == 0 and run(["ci"]) == 1
 
 
+def test_a_copy_that_is_read_is_a_gap_and_must_equal_the_module_of_the_project(capfd):
+    Path("lib").mkdir()
+    Path("Margins.tla").rename("lib/Margins.tla")
+    gap = f"`{FOLDER}/Margins.tla` is the Toolbox's copy, so later edits are not covered"
+    assert gap in api.load(MODEL).check().not_covered
+    assert run(["ci"]) == 0
+    break_module("Margins.tla", "lib")
+    assert run(["ci"]) == 2 and "add `lib` to `libraries`" in capfd.readouterr().err
+
+
 def test_a_module_that_extends_a_model_gets_the_one_beside_it():
     Path("MC.tla").write_text(module("MC", "Other == 1"))
     Path(FOLDER, "More.tla").write_text(module("More", "EXTENDS MC"))

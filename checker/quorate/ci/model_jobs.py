@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import lru_cache
+from itertools import product
 from pathlib import Path
 from uuid import uuid4
 
@@ -12,11 +13,13 @@ from quorate.ci.models import ProjectModel
 from quorate.ci.plan import JobPlan
 from quorate.ci.saved_proofs import refuse_stray_proofs, require_all_properties
 from quorate.ci.settings import ProjectSettings, matches_pattern
-from quorate.ci.spec_files import is_tla_file
+from quorate.ci.spec_files import files_in, is_tla_file
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, invalid_result
-from quorate.source import SpecError, digests
+from quorate.source import Diagnostic, SpecError, digests
 from quorate.tla.proofs.saved import find_saved_proof, saved_proofs_in
+from quorate.tla.read import toolbox
+from quorate.tla.read.lexical import read_source
 from quorate.tla.request import Request
 from quorate.verdict import Place
 
@@ -43,6 +46,7 @@ def plan_models(
         place = Place(str(request.config_path), 1, 1)
         try:
             own_sources, has_inputs = ((), False) if skipped else _source_digests(request)
+            _refuse_stale_copies([file for file, _ in own_sources if toolbox.is_copy(file, request.path)], settings)
             outline = Outline(own_sources, ((name, place),), False)
             saved = None if skipped or request.expected else find_saved_proof(request, list_proofs)
             if saved and proving.assurance == "proved":
@@ -85,6 +89,16 @@ def plan_models(
     if may_refuse:
         refused += (x for x in refuse_stray_proofs(settings, models) if not _repeats_message(x, refused))
     return JobPlan(tuple(jobs), tuple(refused), (), None if refused else frozenset(names), ())
+
+
+def _refuse_stale_copies(copies: Sequence[str], settings: ProjectSettings) -> None:
+    """Raise SpecError if the project has another text of a module, of which a model reads the Toolbox's copy."""
+    for copy, file in product(copies, files_in(settings.root, settings) if copies else ()):
+        is_namesake = file.name == Path(copy).name and not (toolbox.is_in_model(file) or settings.skips(file))
+        if is_namesake and read_source(str(file)).text != read_source(copy).text:
+            message = f"the model reads the Toolbox's copy `{copy}`, which differs from `{settings.relative(file)}`"
+            hint = f"add `{settings.relative(file.parent)}` to `libraries`, or `skip` that file if it is unrelated"
+            raise SpecError([Diagnostic("Q1101", message, hint=hint)])
 
 
 def _repeats_message(result: Result, earlier: Sequence[Result]) -> bool:

@@ -93,8 +93,11 @@ class SettingsProposal:
         return [module for module in requests if requests[module]]
 
     def _find_others(self, listed: Mapping[Path, Sequence[Path]]) -> Iterator[str]:
-        """Yield each module that is neither listed nor used by another, with the first configuration that fits it."""
-        used = {name for imports in self._imports.values() for name in imports}
+        """Yield each module that is neither listed nor used by a listed one, with the first fitting configuration."""
+        used, todo = set[str](), [module for modules in listed.values() for module in modules]
+        for user in todo:  # the list grows
+            used |= (names := self._imports.get(user, {}).keys() - used)
+            todo += (module for module in self._imports if module.stem in names)
         unchecked = {module for module in self._imports if module.stem not in used}.difference(*listed.values())
         for config, partners in listed.items():
             for module in filter(unchecked.__contains__, self._modules_near(config)):

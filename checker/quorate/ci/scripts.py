@@ -23,6 +23,8 @@ _BEFORE_NAME = re.compile(r".*=|.*\$[^/]*/")
 _MENTION = re.compile(r"\$\w+|\$\*|[\w./*?-]+")
 _VARYING = re.compile(r"\$\S*\.(tla|cfg)|\bfor\b|^\s*(export )?\w+=(?!.*-config)")
 """A command whose files can be used with other files than its own."""
+_LISTING = re.compile(r"(\$\(|`)(ls|cat)\b|\bwhile\b.*\bread\b")
+"""A source of names that the script does not mention."""
 _ANY_MODULE = "${_module}"
 
 
@@ -73,6 +75,8 @@ def possible_pairs(
                 templates[own_configs[0], own_modules[0]] = None  # as in the call of a function
             elif "-config" not in words or "$" in command or not own_modules:
                 mentions |= words
+        if _LISTING.search(_without_comments(text)):
+            mentions.add("*.tla")
     templates[_ANY_MODULE, _ANY_MODULE] = None  # a command without `-config`
     for config_word, module_word in templates:
         config_names = _match_files(config_word, configs, _values(mentions, config_word, module_word, ".cfg"))
@@ -80,6 +84,8 @@ def possible_pairs(
         for (config_values, files), (module_values, namesakes) in product(config_names, module_names):
             if all(module_values.get(variable, value) == value for variable, value in config_values.items()):
                 yield from ((config, nearest_file(namesakes, config)) for config in files)
+                if config_word != _ANY_MODULE:  # a script can run each namesake, as in `$dir/M.tla`
+                    yield from ((nearest_file(files, module), module) for module in namesakes)
 
 
 def nearest_file(files: Iterable[Path], origin: Path) -> Path:

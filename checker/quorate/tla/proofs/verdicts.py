@@ -116,6 +116,7 @@ class ModuleVerdicts:
             obligations=tuple(obligations),
             notes=(
                 *self._runs.left_out_notes,
+                *self._module.describe_copies(),
                 *describe_gaps(self._runs.translation),
                 *filter(None, notes),
                 *other_sizes,

@@ -20,6 +20,16 @@ def spec_directory(file: str | Path) -> Path | None:
     return directory if os.path.isabs(file) else Path(os.path.relpath(directory))
 
 
+def is_copy(file: str | Path, root: str | Path) -> bool:
+    """Return whether a file of the model with this root module is the copy of a module."""
+    path = Path(file)
+    return path.suffix == ".tla" and path.stem not in (MODEL, Path(root).stem) and spec_directory(file) is not None
+
+
+def is_in_model(file: str | Path) -> bool:
+    return _model_folder(file) is not None
+
+
 def is_in_snapshot(file: str | Path) -> bool:
     return (folder := _model_folder(file)) is not None and "_SnapShot_" in folder.name
 
