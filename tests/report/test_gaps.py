@@ -8,7 +8,7 @@ from typing import NamedTuple
 import pytest
 import quorate
 from quorate.playground.answers import Request, answer
-from quorate.report.formats.json import verdict_from_json, verdict_to_json
+from quorate.report.formats.json import decode, encode, verdict_from_json, verdict_to_json
 
 from tests.entry_points import run_through, write_project
 
@@ -121,11 +121,14 @@ def test_each_surface_has_the_same_gaps(case, tmp_path, monkeypatch):
     [
         ("check blink.spec --no-liveness", "not checked, because of `--no-liveness`: Shines"),
         ("check clock.spec --depth 1", "runs of more than 1 step are not covered"),
+        ("check Count.tla --without Other", "`Other` of the module is left out"),
+        ("check Count.tla --config Bare.cfg", "only deadlocks were checked"),
         ("prove Count.tla --without Other", "not covered: deadlocks"),
     ],
 )
 def test_the_gap_of_an_option_or_a_proof_is_in_each_report(command, gap, tmp_path):
-    text, lists = gaps_in_reports(write_project(tmp_path, {**FILES, "blink.spec": BLINK}), *command.split())
+    more = {"blink.spec": BLINK, "Bare.cfg": "SPECIFICATION Spec CONSTRAINT Small"}
+    text, lists = gaps_in_reports(write_project(tmp_path, {**FILES, **more}), *command.split())
     assert lists[0] == lists[1] == lists[2]
     assert any(each.startswith(gap) for each in lists[0]) and all(each in text for each in lists[0])
 
@@ -133,6 +136,10 @@ def test_the_gap_of_an_option_or_a_proof_is_in_each_report(command, gap, tmp_pat
 def test_a_saved_verdict_keeps_the_gaps_among_its_notes():
     verdict = quorate.loads(CLOCK).check()
     assert verdict_from_json(json.loads(json.dumps(verdict_to_json(verdict)))).not_covered == (*CASES[1].gaps,)
+
+
+def test_a_verdict_within_a_stored_repair_keeps_its_gaps():
+    assert decode(quorate.Verdict, encode(quorate.loads(CLOCK).check())).not_covered == (*CASES[1].gaps,)
 
 
 def test_the_page_explains_a_false_lemma(tmp_path):

@@ -166,3 +166,36 @@ def test_a_missing_witness_fails_each_way(way, tmp_path):
 def test_a_name_that_does_not_fit_is_an_error(config, message, quorate):
     code, output = quorate("check Main.tla", f"_POSSIBLE {config}")
     assert code == 2 and message in output
+
+
+LATE = r"""VARIABLES x, h
+Init == x = 0 /\ h = 0
+Next == h' = h + 1 /\ x' = IF h = 1500 THEN 7 ELSE IF h = 3 THEN 2 ELSE (x + 1) % 2
+View == x
+Two == x = 2
+Low == x < 7
+"""
+BLINK = r"""VARIABLE x
+Init == x = 0
+Next == x' = 1 - x
+Early == TLCGet("level") < 2000
+Eighth == TLCGet("level") = 8
+ASSUME TLCSet(1, 0)
+Counted == TLCGet("level") < 10 /\ IF TLCGet("level") > TLCGet(1) THEN TLCSet(1, TLCGet("level")) ELSE TRUE
+Shallow == TLCGet(1) < 5
+"""
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize(
+    ("module", "config", "name"),
+    [
+        (LATE, "VIEW View INVARIANT Low _POSSIBLE Two", "Low"),
+        (BLINK, "INVARIANT Early _POSSIBLE Eighth", "Early"),
+        (BLINK, "CONSTRAINT Counted POSTCONDITION Shallow CHECK_DEADLOCK FALSE", "Shallow"),
+    ],
+    ids=["witness under a view", "witness at a level", "postcondition"],
+)
+def test_a_search_without_the_view_clears_only_what_it_has_decided(module, config, name, quorate):
+    assert quorate("check Main.tla", config, module)[0] == 4
+    assert statuses()[name] is Status.UNKNOWN

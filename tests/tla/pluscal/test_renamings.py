@@ -67,6 +67,7 @@ def test_tlc_keeps_its_answer_and_warns_of_an_old_name(formula, warns, tmp_path,
         (r'[door |-> pc].door[1] # "Error"', False),
         (r"pc[1] \notin DOMAIN [open |-> 0]", True),
         (r"ENABLED Next", False),
+        (r'\A p \in {1} : pc[p] \in {"open_", "Done"} /\ pc[p] # "open"', True),
         ('TRUE\nUnused == pc[1] # "open"', False),
     ],
 )

@@ -183,6 +183,15 @@ def test_termination_that_cannot_be_added_is_unknown_until_it_is_listed(use, con
     assert code == 1 and "Q1141" not in output and "violated: Ends if" in output
 
 
+def test_termination_as_a_premise_is_not_a_claim(quorate):
+    edit(OPTION, ("fill: level := level + 1;", ENDLESS))
+    write_model(
+        "T == INSTANCE Tank\nSpec == T!Spec\nIf == T!Termination => [](pc = pc)", "SPECIFICATION Spec PROPERTY If"
+    )
+    code, output = quorate("check MC.tla")
+    assert code == 1 and "violated: T!Termination if" in output
+
+
 def test_an_algorithm_that_is_only_refined_need_not_terminate(quorate):
     edit(OPTION)
     text = "T == INSTANCE Tank\nSpec == T!Init /\\ [][UNCHANGED <<pc, level>>]_<<pc, level>>\n"

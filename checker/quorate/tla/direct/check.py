@@ -167,8 +167,12 @@ class DirectCheck:
             def search_without_view(limits: Options) -> Verdict:
                 stage = stage_progress(progress, "without the view")
                 if ordered:
-                    return OrderedSearch(system, reference, host, limits, uses_view=False).decide(undecided, stage)
-                return searches.search_without_view(undecided, limits, stage)
+                    further = OrderedSearch(system, reference, host, limits, uses_view=False).decide(undecided, stage)
+                else:
+                    further = searches.search_without_view(undecided, limits, stage)
+                if further.census.states != verdict.census.states:
+                    post.reopen_after_merging()
+                return further
 
             with host.repeating_draws(self._model.variables) if system.draws and not ordered else nullcontext():
                 with host.restoring_registers():

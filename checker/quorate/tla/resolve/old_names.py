@@ -81,11 +81,12 @@ class _Formulas:
         old, new = ([part for part in texts if _has_text(part, name)] for name in (renaming.old, renaming.new))
         lists = [part.args for part in texts if part.op is Op.SET] + [(part,) for part in texts]
         listed = {x for each in lists if not ({*each}.isdisjoint(old) or {*each}.isdisjoint(new)) for x in each}
+        among_others = {text for each in lists if len(each) > 1 for text in each}
+        knows_renaming = not among_others.issuperset(new)  # a list of labels says nothing about the other places
         processes = {text: key for key, text in _label_tests(parts)}
         for part in (part for part in old if part not in listed):
             is_renamed_there = (processes.get(part), renaming.new) in self._own_labels
             is_kept_there = (processes.get(part), renaming.old) in self._own_labels and not self._has_procedures
-            knows_renaming = not listed.issuperset(new)  # a list of all labels says nothing about the other places
             if is_renamed_there or not (is_kept_there or knows_renaming):
                 yield part
 

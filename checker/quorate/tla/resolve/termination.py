@@ -11,7 +11,7 @@ from quorate.tla.read.configuration import Configuration, Word
 from quorate.tla.read.modules import Module, Modules
 from quorate.tla.request import Request
 from quorate.tla.resolve.algorithms import resolve_names
-from quorate.tla.resolve.expressions import Definition, Expr, Level, walk_reachable
+from quorate.tla.resolve.expressions import Definition, Expr, Level, Op, walk_reachable
 from quorate.tla.resolve.scopes import Instance, Scope
 
 UNCHECKED_TERMINATION = "Q1141"
@@ -59,7 +59,7 @@ def _add_for_instances(
     model = resolve_names(modules, config)
     steps = _definitions_in([model.behaviour().next.expr])
     listed = (word for word in config.properties if word.text not in request.without)
-    claimed = _definitions_in([model.formula_named(word).expr for word in listed])
+    claimed = {each for word in listed for each in _claimed_definitions(model.formula_named(word).expr)}
     scopes = dict(_scopes_by_prefix(model.root))
     for module in algorithms:
         assert module.termination is not None
@@ -98,6 +98,18 @@ def _scopes_by_prefix(scope: Scope, prefix: str = "") -> Iterator[tuple[str, Sco
         if isinstance(meaning, Instance) and not (prefix and name in scope.private):
             with suppress(Refusal):  # it has parameters, or the model does not use it
                 yield from _scopes_by_prefix(meaning.scope_without_arguments, f"{prefix}{name}!")
+
+
+def _claimed_definitions(formula: Expr) -> set[Definition]:
+    """Return the definitions that a formula has as conjuncts, also within `\\A`. A premise is not claimed."""
+    claimed, todo = set[Definition](), [formula]
+    for part in todo:  # the list grows
+        if part.op in (Op.AND, Op.FORALL):
+            todo += part.args if part.op is Op.AND else part.args[-1:]
+        elif isinstance(part.data, Definition) and part.data not in claimed:
+            claimed.add(part.data)
+            todo.append(part.data.body)
+    return claimed
 
 
 def _definitions_in(formulas: list[Expr | Definition]) -> set[Definition]:

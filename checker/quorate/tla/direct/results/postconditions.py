@@ -17,6 +17,7 @@ from quorate.verdict import PropertyResult, Status, Trace, Verdict
 
 POSTCONDITION_KIND = "postcondition"
 _NOT_CHECKED = "not checked: it needs a search of all states"
+_MERGED = 'not decided, because states that differ only in `TLCGet("level")` were merged; declare a `VIEW`'
 _AFTER_EXIT = 'not checked: TLC may stop in another state; remove `TLCSet("exit", …)` to search all states'
 _WITH_SYMMETRY = "not checked: TLC takes other steps with a `SYMMETRY`, so its registers can differ; remove it"
 _AFTER_VIOLATION = "not checked: a violated property is no longer evaluated, so the registers can differ from TLC's"
@@ -99,6 +100,14 @@ class Postconditions:
                 for result in results
             ]
         self.results = results
+
+    def reopen_after_merging(self) -> None:
+        """Withdraw each "holds" if the registers have missed states that no declared view has merged."""
+        if self._is_volatile and not self._model.config.view:
+            self.results = [
+                replace(result, status=Status.UNKNOWN, message=_MERGED) if result.status is Status.HOLDS else result
+                for result in self.results
+            ]
 
     def _leave_open(self, reason: str) -> None:
         self.results = [replace(result, message=reason) for result in self.results]

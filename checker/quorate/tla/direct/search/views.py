@@ -63,17 +63,18 @@ def _test_view(
         further, differing = replace(verdict, cut=cause_of(stop)), None
     finally:
         on_print.reset(printer)
+    is_bounded = options.depth is not None or (not is_declared and further.depth_limit == EXIT)
+    is_whole = further.error_free is Assurance.EXHAUSTIVE or (further.error_free and is_bounded)
     found = results_with_runs(verdict)
     if any(each.trace and (each.name, each.kind) not in found for each in further.properties):
         merging = f"`{verdict.view}`" if is_declared else 'the merging of states that differ in `TLCGet("level")`'
         note = f"{merging} hides behaviour: a search without it has found this run"
         further = replace(further, notes=(*further.notes, note), cut="" if further.cut == "states" else further.cut)
+        further = further if is_whole else without_claims(further, f"{merging} hides behaviour")
         of_runs = [each for each in verdict.properties if each.kind == ClaimLevel.IN_RUNS.kind]  # they use no view
         return with_violations_of(with_results(further, of_runs), verdict)
     if further.cut not in ("", "states"):
         return without_claims(replace(verdict, cut=further.cut), f"{cut_text(further.cut)} in the test of the view")
-    is_bounded = options.depth is not None or (not is_declared and further.depth_limit == EXIT)
-    is_whole = further.error_free is Assurance.EXHAUSTIVE or (further.error_free and is_bounded)
     if is_whole and not (system.effects.volatile and is_declared):
         note = "the results do not assume the view: a search without it has decided them"
         return replace(verdict, assumes_view=False, notes=(*verdict.notes, note))
