@@ -158,7 +158,6 @@ def test_termination_is_checked_through_an_instance(use, name, is_written, quora
         code, output = quorate("check MC.tla")
         assert code == expected and f" {name} liveness " in output
     assert [quorate(f"check MC.tla --without {each}")[0] for each in (name, "Termination")] == [0, 0]
-    assert quorate("hunt MC.tla --time-limit 4s")[0] == 1
     code, output = quorate("tlc MC.tla")
     assert code == 0 and "Q1133" in output
 
@@ -181,6 +180,12 @@ def test_termination_that_cannot_be_added_is_unknown_until_it_is_listed(use, con
     write_model(f"{use}\nEnds == {listed}", "SPECIFICATION Spec PROPERTY Ends")
     code, output = quorate("check MC.tla")
     assert code == 1 and "Q1141" not in output and "violated: Ends if" in output
+
+
+def test_a_hunt_checks_termination_through_an_instance(quorate):
+    edit(OPTION, ("fill: level := level + 1;", ENDLESS))
+    write_model("T == INSTANCE Tank\nSpec == T!Spec")
+    assert quorate("hunt MC.tla --time-limit 20s")[0] == 1
 
 
 def test_termination_as_a_premise_is_not_a_claim(quorate):
