@@ -69,6 +69,7 @@ UNCERTAIN = [
     "pc' = [pc EXCEPT ![n].k = @ + 1, ![n].k = @ - 1] /\\ UNCHANGED rest",
     "LET On == on' = TRUE IN (On /\\ UNCHANGED vars) \\/ (On /\\ UNCHANGED <<x, y, pc, msgs, log>>)",
     "(on' = TRUE /\\ UNCHANGED vars) \\/ ((\\A m \\in {n} : on' = TRUE) /\\ UNCHANGED <<x, y, pc, msgs, log>>)",
+    "x' = x + 1 /\\ \\A m \\in Node : UNCHANGED vars",
     # a filter
     "(Count \\/ Flip) /\\ UNCHANGED x",
     "Count /\\ (y = 1 => UNCHANGED x)",

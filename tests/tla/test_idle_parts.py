@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+from quorate.tla.request import ForCheck, ForProof
 
 from tests.tla.diagnosing import diagnostics_of
 
@@ -41,5 +42,5 @@ CASES = {
 @pytest.mark.parametrize("for_proof", [False, True])
 @pytest.mark.parametrize("text", CASES)
 def test_a_part_that_checks_nothing_gets_a_warning(text: str, for_proof: bool, tmp_path: Path) -> None:
-    found = diagnostics_of(tmp_path, HEAD + text + "\n", for_proof=for_proof)
+    found = diagnostics_of(tmp_path, HEAD + text + "\n", purpose=ForProof() if for_proof else ForCheck())
     assert [(each.code, each.span.text) for each in found] == [*filter(None, [CASES[text]])]

@@ -43,6 +43,21 @@ MISSPELT = {
     "Act(n) == SetLog(All(log))": ("don", "`done`"),
     r'Act(n) == \E r \in [role : {"a"}] : SetNode([node EXCEPT ![n] = [r EXCEPT !.rol = "b"]])': ("rol", "`role`"),
     r'Act(n) == SetMsgs({[[f \in {"src", "dst"} |-> 0] EXCEPT !.scr = 1]})': ("scr", "`src`"),
+    r"Act(n) == SetMsgs({[[k \in Keys |-> [role |-> 0]] EXCEPT !.role = 1]})": ("role", "`![key].role`"),
+    r"Act(n) == SetMsgs({[[all |-> [k \in Keys |-> [role |-> 0]], role |-> 1] EXCEPT !.all.role = 1]})": (
+        "role",
+        "`![key].role`",
+    ),
+    # these tests of the domain do not guard it
+    r'Act(n) == SetNode([node EXCEPT ![n].rol = 1]) /\ DOMAIN node[n] # {} /\ node[n].role \in {"follower", "rol"}': (
+        "rol",
+        "`role`",
+    ),
+    r'Act(n) == (DOMAIN node[n] = {"rol"} /\ SetNode(node)) \/ SetNode([node EXCEPT ![n].rol = 1])': ("rol", "`role`"),
+    'Act(n) == SetNode([node EXCEPT ![n].rol = 1])\nInv == \\A n \\in Node : DOMAIN node[n] # {"rol"}\n'
+    "-- INVARIANT Inv": ("rol", "`role`"),
+    r"Act(n) == \E m \in DOMAIN node : SetNode([node EXCEPT ![m].rol = 1])": ("rol", "`role`"),
+    r"Act(n) == Cardinality(Node) > 1 /\ SetNode([node EXCEPT ![n].rol = 1])": ("rol", "`role`"),
     "I == INSTANCE Part WITH v <- node\nAct(n) == I!Step(n) /\\ UNCHANGED <<msgs, log>>": ("rol", "`role`"),
 }
 PART = '++ Part\nVARIABLE v\nStep(n) == v\' = [v EXCEPT ![n].rol = "leader"]\n'
@@ -69,11 +84,23 @@ CORRECT = [
     "Act(n) == HasLease /\\ SetNode([node EXCEPT ![n].lease = 1])",
     'Add(r, k) == IF k \\in DOMAIN r THEN Put(r, k, 1) ELSE r @@ (k :> 1)\nAct(n) == SetMsgs({Add([a |-> 0], "b")})',
     "If(c, a, b) == IF c THEN a ELSE b\nAct(n) == SetNode(If(HasLease, [node EXCEPT ![n].lease = 1], node))",
+    # a guard about the constants is false
+    r'Act(n) == Keys \ {"k"} # {} /\ SetMsgs({[[v |-> 0] @@ [f \in Keys \ {"k"} |-> 0] EXCEPT !.lease = 1]})',
+    "Act(n) == SetNode(IF Cardinality(Keys) > 1 THEN [node EXCEPT ![n].lease = 1] ELSE node)",
+    r"Act(n) == Cardinality(Node) > 2 /\ SetNode([node EXCEPT ![n].lease = 1])",
+    r"Act(n) == \E k \in Keys : \E other \in Keys \ {k} : SetNode([node EXCEPT ![n].lease = 1])",
+    'On(n, S) == S # {} /\\ SetNode([node EXCEPT ![n].lease = 1])\nAct(n) == On(n, Keys \\ {"k"})',
+    "On(n, k) == k > 2 /\\ SetNode([node EXCEPT ![n].lease = 1])\nAct(n) == On(n, Cardinality(Node))",
     # one of the uses of an operator has the field
     "Clear(r) == [r EXCEPT !.src = 0]\nAct(n) == SetMsgs({Clear(m) : m \\in msgs} \\cup {Clear([type |-> 1])})",
     "Unused == [node EXCEPT !.rol = 1]\nAct(n) == FALSE",
 ]
 OUTSIDE = [
+    r'Act(n) == DOMAIN node[n] # {"role", "vote"} /\ SetNode([node EXCEPT ![n].lease = 1])',
+    r"Act(n) == SetNode([node EXCEPT ![n].lease = 1]) /\ Cardinality(DOMAIN node[n]) > 2",
+    "Big(r) == Cardinality(DOMAIN r) > 2\n"
+    "Act(n) == SetNode(IF Big(node[n]) THEN [node EXCEPT ![n].lease = 1] ELSE node)",
+    r'Act(n) == \E m \in {x \in msgs : DOMAIN x # {"type", "src"}} : SetMsgs({[m EXCEPT !.until = 2]})',
     r'Act(n) == {"lease"} \subseteq DOMAIN node[n] /\ SetNode([node EXCEPT ![n].lease = 1])',
     r'Act(n) == DOMAIN node[n] = {"role", "lease"} /\ SetNode([node EXCEPT ![n].lease = 1])',
     r'Act(n) == DOMAIN node[n] \cap {"lease"} # {} /\ SetNode([node EXCEPT ![n].lease = 1])',

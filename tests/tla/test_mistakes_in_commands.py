@@ -30,6 +30,56 @@ Next == i < 4 /\ f' = [f EXCEPT ![i] = 1] /\ i' = i + 1
 Inv == i > 0
 -- INVARIANT Inv
 """
+LOCK = r"""CONSTANTS Node, Nil
+VARIABLES lock, done
+Init == lock = Nil /\ done = {}
+Acquire(n) == lock = Nil /\ lock' = n /\ UNCHANGED done
+Release(n) == lock = n /\ lock' = Nil /\ done' = done \cup {n} /\ UNCHANGED lock
+Next == \E n \in Node : Acquire(n) \/ Release(n)
+Inv == done = {}
+-- CONSTANTS Node = {a, b} Nil = Nil INVARIANT Inv CHECK_DEADLOCK FALSE
+"""
+STEPS = r"""CONSTANTS Node, Nil
+VARIABLES x, y, owner, set, log, f
+vars == <<x, y, owner, set, log, f>>
+rest == <<owner, set, log, f>>
+Init == x = 0 /\ y = 0 /\ owner = Nil /\ set = {} /\ log = <<>> /\ f = [n \in Node |-> 0]
+Free == /\ x' \in 0..2 /\ y' \in 0..1 /\ owner' \in Node \cup {Nil} /\ set' \in SUBSET Node
+       /\ log' \in {<<>>, <<1>>} /\ f' \in {[n \in Node |-> k] : k \in 0..1}
+Up == x < 2 /\ x' = x + 1 /\ UNCHANGED <<y, rest>>
+Keep(v) == UNCHANGED v
+Do(A(_)) == \E n \in Node : A(n)
+-- CONSTANTS Node = {a, b} Nil = Nil
+"""
+ALWAYS_DISABLED = [
+    r"\E n \in Node : owner = n /\ owner' = Nil /\ UNCHANGED vars",
+    r"\E k \in 1..x : x' = x - k /\ UNCHANGED vars",
+    r"\E k \in 0..3 : k > 0 /\ x' = x - k /\ UNCHANGED vars",
+    r"\E n \in Node \ set : set' = set \cup {n} /\ UNCHANGED vars",
+    r"\E k \in {0, 1} \ {x} : x' = k /\ UNCHANGED vars",
+    r"\E n \in {m \in set : m # owner} : set' = set \ {n} /\ UNCHANGED vars",
+    r"set # {} /\ LET n == CHOOSE m \in set : TRUE IN set' = set \ {n} /\ UNCHANGED vars",
+    r"log # <<>> /\ log' = SubSeq(log, 2, Len(log)) /\ UNCHANGED vars",
+    r"Len(log) > 0 /\ log' = <<>> /\ UNCHANGED vars",
+    r"f' = [n \in Node |-> f[n] + 1] /\ UNCHANGED vars",
+    r"x < 2 /\ x' = x + 1 /\ (IF y = 0 THEN y' = 1 /\ UNCHANGED x ELSE UNCHANGED y) /\ UNCHANGED rest",
+    r"x' = x + 1 /\ \A n \in Node : UNCHANGED vars",
+    r"(\E k \in 1..x : Keep(vars) /\ x' = x - k) \/ Keep(vars)",
+    r"\E k \in 1..x : Do(LAMBDA n : x' = x - k /\ UNCHANGED vars)",
+    r"\E <<i, j>> \in (0..1) \X (0..1) : <<i, j>> # <<x, y>> /\ x' = i /\ y' = j /\ UNCHANGED vars",
+]
+NOT_DISABLED_BY_IT = [
+    r"x' = y /\ UNCHANGED vars",
+    r"\E n \in Node : set' = set \cup {n} /\ UNCHANGED vars",
+    r"LET Is(k) == x' = k + y /\ UNCHANGED vars IN Is(0) \/ Is(5 - y)",
+    r"x + y > 5 /\ x' = y /\ UNCHANGED vars",
+    r"\E k \in 3..x : x' = x - k /\ UNCHANGED vars",
+    r"(Up \/ (x + y > 5 /\ UNCHANGED vars)) /\ UNCHANGED x",
+    r"Up /\ (y = 1 => UNCHANGED x)",
+    r"Up /\ (y = 0 \/ UNCHANGED <<x, y>>)",
+    r"Up /\ IF y = 1 THEN UNCHANGED x ELSE TRUE",
+    r"x' = x + 1 - y /\ UNCHANGED x /\ y' = y \div y /\ UNCHANGED rest",  # undefined only without it
+]
 MISTAKES = {"Q1150": TYPO, "Q1152": DISABLED}
 
 
@@ -85,3 +135,56 @@ def test_in_place_of_tlc_a_mistake_is_one_warning(code, text, tmp_path: Path, ca
 def test_a_key_outside_of_the_domain_in_some_state_is_a_warning(command, limit, warnings, tmp_path: Path, capsys):
     assert run([command, written(tmp_path, BEYOND.replace("i < 4", f"i < {limit}"))]) == 0
     assert output_of(capsys).count("warning[Q1151]") == warnings
+
+
+@pytest.mark.every_commit
+@pytest.mark.parametrize("command", ["check", "prove", "infer"])
+def test_an_action_that_no_state_enables_fails_the_command(command, tmp_path: Path, capsys):
+    assert run([command, written(tmp_path, LOCK)]) == 2
+    assert "error[Q1152]" in output_of(capsys)
+
+
+def test_an_action_that_no_state_enables_fails_the_build_but_not_tlc(tmp_path: Path, monkeypatch, capsys):
+    path = written(tmp_path, LOCK)
+    monkeypatch.chdir(tmp_path)
+    assert (run(["ci", "--no-cache"]), "error[Q1152]" in output_of(capsys)) == (2, True)
+    assert (run(["tlc", path]), "Q1152" in output_of(capsys)) == (0, False)
+
+
+def test_a_proof_shows_that_an_action_is_disabled_in_infinitely_many_states(tmp_path: Path, capsys):
+    text = LOCK.replace("lock, done", "lock, done, time").replace("Init == ", "Init == time = 0 /\\ ")
+    text = text.replace(") == lock", ") == time' = time /\\ lock")
+    text = text.replace("Next == ", "Next == (time' = time + 1 /\\ UNCHANGED <<lock, done>>) \\/ ")
+    assert run(["prove", written(tmp_path, text)]) == 2
+    assert "error[Q1152]" in output_of(capsys)
+
+
+@pytest.mark.parametrize("action", ALWAYS_DISABLED)
+def test_a_search_shows_that_an_unchanged_disables_a_branch(action, tmp_path: Path, capsys):
+    assert run(["check", written(tmp_path, f"{STEPS}Act == {action}\nNext == Free \\/ Act\n")]) == 2
+    assert "no state of this configuration satisfies both" in output_of(capsys)
+
+
+@pytest.mark.parametrize("action", NOT_DISABLED_BY_IT)
+def test_a_filter_or_an_otherwise_idle_action_keeps_its_warning(action, tmp_path: Path, capsys):
+    assert run(["check", written(tmp_path, f"{STEPS}Act == {action}\nNext == Free \\/ Act\n")]) == 0
+    assert "warning[Q1153]" in output_of(capsys)
+
+
+def test_a_part_of_the_states_does_not_show_that_an_action_is_disabled(tmp_path: Path, capsys):
+    text = (
+        "VARIABLE x\nInit == x = 0\nNext == x' = x + 1 \\/ (x' = 50 /\\ UNCHANGED x)\nInv == x >= 0\n-- INVARIANT Inv\n"
+    )
+    path = written(tmp_path, text)
+    assert run(["check", path, "--depth", "5"]) != 2
+    assert run(["prove", path]) == 0
+    assert "Q1152" not in output_of(capsys)
+
+
+@pytest.mark.parametrize("spec", ["", "Spec == Init /\\ [][Next]_<<>>\n"])
+@pytest.mark.parametrize("code", MISTAKES)
+def test_lint_finds_a_mistake_without_a_configuration(code, spec, tmp_path: Path, capsys):
+    path = Path(written(tmp_path, MISTAKES[code] + spec))
+    path.with_suffix(".cfg").unlink()
+    assert run(["lint", str(path)]) == 2
+    assert f"error[{code}]" in output_of(capsys)

@@ -88,6 +88,12 @@ def test_a_state_formula_is_suspect_unless_it_begins_a_specification(formula, is
     assert (code, "Q1140" in output, "only for the initial states" in output) == (0, is_suspect, is_suspect)
 
 
+@pytest.mark.parametrize(("premise", "is_suspect"), [("TRUE", True), ("balance = 1", False)])
+def test_a_state_formula_behind_a_constant_premise_is_suspect(premise, is_suspect, quorate):
+    code, output = quorate("lint Main.tla", with_property(ACCOUNT, rf"{premise} => (Solvent /\ <>(balance = 0))"))
+    assert (code, "Q1140" in output) == (0, is_suspect)
+
+
 def test_the_initial_predicate_of_a_refinement_has_its_own_row(quorate):
     assert (
         "P_initially initial holds in the initial states"

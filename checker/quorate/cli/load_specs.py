@@ -114,7 +114,7 @@ def read_with_modules(
     for path in of_modules:
         from quorate.check.modules import ModuleInstance
         from quorate.ci.models import chosen_requests
-        from quorate.tla.loading import check_syntax
+        from quorate.tla.loading import lint_without_configuration
 
         try:
             requests, own = chosen_requests(path, choice)
@@ -126,7 +126,7 @@ def read_with_modules(
                 if needs_config or requests[0].config or may_be_file(requests[0].config_path):
                     modules += [ModuleInstance(each, watches) for each in requests]
                 else:
-                    warnings += check_syntax(requests[0])
+                    warnings += lint_without_configuration(requests[0])
         except SpecError as error:
             refused.append((path, error.diagnostics))
     refused.sort(key=lambda pair: paths.index(pair[0]))

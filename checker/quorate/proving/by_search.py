@@ -36,9 +36,8 @@ def prove_by_search(
     request = replace(request, without=(*request.without, *(word.text for word in config.possible)))
     if has_search_sections(config) or proof.is_evidently_inductive(options, observer):
         return None  # the prover is quick, and needs no compiler
-    budget = options.total.sub_budget(min(_MAX_SECONDS, (options.total.seconds_left or inf) / 2))
-    limits = Options(_MAX_DEPTH, budget, deadlock=False, threads=options.jobs, symmetry=False, states=_MAX_STATES)
-    with suppress(SpecError), budget.suppress_own_stop():
+    limits = search_limits(options)
+    with suppress(SpecError), limits.budget.suppress_own_stop():
         instance = ModuleInstance(request)
         instance.require_unchanged(proof.sources)
         if instance.module.stale_translations or not instance.is_direct_and_pure():
@@ -52,6 +51,12 @@ def prove_by_search(
             verdict = _as_proof(searched, instance, proof)
             return proof.verdict_translator().add_unproved_liveness(verdict, is_open=proof.has_liveness)
     return None
+
+
+def search_limits(options: ProofOptions) -> Options:
+    """Return the options for a search that is a part of a proof."""
+    budget = options.total.sub_budget(min(_MAX_SECONDS, (options.total.seconds_left or inf) / 2))
+    return Options(_MAX_DEPTH, budget, deadlock=False, threads=options.jobs, symmetry=False, states=_MAX_STATES)
 
 
 def _names_only_model_values(proof: ModuleTranslation) -> bool:

@@ -4,11 +4,13 @@ from collections.abc import Sequence
 
 from quorate.language import ir
 from quorate.prove.options import ProofOptions
-from quorate.proving.by_search import prove_by_search
+from quorate.proving.by_search import prove_by_search, search_limits
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOptions, Observer
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.source import Diagnostic, Source, digests
+from quorate.tla.proofs.verdicts import never_enabled_actions
+from quorate.tla.reporting.disabled import refuse_disabled_actions
 from quorate.tla.request import Request
 from quorate.verdict import Verdict
 from quorate.verdict.repair import ProofRepair
@@ -53,7 +55,9 @@ class ModuleProver:
     ) -> Verdict:
         if verdict := prove_by_search(self.translation, options, observer):
             return verdict
-        return prove_with_algorithm(self.translation, options, diagnosis, observer)
+        verdict = prove_with_algorithm(self.translation, options, diagnosis, observer)
+        self._refuse_disabled_actions(verdict, options)
+        return verdict
 
     def infer(self, options: ProofOptions, search: InferOptions, observer: Observer = NO_OBSERVER) -> ProofRepair:
         from quorate.proving.module_inference import infer_with_algorithm
@@ -61,4 +65,10 @@ class ModuleProver:
         with observer.stage("checking", options.total):
             if verdict := prove_by_search(self.translation, options, observer):
                 return ProofRepair(verdict, self.sources[0].text, seconds=verdict.seconds)
-        return infer_with_algorithm(self.translation, options, search, observer)
+        repair = infer_with_algorithm(self.translation, options, search, observer)
+        self._refuse_disabled_actions(repair.verdict, options)
+        return repair
+
+    def _refuse_disabled_actions(self, verdict: Verdict, options: ProofOptions) -> None:
+        if not (verdict.violations or verdict.cut):
+            refuse_disabled_actions(self.translation.module, search_limits(options), never_enabled_actions(verdict))

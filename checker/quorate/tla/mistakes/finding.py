@@ -29,7 +29,7 @@ def _find_in_formulas(model: Model, left_out: Container[str], symmetry: Word | N
     invariants, properties = read(config.invariants), read(config.properties)
     limits = read([*config.constraints, *config.action_constraints])
     formulas = [*invariants.values(), *properties.values(), *limits.values()]
-    yield from find_idle_updates(behaviour, formulas)
+    yield from find_idle_updates(behaviour, formulas, model.order)
     yield from find_conflicts(behaviour)
     yield from idle_parts.find_constant_invariants(invariants)
     yield from idle_parts.find_idle_properties(behaviour, properties)

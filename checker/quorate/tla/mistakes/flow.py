@@ -15,7 +15,6 @@ from quorate.tla.mistakes.shapes import (
     NOTHING,
     NUMBER,
     TRUE,
-    Atom,
     Number,
     Origin,
     Part,
@@ -36,10 +35,11 @@ from quorate.tla.mistakes.shapes import (
     truth_shape,
     with_origin,
 )
-from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
+from quorate.tla.resolve.closures import Closure, closure_of_value
+from quorate.tla.resolve.constants import ConstantEvaluator
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
 from quorate.tla.resolve.model import Behaviour
-from quorate.tla.values.forms import ModelValue
+from quorate.tla.values.forms import ModelValue, Value
 
 _MAX_CALLS = 30_000
 _MAX_LISTED = 32
@@ -65,20 +65,28 @@ class Update(NamedTuple):
     expr: Expr
     function: Shape
     key: Shape
+    is_guarded: bool = False
+    """Whether it depends on a test of the `DOMAIN` of such a record, which may exclude it."""
+
+
+class _Look(NamedTuple):
+    """A use of the `DOMAIN` of a record with these fields."""
+
+    fields: frozenset[str]
 
 
 class _Argument(NamedTuple):
-    """An argument with misses, which count only where the operator uses it."""
+    """An argument with events, which count only where the operator uses it."""
 
     shape: Shape
-    misses: tuple[Update, ...]
+    events: tuple[Update | _Look, ...]
 
 
 class _Result(NamedTuple):
     """The result of a call, which is valid while the variables that it `reads` have these shapes."""
 
     shape: Shape
-    misses: list[Update]
+    events: list[Update | _Look]
     reads: dict[str, Shape]
 
 
@@ -94,13 +102,16 @@ class Flow:
 
     `misses` has the updates that may be evaluated and whose key is outside of the domain, and `hits` the others.
     The `ignored` assignments give no value in steps. If it `hides_settings`, the results hold for any constants.
+    With `constants`, it has the exact value of each guard that depends only on them.
     """
 
-    def __init__(self, ignored: Container[Expr] = (), *, hides_settings: bool = False) -> None:
-        self.misses: list[Update] = []
+    def __init__(
+        self, ignored: Container[Expr] = (), *, hides_settings: bool = False, constants: ConstantEvaluator | None = None
+    ) -> None:
+        self._events: list[Update | _Look] = []
         self.hits: set[Update] = set()
-        self._listed: set[Atom] = set()
-        self._inspected: set[str] = set()
+        self._constants = constants
+        self._values: dict[object, Value | None] = {}
         self._ignored, self._hides_settings = ignored, hides_settings
         self._variables: dict[str, Shape] = {}
         self._reads: dict[str, Shape] = {}
@@ -113,20 +124,20 @@ class Flow:
     def follow(self, behaviour: Behaviour) -> None:
         """Find the shapes of the variables in all states of a behaviour."""
         self._assigns = True
-        misses = list[Update]()
+        events = list[Update | _Look]()
         for self._is_initial, formulas in ((True, behaviour.inits), (False, [behaviour.next])):
             self._results.clear()
             before = None
             while before != self._variables:
-                before, self.misses = dict(self._variables), [*misses]
+                before, self._events = dict(self._variables), [*events]
                 for formula in formulas:
                     self.shape_of(formula)
-            misses = self.misses
+            events = self._events
         self._assigns = False
 
-    def may_test_for(self, field: str, function: Shape) -> bool:
-        """Whether a guard may look for a field with an operation on sets, as in `{"field"} \\subseteq DOMAIN r`."""
-        return field in self._listed and not self._inspected.isdisjoint(function.fields)
+    @property
+    def misses(self) -> list[Update]:
+        return [each for each in self._events if isinstance(each, Update)]
 
     def shape_of(self, closure: Closure) -> Any:
         """Return the Shape of a closure, or its Operator. A bound name can have any value."""
@@ -135,16 +146,40 @@ class Flow:
 
     def _evaluate(self, e: Expr, env: Shapes) -> Any:
         if rule := _RULES.get(e.op):
-            return rule(self, e, env)
-        operands = [self._evaluate(each, env) for each in e.args]
-        return _STRICT[e.op](*operands) if e.op in _STRICT else ANY
+            shape = rule(self, e, env)
+        else:
+            operands = [self._evaluate(each, env) for each in e.args]
+            shape = _STRICT[e.op](*operands) if e.op in _STRICT else ANY
+        if self._constants and isinstance(shape, Shape) and not (e.facts.level or e.facts.primes or shape.origin):
+            value = self._constant_value(self._constants, e, env)
+            if isinstance(value, int) or value == frozenset():
+                return shape_of_value(value)
+        return shape
+
+    def _constant_value(self, constants: ConstantEvaluator, e: Expr, env: Shapes) -> Value | None:
+        """Return the value of an expression without variables, if each of its names has only one value."""
+        key = e, *(meanings := [env.get(name) for name in e.facts.free])
+        if key not in self._values:
+            values = (
+                x.only_value if isinstance(x, Shape) and not (x.origin and x.origin.is_new) else None for x in meanings
+            )
+            known = {name: closure_of_value(x) for name, x in zip(e.facts.free, values, strict=True) if x is not None}
+            self._values[key] = constants.value(Closure(e, known))
+        return self._values[key]
+
+    def _guard(self, start: int, end: int | None = None) -> None:
+        """Mark the updates since the event `start` that depend on a look between there and `end`."""
+        if fields := {name for each in self._events[start:end] if isinstance(each, _Look) for name in each.fields}:
+            for at, each in enumerate(self._events[start:], start):
+                if isinstance(each, Update) and not fields.isdisjoint(each.function.fields):
+                    self._events[at] = each._replace(is_guarded=True)
 
     def _evaluate_if(self, is_reached: bool, e: Expr, env: Shapes) -> Shape:
         """Return the shape of an expression, and forget its misses unless it `is_reached`."""
-        count = len(self.misses)
+        count = len(self._events)
         shape: Shape = self._evaluate(e, env)
         if not is_reached:
-            del self.misses[count:]
+            del self._events[count:]
         return shape
 
     # --- names --------------------------------------------------------------------------------------
@@ -152,7 +187,6 @@ class Flow:
     def _literal(self, e: Expr, env: Shapes) -> Shape:
         if e not in self._literals:
             self._literals[e] = with_origin(shape_of_value(e.data), Origin())
-            self._listed |= _elements(self._literals[e]).atoms
         return self._literals[e]
 
     def _variable(self, e: Expr, env: Shapes) -> Shape:
@@ -168,15 +202,15 @@ class Flow:
         if isinstance(e.data, Definition):
             return Operator(e.data, tuple((name, env[name]) for name in e.data.facts.free if name in env))
         if isinstance(meaning := env.get(e.data, ANY), _Argument):
-            self.misses += meaning.misses
+            self._events += meaning.events
             return meaning.shape
         return meaning
 
     def _argument(self, e: Expr, env: Shapes) -> Any:
-        count = len(self.misses)
+        count = len(self._events)
         meaning = self._evaluate(e, env)
-        misses, self.misses[count:] = tuple(self.misses[count:]), ()
-        return _Argument(meaning, misses) if misses else meaning
+        events, self._events[count:] = tuple(self._events[count:]), ()
+        return _Argument(meaning, events) if events else meaning
 
     def _call(self, e: Expr, env: Shapes) -> Shape:
         called = self._operator(e, env)
@@ -198,13 +232,13 @@ class Flow:
             return recursion.result
         known = self._results.get(key := (called, *arguments))
         if known is None or any(self._variables.get(name, NOTHING) is not old for name, old in known.reads.items()):
-            outer = self.misses, self._reads
-            self.misses, self._reads = [], {}
-            known = _Result(self._evaluate_body(called, arguments), [*dict.fromkeys(self.misses)], self._reads)
-            self.misses, self._reads = outer
+            outer = self._events, self._reads
+            self._events, self._reads = [], {}
+            known = _Result(self._evaluate_body(called, arguments), [*dict.fromkeys(self._events)], self._reads)
+            self._events, self._reads = outer
             if not self._recursions:  # the result of an unfinished recursion may still grow
                 self._results[key] = known
-        self.misses += known.misses
+        self._events += known.events
         self._reads = known.reads | self._reads
         return known.shape
 
@@ -227,21 +261,25 @@ class Flow:
     # --- sets ---------------------------------------------------------------------------------------
 
     def _set(self, e: Expr, env: Shapes) -> Shape:
-        elements = join_all(self._evaluate(each, env) for each in e.args)
-        self._listed |= elements.atoms
-        return set_shape(elements)
+        return set_shape(join_all(self._evaluate(each, env) for each in e.args))
 
     def _domain(self, e: Expr, env: Shapes) -> Shape:
         function = self._evaluate(e.args[0], env)
-        self._inspected.update(function.fields)
+        self._events.append(_Look(frozenset(function.fields)))
         return set_shape(domain_elements(function))
 
     # --- formulas -----------------------------------------------------------------------------------
 
     def _relation(self, e: Expr, env: Shapes) -> Shape:
         """Return the shape of `=`, `\\in` or `\\subseteq`, which can also give a variable its value."""
+        count = len(self._events)
         left, right = self._evaluate(e.args[0], env), self._evaluate(e.args[1], env)
         value = right.part(Part.ELEMENTS) if e.op is Op.IN else right
+        asks_for_any_field = (
+            e.op is Op.EQUAL and e.args[0].op is Op.DOMAIN and e.args[1].op is Op.SET and not e.args[1].args
+        )
+        if asks_for_any_field or (left.origin and left.origin.is_new):
+            self._events[count:] = [each for each in self._events[count:] if isinstance(each, Update)]
         if left.origin and left.origin.is_new and (name := left.origin.variable):
             if self._assigns and (self._is_initial or e not in self._ignored):
                 self._variables[name] = limit_depth(join(self._variables.get(name, NOTHING), value))
@@ -259,36 +297,47 @@ class Flow:
         return BOOLEAN
 
     def _and(self, e: Expr, env: Shapes) -> Shape:
-        count = len(self.misses)
+        count = len(self._events)
         parts = [self._evaluate(each, env) for each in e.args]
         if not all(part.may_be(True) for part in parts):
-            del self.misses[count:]
+            del self._events[count:]
             return FALSE
+        self._guard(count)
         return BOOLEAN if any(part.may_be(False) for part in parts) else TRUE
 
     def _or(self, e: Expr, env: Shapes) -> Shape:
-        may_be_true, may_be_false = False, True
+        may_be_true, may_be_false, count = False, True, len(self._events)
         for each in e.args:
             part = self._evaluate_if(may_be_false, each, env)
             may_be_true |= part.may_be(True)
             may_be_false &= part.may_be(False)
+        if e.facts.level < Level.ACTION:  # one action does not guard another
+            self._guard(count)
         return truth_shape(may_be_true=may_be_true, may_be_false=may_be_false)
 
     def _implies(self, e: Expr, env: Shapes) -> Shape:
-        is_reached = self._evaluate(e.args[0], env).may_be(True)
-        return BOOLEAN if self._evaluate_if(is_reached, e.args[1], env).may_be(False) and is_reached else TRUE
+        start, is_reached, end = len(self._events), self._evaluate(e.args[0], env).may_be(True), len(self._events)
+        may_be_false = self._evaluate_if(is_reached, e.args[1], env).may_be(False) and is_reached
+        self._guard(start, end)
+        return BOOLEAN if may_be_false else TRUE
 
     def _if(self, e: Expr, env: Shapes) -> Shape:
-        test, then, other = self._evaluate(e.args[0], env), *e.args[1:]
-        return join(self._evaluate_if(test.may_be(True), then, env), self._evaluate_if(test.may_be(False), other, env))
+        start, test, end = len(self._events), self._evaluate(e.args[0], env), len(self._events)
+        then = self._evaluate_if(test.may_be(True), e.args[1], env)
+        other = self._evaluate_if(test.may_be(False), e.args[2], env)
+        self._guard(start, end)
+        return join(then, other)
 
     # --- bound names --------------------------------------------------------------------------------
 
     def _bind(self, e: Expr, env: Shapes) -> tuple[Shape, Shape]:
         """Return the shapes of the first bound name and of the body."""
+        start = len(self._events)
         elements = [self._evaluate(each, env).part(Part.ELEMENTS) for each in e.args[:-1]]
-        inner = {**env, **dict(zip(e.binds, elements, strict=True))}
-        return elements[0], self._evaluate_if(NOTHING not in elements, e.args[-1], inner)
+        inner, end = {**env, **dict(zip(e.binds, elements, strict=True))}, len(self._events)
+        body = self._evaluate_if(NOTHING not in elements, e.args[-1], inner)
+        self._guard(start, end)
+        return elements[0], body
 
     def _quantifier(self, e: Expr, env: Shapes) -> Shape:
         elements, body = self._bind(e, env)
@@ -314,7 +363,7 @@ class Flow:
         if is_hit:
             self.hits.add(Update(e, NOTHING, key))
         elif function.parts and not key.is_nothing:
-            self.misses.append(Update(e, function, key))
+            self._events.append(Update(e, function, key))
         new = self._evaluate_if(is_hit, e.args[2], {**env, e.binds[0]: select_entry(function, key)})
         return replace_entry(function, key, new)
 

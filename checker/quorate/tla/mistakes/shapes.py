@@ -69,6 +69,13 @@ class Shape:
         is_single = len(self.atoms) == 1 and not (self.parts or self.is_any or _ANY_NUMBER in self.atoms)
         return next(iter(self.atoms)) if is_single else None
 
+    @property
+    def only_value(self) -> Value | None:
+        """Its value, if it has one and that is an atom or the empty set."""
+        if not self.atoms and self.parts == {Part.ELEMENTS: NOTHING}:
+            return frozenset()
+        return atom.value if isinstance(atom := self.only_atom, Number) else atom
+
     def may_be(self, truth: bool) -> bool:
         return truth in self.atoms or self.is_any
 

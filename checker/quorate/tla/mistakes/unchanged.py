@@ -21,7 +21,7 @@ from quorate.tla.resolve.model import Behaviour
 _MAX_CONJUNCTS = 50_000
 
 
-class _Use(NamedTuple):
+class Use(NamedTuple):
     """A conjunct `formula` about the new value of a variable, within so many choices. `item` is the variable."""
 
     formula: Closure
@@ -29,10 +29,10 @@ class _Use(NamedTuple):
     depth: int
 
 
-class _Conflict(NamedTuple):
+class Conflict(NamedTuple):
     variable: str
-    assignment: _Use
-    unchanged: _Use
+    assignment: Use
+    unchanged: Use
 
 
 @dataclass
@@ -40,8 +40,8 @@ class _Conjunction:
     """The conjuncts of one branch, after those of the branches around it. A choice is a list of branches."""
 
     depth: int = 0
-    assignments: list[tuple[str, _Use]] = field(default_factory=list)
-    unchanged: dict[str, _Use] = field(default_factory=dict)
+    assignments: list[tuple[str, Use]] = field(default_factory=list)
+    unchanged: dict[str, Use] = field(default_factory=dict)
     guards: list[tuple[Closure, bool]] = field(default_factory=list)
     choices: list[list[_Branch]] = field(default_factory=list)
 
@@ -66,7 +66,7 @@ def find_conflicts(behaviour: Behaviour) -> list[Diagnostic]:
     found: dict[object, Diagnostic] = {}
     for conflict, is_error in sorted(walk.conflicts.items(), key=lambda pair: not pair[1]):
         if span := conflict.unchanged.formula.expr.span:
-            found.setdefault((span, conflict.variable), _describe(conflict, is_error=is_error))
+            found.setdefault((span, conflict.variable), describe_conflict(conflict, is_error=is_error))
     return [*found.values()]
 
 
@@ -74,7 +74,7 @@ class _Walk:
     """Visits the branches of an action. `conflicts` says for each conflict whether it is an error."""
 
     def __init__(self, shape_of: Callable[[Closure], Shape] | None = None) -> None:
-        self.conflicts: dict[_Conflict, bool] = {}
+        self.conflicts: dict[Conflict, bool] = {}
         self._shape_of = shape_of
         self._effective: set[Expr] = set()
         self._others: list[Closure] = []
@@ -86,7 +86,7 @@ class _Walk:
         assignments = {each.assignment.formula.expr for each in self.conflicts}
         return assignments.difference(self._effective, parts)
 
-    def visit(self, branch: _Branch, outer: _Conjunction) -> list[_Conflict] | None:
+    def visit(self, branch: _Branch, outer: _Conjunction) -> list[Conflict] | None:
         """Return the conflicts that disable a branch, or None if it may be enabled."""
         if branch.action is None:
             return None
@@ -104,13 +104,13 @@ class _Walk:
             self.conflicts |= dict.fromkeys(causes, True)
         return causes
 
-    def _find_certain_conflicts(self, here: _Conjunction) -> Iterator[_Conflict]:
+    def _find_certain_conflicts(self, here: _Conjunction) -> Iterator[Conflict]:
         """Record the conflicts that this branch adds, and yield those in which the variable certainly changes."""
         for variable, assignment in here.assignments:
             if (unchanged := here.unchanged.get(variable)) is None:
                 self._effective.add(assignment.formula.expr)
             elif here.depth in (assignment.depth, unchanged.depth):
-                conflict = _Conflict(variable, assignment, unchanged)
+                conflict = Conflict(variable, assignment, unchanged)
                 self.conflicts[conflict] = False
                 test = ChangeTest([x for guard in here.guards for x in _split_guard(*guard)], self._shape_of)
                 value = assignment.formula.parts[1]
@@ -128,8 +128,7 @@ class _Walk:
         if formula.level < Level.ACTION and not formula.primes:
             here.guards.append((formula, True))
             return
-        is_recursion = formula.op is Op.CALL and formula.operator()[0].is_recursive
-        if not is_recursion and (inner := formula.unfold_once()):
+        if inner := unfold_action(formula):
             self._add_conjunct(inner, here)
             return
         parts = formula.parts
@@ -142,6 +141,9 @@ class _Walk:
                 element = Closure(Expr(Op.BOUND, (), None, formula.expr.binds[0]), env)
                 here.guards.append((combine(Op.IN, element, parts[0]), True))
                 self._add_conjunct(Closure(formula.expr.args[1], env), here)
+            case Op.FORALL:
+                body = Closure(formula.expr.args[1], {**formula.env, formula.expr.binds[0]: object()})
+                here.choices.append([_Branch(body), _Branch(None)])
             case Op.OR:
                 here.choices.append([*map(_Branch, parts)])
             case Op.IF:
@@ -152,20 +154,28 @@ class _Walk:
                 here.choices.append([_Branch(parts[0]), _Branch(None)])
             case Op.ANGLE:
                 self._add_conjunct(parts[0], here)
-            case Op.UNCHANGED:
-                for item in parts[0].tuple_items():
-                    if variable := item.variable_name():
-                        here.unchanged[variable] = _Use(formula, item, here.depth)
-            case Op.EQUAL | Op.IN if (target := parts[0].unfold()).op is Op.PRIME and (
-                variable := target.parts[0].variable_name()
-            ):
-                use = _Use(formula, target.parts[0], here.depth)
-                if formula.op is Op.EQUAL and parts[1].variable_name() == variable:
-                    here.unchanged[variable] = use
-                else:
-                    here.assignments.append((variable, use))
             case _:
-                self._others.append(formula)
+                assigned, kept = read_use(formula, here.depth)
+                here.assignments += assigned.items()
+                here.unchanged |= kept
+                self._others += [formula] * (not (assigned or kept))
+
+
+def unfold_action(formula: Closure) -> Closure | None:
+    """Return what a call or an argument stands for, unless it is a recursion."""
+    return None if formula.op is Op.CALL and formula.operator()[0].is_recursive else formula.unfold_once()
+
+
+def read_use(formula: Closure, depth: int) -> tuple[dict[str, Use], dict[str, Use]]:
+    """Return the variables to which a conjunct gives a value, and those that it leaves unchanged."""
+    parts = formula.parts
+    if formula.op is Op.UNCHANGED:
+        return {}, {name: Use(formula, x, depth) for x in parts[0].tuple_items() if (name := x.variable_name())}
+    is_assignment = formula.op in (Op.EQUAL, Op.IN) and (target := parts[0].unfold()).op is Op.PRIME
+    if not (is_assignment and (variable := target.parts[0].variable_name())):
+        return {}, {}
+    uses = {variable: Use(formula, target.parts[0], depth)}
+    return ({}, uses) if formula.op is Op.EQUAL and parts[1].variable_name() == variable else (uses, {})
 
 
 def _expressions(closure: Closure) -> Iterator[Expr]:
@@ -184,7 +194,7 @@ def _split_guard(formula: Closure, truth: bool) -> Iterator[Guard]:
         yield Guard(whole, truth)
 
 
-def _describe(conflict: _Conflict, *, is_error: bool) -> Diagnostic:
+def describe_conflict(conflict: Conflict, *, is_error: bool) -> Diagnostic:
     name, unchanged = conflict.variable, conflict.unchanged.formula
     notes = ((f"`{name}` gets its value here", span),) if (span := conflict.assignment.formula.expr.span) else ()
     if unchanged.op is Op.EQUAL or unchanged.parts[0].variable_name():

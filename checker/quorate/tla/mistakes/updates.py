@@ -1,25 +1,29 @@
 """An `EXCEPT` whose key is outside of the domain, so that it changes nothing."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.source import Diagnostic, Severity, Span, did_you_mean
 from quorate.tla.errors import Refusal
 from quorate.tla.mistakes.flow import Flow, TooComplex, Update
 from quorate.tla.mistakes.shapes import Origin, Part, Shape, all_entries, join_all
 from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.model import Behaviour
+from quorate.tla.values.forms import Order
 
 _MAX_NAMED = 8
 _ADD_KEY = "`EXCEPT` never adds a key; correct it, test it with `\\in DOMAIN`, or add it with `(key :> value) @@ f`"
 
 
-def find_idle_updates(behaviour: Behaviour, formulas: Iterable[Closure]) -> Iterator[Diagnostic]:
+def find_idle_updates(behaviour: Behaviour, formulas: Sequence[Closure], order: Order) -> Iterator[Diagnostic]:
     """Yield an error for each field that no record of its `EXCEPT` has, and a warning for each other missing key."""
-    flow = Flow()
     try:
-        flow.follow(behaviour)
-        for formula in formulas:
-            flow.shape_of(formula)
+        for flow in Flow(), Flow(constants=ConstantEvaluator(order)):  # the first is quicker
+            flow.follow(behaviour)
+            for formula in formulas:
+                flow.shape_of(formula)
+            if not flow.misses:
+                return
     except TooComplex, Refusal, RecursionError:
         return
     hits = {_identify(update) for update in flow.hits}
@@ -30,7 +34,8 @@ def find_idle_updates(behaviour: Behaviour, formulas: Iterable[Closure]) -> Iter
         if span is None or (span, field) in hits:
             continue
         function = join_all(update.function for update in updates)
-        if field is not None and _has_fixed_fields(function) and not flow.may_test_for(field, function):
+        is_mistake = _has_fixed_fields(function) or field in function.part(Part.ENTRIES).fields
+        if field is not None and is_mistake and not all(update.is_guarded for update in updates):
             yield _missing_field_error(field, function, span)
         else:
             message = "this key is never in the domain, so the `EXCEPT` changes nothing"

@@ -51,6 +51,12 @@ def _advice(diagnosis: Diagnosis) -> str:
     return _LEMMA_ADVICE if diagnosis.cause == "premises" else _UNDECIDED_ADVICE
 
 
+def never_enabled_actions(verdict: Verdict) -> set[str]:
+    """Return the actions that a proof has shown to be disabled in all states."""
+    notes = verdict.notes if all(o.status is Status.HOLDS for o in verdict.obligations) else ()
+    return {match[1] for match in map(_NEVER_ENABLED.fullmatch, notes) if match}
+
+
 def _describe_exclusion(error: Refusal) -> str:
     return f"the module excludes its constants: {error.message}" + (f" at {error.span.place}" if error.span else "")
 

@@ -33,9 +33,12 @@ def find_state_properties(model: Model, left_out: Container[str]) -> dict[str, D
 
 
 def _conjuncts(formula: Closure, depth: int = 100) -> Iterator[Closure]:
-    """Yield the conjuncts of a temporal formula, also within `\\A`. A recursion ends at some depth."""
+    """Yield the conjuncts of a temporal formula, also within `\\A` and behind a constant premise.
+
+    A recursion ends at some depth.
+    """
     whole = formula.unfold() if formula.level is Level.TEMPORAL and depth else None
-    if whole and whole.op in (Op.AND, Op.FORALL):
+    if whole and (whole.op in (Op.AND, Op.FORALL) or (whole.op is Op.IMPLIES and not whole.parts[0].level)):
         for part in whole.parts if whole.op is Op.AND else whole.parts[-1:]:
             yield from _conjuncts(part, depth - 1)
     else:

@@ -70,10 +70,10 @@ class Model(Reader):
     """The variables, the `settings` of constants and of replaced definitions, and the formulas of a model.
 
     `library_overrides` has the places of definitions that replace an operator of the library, and grows as expressions
-    are read. `originals` has each setting with what it replaces.
+    are read. `originals` has each setting with what it replaces. If it `is_open`, constants need no values.
     """
 
-    def __init__(self, modules: Modules, config: Configuration, order: Order) -> None:
+    def __init__(self, modules: Modules, config: Configuration, order: Order, *, is_open: bool = False) -> None:
         self.modules, self.config, self.order = modules, config, order
         self.variables: dict[str, Span] = {}
         self.assumptions: list[Definition] = []
@@ -93,7 +93,7 @@ class Model(Reader):
         for word in filter(None, (each.replacement for each in config.settings)):
             self._resolve_config_name(word)
         for name, constant in self._constants.items():
-            if constant.span not in self._replaced:
+            if constant.span not in self._replaced and not is_open:
                 hint = f"add `CONSTANT {name} = …` to `{config.source.name}`"
                 raise BadConfiguration(f"the constant `{name}` has no value", constant.span, hint)
 
