@@ -49,7 +49,8 @@ Free == /\ x' \in 0..2 /\ y' \in 0..1 /\ owner' \in Node \cup {Nil} /\ set' \in 
 Up == x < 2 /\ x' = x + 1 /\ UNCHANGED <<y, rest>>
 Keep(v) == UNCHANGED v
 Do(A(_)) == \E n \in Node : A(n)
--- CONSTANTS Node = {a, b} Nil = Nil
+Inv == x \in 0..2
+-- CONSTANTS Node = {a, b} Nil = Nil INVARIANT Inv
 """
 ALWAYS_DISABLED = [
     r"\E n \in Node : owner = n /\ owner' = Nil /\ UNCHANGED vars",
@@ -149,6 +150,19 @@ def test_an_action_that_no_state_enables_fails_the_build_but_not_tlc(tmp_path: P
     monkeypatch.chdir(tmp_path)
     assert (run(["ci", "--no-cache"]), "error[Q1152]" in output_of(capsys)) == (2, True)
     assert (run(["tlc", path]), "Q1152" in output_of(capsys)) == (0, False)
+
+
+@pytest.mark.parametrize(
+    "section",
+    [
+        "Same == Permutations(Node)\n-- SYMMETRY Same",
+        "Few == Cardinality(done) < 2\n-- CONSTRAINT Few",
+        "Shown == lock\n-- VIEW Shown",
+    ],
+)
+def test_the_search_for_a_disabled_action_has_the_reductions_of_the_check(section, tmp_path: Path, capsys):
+    assert run(["check", written(tmp_path, f"{LOCK}{section}\n")]) == 2
+    assert "error[Q1152]" in output_of(capsys)
 
 
 def test_a_proof_shows_that_an_action_is_disabled_in_infinitely_many_states(tmp_path: Path, capsys):
