@@ -9,8 +9,8 @@ from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOp
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.source import Diagnostic, Source, digests
+from quorate.tla.direct.disabled import refuse_disabled_actions
 from quorate.tla.proofs.verdicts import never_enabled_actions
-from quorate.tla.reporting.disabled import refuse_disabled_actions
 from quorate.tla.request import Request
 from quorate.verdict import Verdict
 from quorate.verdict.repair import ProofRepair

@@ -6,7 +6,7 @@ The entry point is `check`, which starts the `searches`. The packages are in the
 2. `encoding/` writes that graph as a program for the C code in `runtime/`, a model for the kernels of `native/`.
 3. `evaluator/` loads the program. During a long search, it replaces parts of it by the C that `compiler/` writes.
 4. `search/`, `disk/` and `walks/` run the kernels, or take single steps.
-5. `results/` makes the verdict.
+5. `results/` makes the verdict. After it, `disabled` refuses a module whose `UNCHANGED` always disables an action.
 
 The C code is not trusted. The reference evaluator repeats each counterexample, and tests each "holds" on a sample.
 It also searches an `ordered` model, whose steps draw random values or write files.

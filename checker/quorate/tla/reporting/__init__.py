@@ -2,6 +2,5 @@
 
 `shown`, `clauses`, `slicing` and `watching` give its runs their values in TLA+, failing clauses, key steps and watched
 expressions. `expectations` compares it with the violations that the settings expect. `weak_claims` marks the results
-that depend only on the initial states, and `soundness` makes those unknown that may be wrong. `disabled`
-refuses a module in which an `UNCHANGED` has disabled an action in all states.
+that depend only on the initial states, and `soundness` makes those unknown that may be wrong.
 """
