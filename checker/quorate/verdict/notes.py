@@ -48,7 +48,7 @@ def note_text(*parts: Note | str) -> str:
 
 
 def gap_note(fact: str) -> str:
-    """The note about something that a verdict does not cover, which `gaps.list_gaps` then has."""
+    """The note about something that a verdict does not cover, which `Verdict.not_covered` then has."""
     return note_text(Note(NoteKind.GAP, fact))
 
 

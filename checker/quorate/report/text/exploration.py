@@ -39,8 +39,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.agenda import NO_DEADLOCK
-from quorate.verdict.check import FAILED_ASSERTION, checklist, unchecked, uncovered
-from quorate.verdict.gaps import open_run_gap, property_gaps
+from quorate.verdict.check import FAILED_ASSERTION, checklist, open_run_gap, property_gaps, unchecked, uncovered
 from quorate.verdict.notes import is_gap_note
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import readable_sizes

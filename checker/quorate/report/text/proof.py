@@ -36,8 +36,7 @@ from quorate.verdict import (
     Validation,
     Verdict,
 )
-from quorate.verdict.check import FAILED_ASSERTION
-from quorate.verdict.gaps import proof_gaps
+from quorate.verdict.check import FAILED_ASSERTION, proof_gaps
 from quorate.verdict.proof import SpuriousRun
 from quorate.verdict.values import sizes_text
 from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_property, word_of_verdict
