@@ -49,7 +49,29 @@ instance small
 """
 DEAD_END = "no fair run satisfies its assumptions"
 DUPLICATING = ("network reordering", "network lossy, duplicating, reordering")
+RESTART = "    on restart\n        recovering := true\n"
+REPAIR = (
+    "    on Request",
+    "    action repair\n        require recovering\n        recovering := false\n    on Request",
+)
+HEARTBEAT = [
+    ("network", "message Beat from Server to Client\nnetwork"),
+    ("    on Reply", "    on Beat\n        skip\n    on Reply"),
+    ("    on Request", "    action beat\n        fair\n        send Beat to Client\n    on Request"),
+]
+LOSES = (
+    ("network reordering", "network lossy, reordering"),
+    ("    eventually", "    assuming no lose Request\n    assuming no lose Reply\n    eventually"),
+)
 STUCK = {
+    "another crash would help": [("recovering := true", "recovering := not recovering")],
+    "a step that is not fair would help": [REPAIR],
+    "a step that is not fair would help again and again": [
+        REPAIR,
+        ("    assuming no Server.crash\n", ""),
+        ("    eventually Client.answered", "    assuming no Server.crash\n    always eventually Client.answered"),
+    ],
+    "other fair steps meet the limit": HEARTBEAT,
     "a limit on messages": [],
     "no limit": [DUPLICATING, ("    messages <= 2\n", "")],
     "a limit on the excluded step": [("messages <= 2", "timeouts <= 1")],
@@ -64,6 +86,71 @@ def test_a_state_that_needs_an_excluded_fair_step_forever_leaves_the_property_un
     answered = result(verdict, "Answered")
     assert (verdict.outcome, answered.status) == (Outcome.UNKNOWN, Status.UNKNOWN)
     assert "`Server crash`" in answered.message and "`fair` from Client.give_up" in answered.message
+
+
+def test_a_state_that_only_a_crash_would_leave_is_stuck(engine):
+    edits = ("durable recovering", "volatile recovering"), ("on restart", "action reload")
+    verdict = verdict_of(replaced(RETRY, *edits), engine_named(engine))
+    assert verdict.outcome is Outcome.UNKNOWN and "`Server reload`" in result(verdict, "Answered").message
+
+
+def test_a_loop_that_needs_a_step_that_is_not_fair_is_no_way_out(engine):
+    text = """
+state phase: 0..2 = 0
+state turn: Bool = false
+action jam
+    require phase == 0
+    phase := 1
+action repair
+    require phase == 1
+    phase := 2
+action finish
+    fair
+    require phase == 2
+    phase := 0
+timeout retry
+    fair
+    require phase == 1
+    turn := not turn
+liveness Works
+    assuming no retry
+    always eventually phase == 0
+instance i
+    allow deadlock
+"""
+    works = result(verdict_of(text, engine_named(engine)), "Works")
+    assert works.status is Status.UNKNOWN and works.message.startswith("after `jam`,")
+
+
+@pytest.mark.parametrize("most", [2, 5])
+def test_a_state_that_only_a_limit_keeps_stuck_is_harmless(most, engine):
+    text = replaced(
+        RETRY,
+        (RESTART, ""),
+        ("network", "message Log from Server to Client\nnetwork"),
+        ("    on Reply", "    on Log\n        skip\n    on Reply"),
+        ("send Reply to Client", "send Reply to Client\n            send Log to Client"),
+        ("messages <= 2", f"messages <= {most}"),
+    )
+    verdict = verdict_of(text, engine_named(engine))
+    assert verdict.outcome is Outcome.PASSED and not result(verdict, "Answered").only_within_bounds
+
+
+NEEDS_RETRIES = {
+    "losses": [(RESTART, ""), *LOSES],
+    "a fair repair": [REPAIR, ("action repair\n", "action repair\n        fair\n")],
+    "an assumed repair": [REPAIR, ("no Server.crash", "not Server.recovering")],
+}
+
+
+@pytest.mark.parametrize("form", NEEDS_RETRIES)
+def test_a_correct_design_may_need_the_excluded_step_for_a_while(form, engine):
+    text = replaced(RETRY, *NEEDS_RETRIES[form])
+    unfair = replaced(text, ("give_up\n        fair\n", "give_up\n"))
+    assert [verdict_of(each, engine_named(engine)).outcome for each in (text, unfair)] == [
+        Outcome.PASSED,
+        Outcome.VIOLATED,
+    ]
 
 
 def test_the_remedy_shows_the_bug(engine):

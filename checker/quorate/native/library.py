@@ -423,6 +423,7 @@ class _CQuery(ctypes.Structure):
         ("excluded", ctypes.c_char_p),
         ("missed", ctypes.c_uint64),
         ("hidden", ctypes.c_uint32),
+        ("unaided", ctypes.c_uint32),
     )
 
 

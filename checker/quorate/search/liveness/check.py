@@ -40,11 +40,12 @@ from quorate.search.liveness.vacuity import (
     missing_run_reason,
     stuck_state_reason,
     vacuity_reason,
+    without_excluded_fairness,
 )
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.forecast import command_line
-from quorate.support.budget import STOPS, Stopwatch, cause_of
+from quorate.support.budget import STOPS, Stopwatch, cause_of, stop_for
 from quorate.verdict import Clause, Cut, PropertyResult, Status, cut_text
 from quorate.verdict.notes import note_text
 
@@ -344,10 +345,23 @@ class _PropertyChecker:
             return self.vacuous_result(vacuous)
         interpreter = self.confirmation.steps.interpreter
         if not self.options.assumes_premises and (stuck := stuck_state_reason(self.runs, interpreter, property_)):
-            return undecided_result(property_, stuck)
+            unfair = self.result_without_excluded_fairness()
+            if unfair.status is not Status.HOLDS or unfair.vacuous:
+                return undecided_result(property_, stuck)
+            all_runs &= not unfair.only_within_bounds
         if hidden := dead_end_note(self.runs, interpreter, property_):
             self.notes.append(hidden)
         return _holding_result(property_, "", all_runs=all_runs)
+
+    def result_without_excluded_fairness(self) -> PropertyResult:
+        """Decide the property again, for the runs that need not take the steps that it excludes."""
+        approx, name = self.over_approx, self.property_.name
+        spec = without_excluded_fairness(approx.spec, name)
+        options = replace(self.options, proved=frozenset(), is_refuted=None)  # these are about the original
+        found = check_liveness(spec, approx.decl, approx.runs_of, options, approx.met, approx.progress)
+        if found.cut and found.cut != "states":
+            raise stop_for(found.cut)
+        return next(result for result in found.properties if (result.name, result.kind) == (name, "liveness"))
 
     def vacuous_result(self, reason: str) -> PropertyResult:
         """The result for a property that says nothing about the runs of the instance."""

@@ -36,6 +36,14 @@ class FairGraph:
             return self
         return replace(self, steps=[[step for step in out if step.action not in actions] for out in self.steps])
 
+    def without_unfair_steps(self, inside: Callable[[int], bool]) -> FairGraph:
+        """Return the graph in which only fair steps leave the states that are `inside`."""
+        steps = [
+            [step for step in out if step.group is not None or not inside(state)]
+            for state, out in enumerate(self.steps)
+        ]
+        return replace(self, steps=steps)
+
     def without_cut_groups(self) -> FairGraph:
         """Return the graph in which a step that a bound disables does not count as enabled."""
         taken = [frozenset(step.group for step in out if step.group is not None) for out in self.steps]

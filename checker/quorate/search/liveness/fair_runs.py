@@ -60,15 +60,18 @@ def path_to_dead_end(
     wanted: RunPattern,
     open_: Iterable[int],
     is_candidate: Callable[[int], bool],
+    ways_out: FairGraph,
 ) -> tuple[int, ...] | None:
     """Return a shortest path that matches `wanted` and leads to a dead end that `is_candidate`, or None.
 
     From a dead end, no fair run satisfies `finally_` and `excluded`, and no path leads to one of the states `open_`.
+    These runs and paths have only the steps of `ways_out`, which is a part of the graph.
     """
-    ends = set(open_).union(*fair_components(graph.without_actions(wanted.excluded), filter(wanted.finally_, states)))
+    lasting = filter(wanted.finally_, states)
+    ends = set(open_).union(*fair_components(ways_out.without_actions(wanted.excluded), lasting))
     sources: dict[int, list[int]] = {state: [] for state in states}
     for state in states:
-        for step in graph.steps[state]:
+        for step in ways_out.steps[state]:
             sources[step.target].append(state)
     todo = [state for state in ends if state in sources]
     while todo:

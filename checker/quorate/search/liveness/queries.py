@@ -103,8 +103,9 @@ class FairRuns(Protocol):
     def dead_end(self, query: RunQuery) -> Sequence[State] | None:
         """Return a shortest run to a state from which no fair run satisfies the assumptions, nor might beyond a bound.
 
-        With a clause, its goal is pending in this state. If steps are `needed`, one of them is enabled there, and no
-        bound excuses the state.
+        With a clause, its goal is pending in this state. If steps are `needed`, one of them is enabled there, no bound
+        excuses the state, and the fair run must be unaided: it takes only fair steps, except from states in which an
+        assumption is false.
         """
 
     def truncated_runs(self, property_: ir.Liveness) -> Iterator[TruncatedRun]:

@@ -66,11 +66,12 @@ class ReferenceRuns:
             enabled = {step.action for step in space.graph.steps[state]}.union(space.bounded.get(state, ()))
             return not needed or not needed.isdisjoint(enabled)
 
+        is_assumed = self._predicate(query.property_.assumed, {})
+        ways_out = space.graph.without_unfair_steps(is_assumed) if needed else space.graph
         for _, valuation_states, wanted in self._run_patterns(query):
             open_ = (state for state, actions in space.bounded.items() if actions - wanted.excluded and not needed)
-            if path := path_to_dead_end(
-                space.graph, space.initial.intersection(valuation_states), valuation_states, wanted, open_, is_candidate
-            ):
+            initial = space.initial.intersection(valuation_states)
+            if path := path_to_dead_end(space.graph, initial, valuation_states, wanted, open_, is_candidate, ways_out):
                 return self._states_on_path(path)
         return None
 

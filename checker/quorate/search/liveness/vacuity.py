@@ -56,7 +56,9 @@ def missing_run_reason(runs: FairRuns, spec: ir.Spec, property_: ir.Liveness) ->
 def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:
     """Return why there is no result if a pending goal has no fair run that avoids the excluded fair steps.
 
-    Fairness demands these steps and the assumption forbids them, so each bug that keeps them enabled would pass.
+    Fairness demands these steps and the assumption forbids them, so each bug that keeps them enabled would pass. A
+    fault or another step that is not fair is no way out, since it may never happen. Neither is a bound, which a retry
+    in vain reaches too. So the state may be harmless; see `without_excluded_fairness`.
     """
     both = _excluded_fair_steps(interpreter.spec, property_)
     if not both or not (
@@ -65,8 +67,19 @@ def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.L
         return ""
     lines = " with ".join(f"`assuming no {name}`" for name in both)
     fact = f"{where}, its goal is pending, but {lines} contradicts fairness in each run, so a bug there would pass"
-    advice = f"remove the assumption, or `fair` from {join_words(both)}"
+    advice = f"remove the assumption, write `assuming slow` in its place, or remove `fair` from {join_words(both)}"
     return note_text(Note(NoteKind.ASSUMPTION, fact, advice))
+
+
+def without_excluded_fairness(spec: ir.Spec, name: str) -> ir.Spec:
+    """Return the spec with one liveness property, in which the steps that this excludes are not fair.
+
+    It has all fair runs of the original, and also those that stay in a stuck state. So if the property holds there,
+    the contradiction hides no bug. The converse is false: a correct design may need such a step once after each loss.
+    """
+    (property_,) = (each for each in spec.liveness if each.name == name)
+    actions = tuple(replace(a, fairness=None) if a.qualified in property_.excluded else a for a in spec.actions)
+    return replace(spec, actions=actions, liveness=(property_,), rankings=())
 
 
 def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:

@@ -80,6 +80,7 @@ typedef struct {
     const uint8_t *excluded; /* for each action, whether it is not taken from some point on */
     uint64_t missed;         /* this goal is false again and again; 0: none */
     uint32_t hidden;         /* 1: nobody sees the run, so its stem may depend on the order of the stored states */
+    uint32_t unaided;        /* 1: its loop has only fair steps */
 } FairQuestion;
 
 static inline uint32_t group_of(Edge edge) { return edge.label & (GROUPS - 1); }
@@ -236,9 +237,15 @@ typedef struct {
     uint32_t todo_count;
 } Components;
 
+/* Whether the loop of a run may have a step. */
+static inline bool may_repeat(const FairQuestion *q, Edge edge)
+{
+    return edge.target != NONE && !q->excluded[action_of_edge(edge)] && (!q->unaided || group_of(edge));
+}
+
 static bool inside(const FairGraph *g, const FairQuestion *q, uint32_t component, Edge edge)
 {
-    return edge.target != NONE && g->component[edge.target] == component && !q->excluded[action_of_edge(edge)];
+    return may_repeat(q, edge) && g->component[edge.target] == component;
 }
 
 #ifdef SORTS
@@ -341,7 +348,7 @@ static uint32_t next_unvisited(const FairGraph *g, const FairQuestion *q, Visit 
 {
     for (uint64_t end = g->first[v->state + 1]; v->next < end;) {
         Edge edge = g->edges[v->next++];
-        if (edge.target == NONE || q->excluded[action_of_edge(edge)]) continue;
+        if (!may_repeat(q, edge)) continue;
         uint32_t component = g->component[edge.target];
         if (!component) return edge.target;
         if (component & OPEN && component < v->low) v->low = component;
