@@ -215,6 +215,22 @@ def test_each_blocked_line_says_what_blocks_its_step(lines, reasons):
 
 
 @pytest.mark.parametrize(
+    ("lines", "reason"),
+    [
+        ("n0 ask(n1); n0 crashes; n0 advance; n0 ask(n1); blocked n1 on Ask(term: 1)", "no such message"),
+        ("n0 ping(n1); n0 ask(n1); blocked n1 on Ask(term: 0)", "no Ask"),
+        ("n0 ping(n1); n0 ask(n1); n1 ask(n0); blocked n1 on Ask", "no such message"),
+    ],
+)
+def test_a_message_behind_another_is_not_called_absent(lines, reason):
+    ping = "    action ping(other in Node)\n        send Ping to other\n    on Ping\n        skip\n    on Ask(m)"
+    text = SPEC.replace("network reordering", "message Ping from Node to Node\nnetwork fifo")
+    text = text.replace("timeout ask", "action ask")
+    result = result_of(lines, text.replace("    on Ask(m)", ping))
+    assert result.status is Status.HOLDS and result.message.endswith(f"because {reason} is first in its queue")
+
+
+@pytest.mark.parametrize(
     ("lines", "steps", "says", "clause"),
     [
         ("n0 ask; n0 ask", 1, "`n0 ask` is not possible", "not asked"),

@@ -15,6 +15,7 @@ from quorate.bounds import EndOf
 from quorate.check.beyond.instances import LargerSettings, Settings, setting_words
 from quorate.check.scenarios.patterns import StepPattern, resolve_line
 from quorate.check.steps.why import explain_action
+from quorate.conform.stepping.obstacles import receives_from_queue
 from quorate.conform.stepping.single_step import Driver
 from quorate.hunt.growing import AllowedSizes
 from quorate.interpret.evaluation_errors import EvaluationError, guard_recursion
@@ -237,6 +238,8 @@ class _Runner:
         for number in pattern.actions:
             with suppress(SpecError):  # the action has no such choice in this state
                 found += explain_action(driver, state, number, pattern.text).obstacles
-        is_received = self._interpreter.spec.actions[pattern.actions[0]].message is not None and not pattern.picks
-        absent = "no such message is in transit" if is_received else "this state has no such message or choice"
+        action = driver.spec.actions[pattern.actions[0]]
+        is_received = action.message is not None and not pattern.picks
+        place = "first in its queue" if receives_from_queue(driver.spec, action) else "in transit"
+        absent = f"no such message is {place}" if is_received else "this state has no such message or choice"
         return found[:_MAX_OBSTACLES] or [Obstacle(pattern.text, "message", differences=(absent,))]
