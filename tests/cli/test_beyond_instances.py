@@ -251,6 +251,7 @@ AFTER_A_STOP = (("n.primary", "n.primary or forall m in Node: not m.stopped"),)
 def test_the_look_raises_the_restarts_beside_nodes_that_stop(edits, command):
     code, printed = command(replaced(COPIES, *edits), "check a.spec")
     assert code == 1 and f"with crashes={3 if edits == AFTER_A_STOP else 2})" in " ".join(printed.split())
+    assert "also lets more nodes stop for good" in " ".join(printed.split())
 
 
 # --- no false alarms --------------------------------------------------------------------------------

@@ -80,7 +80,10 @@ def reduce_run(
         arguments.append("--continue")
     command = command_line("check", spec, larger.decl.name, arguments)
     sizes = instantiate(spec, larger.instance(settings)).sizes
-    return LargerRun(violation, sizes, words, command, tuple(_ways_out(larger, settings)))
+    notes = tuple(_ways_out(larger, settings))
+    if "crashes" in settings and any(action.kind == "stop" for action in spec.actions):
+        notes = ("that command also lets more nodes stop for good, so it may show another run", *notes)
+    return LargerRun(violation, sizes, words, command, notes)
 
 
 def _ways_out(larger: LargerSettings, settings: Settings) -> Iterator[str]:
