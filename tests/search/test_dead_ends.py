@@ -2,7 +2,6 @@
 
 import pytest
 from quorate.verdict import Outcome, Status
-from quorate.verdict.gaps import list_gaps
 
 from tests.edits import replaced
 from tests.search.exploring import engine_named, result, verdict_of
@@ -160,12 +159,12 @@ def test_the_remedy_shows_the_bug(engine):
 
 def test_an_excluded_fair_step_is_harmless_if_no_state_needs_it_forever(engine):
     verdict = verdict_of(replaced(RETRY, ("recovering := true", "recovering := false")), engine_named(engine))
-    assert verdict.outcome is Outcome.PASSED and not any(DEAD_END in gap for gap in list_gaps(verdict))
+    assert verdict.outcome is Outcome.PASSED and not any(DEAD_END in gap for gap in verdict.not_covered)
 
 
 def test_a_state_that_an_assumption_about_states_excludes_is_listed_as_not_covered(engine):
     edits = (*STUCK["no limit"], ("no Client.give_up", "not Server.recovering"))
     verdict = verdict_of(replaced(RETRY, *edits), engine_named(engine))
     assert verdict.outcome is Outcome.PASSED and any(
-        f"after `Server crash`, {DEAD_END}" in gap for gap in list_gaps(verdict)
+        f"after `Server crash`, {DEAD_END}" in gap for gap in verdict.not_covered
     )
