@@ -62,7 +62,14 @@ LOSES = (
     ("network reordering", "network lossy, reordering"),
     ("    eventually", "    assuming no lose Request\n    assuming no lose Reply\n    eventually"),
 )
+ROUNDS = [
+    ("message Request", "order Round from zero\nmessage Request"),
+    ("    durable waiting", "    durable round: Round = zero\n    durable waiting"),
+    ("waiting := true", "waiting := true\n        round := round.next"),
+    ("messages <= 2", "Round = 3"),
+]
 STUCK = {
+    "losses and rounds that end": [*LOSES, *ROUNDS],
     "another crash would help": [("recovering := true", "recovering := not recovering")],
     "a step that is not fair would help": [REPAIR],
     "a step that is not fair would help again and again": [
@@ -137,6 +144,8 @@ def test_a_state_that_only_a_limit_keeps_stuck_is_harmless(most, engine):
 
 NEEDS_RETRIES = {
     "losses": [(RESTART, ""), *LOSES],
+    "losses and a limit on retries": [(RESTART, ""), *LOSES, ("messages <= 2", "timeouts <= 1")],
+    "losses and rounds that end": [(RESTART, ""), *LOSES, *ROUNDS],
     "a fair repair": [REPAIR, ("action repair\n", "action repair\n        fair\n")],
     "an assumed repair": [REPAIR, ("no Server.crash", "not Server.recovering")],
 }

@@ -40,6 +40,7 @@ from quorate.search.liveness.vacuity import (
     missing_run_reason,
     stuck_state_reason,
     vacuity_reason,
+    with_excluded_steps_slow,
     without_excluded_fairness,
 )
 from quorate.search.options import Options
@@ -345,23 +346,26 @@ class _PropertyChecker:
             return self.vacuous_result(vacuous)
         interpreter = self.confirmation.steps.interpreter
         if not self.options.assumes_premises and (stuck := stuck_state_reason(self.runs, interpreter, property_)):
-            unfair = self.result_without_excluded_fairness()
-            if unfair.status is not Status.HOLDS or unfair.vacuous:
+            spec, name = self.over_approx.spec, property_.name
+            if unfair := self.holding_result_in(without_excluded_fairness(spec, name)):
+                all_runs &= not unfair.only_within_bounds
+            elif not (slow := self.holding_result_in(with_excluded_steps_slow(spec, name))) or slow.only_within_bounds:
                 return undecided_result(property_, stuck)
-            all_runs &= not unfair.only_within_bounds
         if hidden := dead_end_note(self.runs, interpreter, property_):
             self.notes.append(hidden)
         return _holding_result(property_, "", all_runs=all_runs)
 
-    def result_without_excluded_fairness(self) -> PropertyResult:
-        """Decide the property again, for the runs that need not take the steps that it excludes."""
-        approx, name = self.over_approx, self.property_.name
-        spec = without_excluded_fairness(approx.spec, name)
+    def holding_result_in(self, spec: ir.Spec | None) -> PropertyResult | None:
+        """Decide the only property of a variant of the spec. Return its result if it holds, and not vacuously."""
+        if spec is None:
+            return None
+        approx = self.over_approx
         options = replace(self.options, proved=frozenset(), is_refuted=None)  # these are about the original
         found = check_liveness(spec, approx.decl, approx.runs_of, options, approx.met, approx.progress)
-        if found.cut and found.cut != "states":
+        if found.cut in ("time", "memory", "superseded", "interrupted"):
             raise stop_for(found.cut)
-        return next(result for result in found.properties if (result.name, result.kind) == (name, "liveness"))
+        holds = all(result.status is Status.HOLDS and not result.vacuous for result in found.properties)
+        return found.properties[0] if holds else None
 
     def vacuous_result(self, reason: str) -> PropertyResult:
         """The result for a property that says nothing about the runs of the instance."""

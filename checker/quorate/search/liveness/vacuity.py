@@ -58,7 +58,7 @@ def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.L
 
     Fairness demands these steps and the assumption forbids them, so each bug that keeps them enabled would pass. A
     fault or another step that is not fair is no way out, since it may never happen. Neither is a bound, which a retry
-    in vain reaches too. So the state may be harmless; see `without_excluded_fairness`.
+    in vain reaches too. So the state may be harmless; see the next two functions.
     """
     both = _excluded_fair_steps(interpreter.spec, property_)
     if not both or not (
@@ -67,7 +67,7 @@ def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.L
         return ""
     lines = " with ".join(f"`assuming no {name}`" for name in both)
     fact = f"{where}, its goal is pending, but {lines} contradicts fairness in each run, so a bug there would pass"
-    advice = f"remove the assumption, write `assuming slow` in its place, or remove `fair` from {join_words(both)}"
+    advice = f"remove the assumption, or `fair` from {join_words(both)}"
     return note_text(Note(NoteKind.ASSUMPTION, fact, advice))
 
 
@@ -80,6 +80,26 @@ def without_excluded_fairness(spec: ir.Spec, name: str) -> ir.Spec:
     (property_,) = (each for each in spec.liveness if each.name == name)
     actions = tuple(replace(a, fairness=None) if a.qualified in property_.excluded else a for a in spec.actions)
     return replace(spec, actions=actions, liveness=(property_,), rankings=())
+
+
+def with_excluded_steps_slow(spec: ir.Spec, name: str) -> ir.Spec | None:
+    """Return the spec with one liveness property, in which the fair steps that this excludes are slow instead.
+
+    They stay fair and never end, so each state has a fair run, and one that is stuck for good retries forever. Thus if
+    the property holds on all runs, only a bound has kept the state stuck. Returns None if the steps cannot be slow,
+    or if another assumption could exclude these retries.
+    """
+    (property_,) = (each for each in spec.liveness if each.name == name)
+    both = _excluded_fair_steps(spec, property_)
+    if (
+        any((property_.assumed, property_.assumed_of_steps, property_.recurring, property_.slow))
+        or any(network.synchronous for network in spec.networks)
+        or any(a.kind not in ("action", "timeout", "on") or a.origin for a in spec.actions if a.qualified in both)
+    ):
+        return None
+    excluded = tuple(step for step in property_.excluded if step not in both)
+    slow = tuple(ir.SlowStep(step, None, property_.span) for step in both)
+    return replace(spec, liveness=(replace(property_, excluded=excluded, slow=slow),), rankings=())
 
 
 def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:
