@@ -100,6 +100,39 @@ def test_a_state_that_only_a_crash_would_leave_is_stuck(engine):
     assert verdict.outcome is Outcome.UNKNOWN and "`Server reload`" in result(verdict, "Answered").message
 
 
+def test_a_strongly_fair_step_may_be_enabled_only_where_the_goal_is_true(engine):
+    text = """
+state leads: Bool = true
+state broken: Bool = false
+state settled: Bool = false
+action settle
+    fair
+    require leads and not broken and not settled
+    settled := true
+action reload
+    require not settled
+    broken := true
+action lose_lead
+    fair
+    require broken and leads
+    leads := false
+action regain
+    fair
+    require not leads
+    leads := true
+action step_down
+    strongly fair
+    require leads and not settled
+    leads := false
+liveness Stable
+    assuming no step_down
+    eventually always leads
+instance i
+    allow deadlock
+"""
+    assert result(verdict_of(text, engine_named(engine)), "Stable").status is Status.UNKNOWN
+
+
 def test_a_loop_that_needs_a_step_that_is_not_fair_is_no_way_out(engine):
     text = """
 state phase: 0..2 = 0

@@ -77,6 +77,8 @@ NOT_DISABLED_BY_IT = [
     r"\E k \in 3..x : x' = x - k /\ UNCHANGED vars",
     r"(Up \/ (x + y > 5 /\ UNCHANGED vars)) /\ UNCHANGED x",
     r"Up /\ (y = 1 => UNCHANGED x)",
+    r"x < 2 /\ x' = x + 1 /\ ((x' = x /\ y' = y) \/ (x' # x /\ y' = 1 - y)) /\ UNCHANGED rest",
+    r"LET C == (UNCHANGED <<x, y>> \/ y' = 1) /\ UNCHANGED rest IN (x < 2 /\ x' = x + 1 /\ C) \/ (x' = 0 /\ C)",
     r"Up /\ (y = 0 \/ UNCHANGED <<x, y>>)",
     r"Up /\ IF y = 1 THEN UNCHANGED x ELSE TRUE",
     r"x' = x + 1 - y /\ UNCHANGED x /\ y' = y \div y /\ UNCHANGED rest",  # undefined only without it
@@ -202,3 +204,23 @@ def test_lint_finds_a_mistake_without_a_configuration(code, spec, tmp_path: Path
     path.with_suffix(".cfg").unlink()
     assert run(["lint", str(path)]) == 2
     assert f"error[{code}]" in output_of(capsys)
+
+
+@pytest.mark.parametrize("first", ["Load(r, r')", "[a |-> 0, b |-> 0] = r'"])
+def test_lint_takes_each_way_in_which_a_variable_can_get_a_value(first, tmp_path: Path):
+    text = f"CONSTANT Load(_, _)\nVARIABLE r\nInit == r = [a |-> 0]\nNext == {first} \\/ r' = [r EXCEPT !.b = 1]\n"
+    path = Path(written(tmp_path, text))
+    path.with_suffix(".cfg").unlink()
+    assert run(["lint", str(path)]) == 0
+
+
+def test_a_search_under_a_view_calls_no_action_disabled(tmp_path: Path, capsys):
+    text = r"""VARIABLES x, n
+Init == x = 0 /\ n = 0
+Next == (n < 3 /\ n' = n + 1 /\ UNCHANGED x) \/ (x' = (IF n = 3 THEN x ELSE 1) /\ UNCHANGED <<x, n>>)
+Inv == x = 0
+View == x
+-- INVARIANT Inv VIEW View
+"""
+    assert run(["check", written(tmp_path, text)]) == 0
+    assert "Q1152" not in output_of(capsys)

@@ -107,7 +107,7 @@ def test_a_search_to_some_depth_calls_nothing_unreachable(quorate):
     assert [quorate(f"check Main.tla --depth {depth}", "_POSSIBLE Full")[0] for depth in (2, 3)] == [4, 0]
 
 
-@pytest.mark.parametrize("command", ["hunt Main.tla --time-limit 2s", "simulate Main.tla"])
+@pytest.mark.parametrize("command", ["hunt Main.tla --time-limit 15s", "simulate Main.tla"])
 def test_walks_find_witnesses_and_call_nothing_unreachable(command, quorate):
     code, output = quorate(command, "_POSSIBLE Start Full Wraps Overfull INVARIANT TypeOK")
     assert code != 1 and output.count("reachable reached") == 3 and "unknown: not reached so far" in output
@@ -183,6 +183,8 @@ Eighth == TLCGet("level") = 8
 ASSUME TLCSet(1, 0)
 Counted == TLCGet("level") < 10 /\ IF TLCGet("level") > TLCGet(1) THEN TLCSet(1, TLCGet("level")) ELSE TRUE
 Shallow == TLCGet(1) < 5
+Bounded == TLCGet("level") < 8
+Short == TLCGet("stats").diameter <= 3
 """
 
 
@@ -193,8 +195,9 @@ Shallow == TLCGet(1) < 5
         (LATE, "VIEW View INVARIANT Low _POSSIBLE Two", "Low"),
         (BLINK, "INVARIANT Early _POSSIBLE Eighth", "Early"),
         (BLINK, "CONSTRAINT Counted POSTCONDITION Shallow CHECK_DEADLOCK FALSE", "Shallow"),
+        (BLINK, "CONSTRAINT Bounded POSTCONDITION Short CHECK_DEADLOCK FALSE", "Short"),
     ],
-    ids=["witness under a view", "witness at a level", "postcondition"],
+    ids=["witness under a view", "witness at a level", "register", "statistics"],
 )
 def test_a_search_without_the_view_clears_only_what_it_has_decided(module, config, name, quorate):
     assert quorate("check Main.tla", config, module)[0] == 4

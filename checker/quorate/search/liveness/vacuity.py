@@ -61,9 +61,13 @@ def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.L
     in vain reaches too. So the state may be harmless; see the next two functions.
     """
     both = _excluded_fair_steps(interpreter.spec, property_)
-    if not both or not (
-        where := _describe_dead_end(runs, interpreter, RunQuery(property_, None, needed=frozenset(both)))
-    ):
+    actions = interpreter.spec.actions
+    conditions = (condition for a in actions if a.qualified in both for condition in a.fairness_conditions)
+    is_strong = any(
+        condition.strength == "strong" for condition in conditions
+    )  # it may be enabled only in other states
+    needed = frozenset(action.qualified for action in actions if is_strong or action.qualified in both)
+    if not both or not (where := _describe_dead_end(runs, interpreter, RunQuery(property_, None, needed=needed))):
         return ""
     lines = " with ".join(f"`assuming no {name}`" for name in both)
     fact = f"{where}, its goal is pending, but {lines} contradicts fairness in each run, so a bug there would pass"

@@ -226,6 +226,8 @@ class Flow:
         is_valid = isinstance(called, Operator) and len(arguments) == len(called.definition.parameters)
         if self._calls > _MAX_CALLS or not is_valid:
             raise TooComplex
+        if arguments and called.definition.body.op is Op.UNSUPPORTED:  # an open constant can give them any value
+            raise TooComplex
         if recursion := self._recursions.get(called.definition):
             pairs = zip(recursion.arguments, arguments, strict=True)
             recursion.arguments = tuple(_join_arguments(called.definition, *pair) for pair in pairs)
@@ -274,6 +276,8 @@ class Flow:
         """Return the shape of `=`, `\\in` or `\\subseteq`, which can also give a variable its value."""
         count = len(self._events)
         left, right = self._evaluate(e.args[0], env), self._evaluate(e.args[1], env)
+        if e.op is Op.EQUAL and right.origin and right.origin.is_new and not (left.origin and left.origin.is_new):
+            left, right = right, left
         value = right.part(Part.ELEMENTS) if e.op is Op.IN else right
         asks_for_any_field = (
             e.op is Op.EQUAL and e.args[0].op is Op.DOMAIN and e.args[1].op is Op.SET and not e.args[1].args

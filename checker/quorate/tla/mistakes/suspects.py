@@ -39,7 +39,7 @@ class _Route(NamedTuple):
 def find_suspects(behaviour: Behaviour, places: Container[Span | None]) -> Iterator[Suspect]:
     """Yield a suspect for each `UNCHANGED` at these places whose variable gets a value in each branch beside it."""
     tree = _Tree()
-    found: dict[tuple[Expr, Expr, str], list[tuple[Conflict, _Route, Expr]]] = {}
+    found: dict[tuple[Expr, Expr | None, str], list[tuple[Conflict, _Route, Expr]]] = {}
     for route in tree.routes(tree.inline(behaviour.next), places):
         assigned = tree.assignments(route.action) or {}
         for name, kept in tree.kept[route.unchanged].items():
@@ -47,7 +47,8 @@ def find_suspects(behaviour: Behaviour, places: Container[Span | None]) -> Itera
                 conflict = Conflict(name, assigned[name], kept)
                 change = _apply(Op.NOT, _apply(Op.UNCHANGED, _close(kept.item)))
                 freed = _apply(Op.AND, tree.without_unchanged(route.action, assigned), change)
-                key = kept.formula.expr, assigned[name].formula.expr, name
+                is_case = tree.is_case(route, name)  # it is correct if it serves any assignment
+                key = kept.formula.expr, None if is_case else assigned[name].formula.expr, name
                 found.setdefault(key, []).append((conflict, route, freed))
     for uses in found.values():
         conflicts, routes, changes = zip(*uses, strict=True)
@@ -99,10 +100,16 @@ class _Tree:
                     action = _with_operands(e, [*others[:at], action, *others[at + 1 :]])
                 yield _Route(action, unchanged, names | inner, branch)
 
+    def is_case(self, route: _Route, variable: str) -> bool:
+        """Whether the variable gets its value outside of the branch that has the `UNCHANGED`."""
+        return route.branch is not None and variable not in (self.assignments(route.branch) or ())
+
     def is_filter(self, route: _Route, variable: str) -> bool:
         """Whether its branch only tests values that the conjuncts around it give, as in `A /\\ (P \\/ UNCHANGED x)`."""
-        if route.branch is None or variable in (self.assignments(route.branch) or ()):
+        if route.branch is None or not self.is_case(route, variable):
             return False
+        if self.kept[route.unchanged][variable].formula.op is Op.EQUAL:  # as in `IF x' = x`
+            return True
         inside = {*self._leaves(route.branch)}
         outside = {*self._leaves(route.action)} - inside
         return self._variables(inside) <= self._variables(outside)

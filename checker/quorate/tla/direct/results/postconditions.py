@@ -102,8 +102,8 @@ class Postconditions:
         self.results = results
 
     def reopen_after_merging(self) -> None:
-        """Withdraw each "holds" if the registers have missed states that no declared view has merged."""
-        if self._is_volatile and not self._model.config.view:
+        """Withdraw each "holds" if no declared view has merged the states that the registers and statistics lack."""
+        if not self._model.config.view:
             self.results = [
                 replace(result, status=Status.UNKNOWN, message=_MERGED) if result.status is Status.HOLDS else result
                 for result in self.results

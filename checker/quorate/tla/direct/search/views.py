@@ -41,7 +41,7 @@ def with_tested_view(
         verdict = _test_view(verdict, system, reference, options, search)
     if not (verdict.assumes_view and system.has_level) or system.model.config.view:
         return verdict
-    verdict = replace(verdict, notes=(*verdict.notes, f"{_MERGED_LEVELS}; {_LEVEL_ADVICE}"))
+    verdict = replace(verdict, assumes_view=False, notes=(*verdict.notes, f"{_MERGED_LEVELS}; {_LEVEL_ADVICE}"))
     return without_claims(verdict, verdict.reason or _MERGED_LEVELS)
 
 
