@@ -183,7 +183,10 @@ Eighth == TLCGet("level") = 8
 ASSUME TLCSet(1, 0)
 Counted == TLCGet("level") < 10 /\ IF TLCGet("level") > TLCGet(1) THEN TLCSet(1, TLCGet("level")) ELSE TRUE
 Shallow == TLCGet(1) < 5
-Bounded == TLCGet("level") < 8
+"""
+TIMED = r"""VARIABLE x
+Init == x = 0
+Next == TLCGet("level") < 7 /\ x' = 1 - x
 Short == TLCGet("stats").diameter <= 3
 """
 
@@ -195,7 +198,7 @@ Short == TLCGet("stats").diameter <= 3
         (LATE, "VIEW View INVARIANT Low _POSSIBLE Two", "Low"),
         (BLINK, "INVARIANT Early _POSSIBLE Eighth", "Early"),
         (BLINK, "CONSTRAINT Counted POSTCONDITION Shallow CHECK_DEADLOCK FALSE", "Shallow"),
-        (BLINK, "CONSTRAINT Bounded POSTCONDITION Short CHECK_DEADLOCK FALSE", "Short"),
+        (TIMED, "POSTCONDITION Short CHECK_DEADLOCK FALSE", "Short"),
     ],
     ids=["witness under a view", "witness at a level", "register", "statistics"],
 )
