@@ -133,7 +133,7 @@ def _enter_checkout(node: pytest.Collector | pytest.Item) -> Iterator[None]:
 
 
 @pytest.fixture(scope="session")
-def load_spec(pytestconfig: pytest.Config) -> Callable[[str | os.PathLike[str]], Spec]:
+def load_spec(pytestconfig: pytest.Config) -> Callable[[str | os.PathLike[str]], "Spec"]:  # noqa: UP037, as pytest reads it
     """Loads a spec by its path relative to the root of the project: `load_spec("specs/paxos.spec").check("small")`."""
     from quorate.api import load
 

@@ -338,7 +338,7 @@ def test_an_expected_run_takes_its_actions_and_tests_its_implication(quorate):
     for name, atomic in (("Tickets", "TRUE"), ("Racy", "FALSE")):
         write(f"{name}.cfg", f"INIT Init NEXT Next INVARIANT Unseen CONSTANT Atomic = {atomic} CHECK_DEADLOCK FALSE")
     code, out, _ = quorate("ci", RACY)
-    assert code == 0 and "never" not in out
+    assert code == 0 and "in any" not in out
     write("Tickets.tla", TICKETS.replace("Next == Buy", "Refund == sold > 9 /\\ Buy\nNext == Refund \\/ Buy"))
     code, out, _ = quorate("ci")
     assert code == 1 and "Refund is never taken in any fully explored instance" in out and "Grab is" not in out

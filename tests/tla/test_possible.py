@@ -186,7 +186,7 @@ Shallow == TLCGet(1) < 5
 """
 TIMED = r"""VARIABLE x
 Init == x = 0
-Next == TLCGet("level") < 7 /\ x' = 1 - x
+Next == TLCGet("level") < 7 /\ x' = IF TLCGet("level") = 5 \/ x = 1 THEN 0 ELSE 1
 Short == TLCGet("stats").diameter <= 3
 """
 

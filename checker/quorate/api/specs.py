@@ -9,6 +9,7 @@ from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.load import LoadedSpec, reload_with_invariants
 from quorate.proving.prover import NO_OBSERVER, Diagnosis, InferOptions, Observer, Prover
+from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
@@ -20,7 +21,6 @@ if TYPE_CHECKING:
     from quorate.check.checker import Checker
     from quorate.check.steering.route import Route
     from quorate.infer.results import RepairProgress
-    from quorate.search.progress import Progress
 
 type EngineName = ir.EngineChoice
 
@@ -237,7 +237,7 @@ class Spec:
         seed: int = 0,
         jobs: int | None = None,
         candidates: Sequence[str] = (),
-        progress: Callable[[RepairProgress], None] | None = None,
+        progress: Callable[["RepairProgress"], None] | None = None,  # noqa: UP037, for `inspect.signature`
         hunt: bool = True,
         guesses: str | None = None,
     ) -> ProofRepair:

@@ -14,7 +14,6 @@ from quorate.ci.settings import ProjectSettings, find_settings
 from quorate.files import UnreadableFile, may_be_file, means_absent, unreadable_error
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
-from quorate.tla.read.toolbox import is_left_by_launch
 
 _HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
 _DECLARATION = re.compile(
@@ -60,6 +59,7 @@ def modules_with_configuration(directories: Iterable[Path], settings: ProjectSet
 def is_derived(file: str | Path) -> bool:
     """Return whether a module or a configuration only repeats another file, which is the one that the user edits."""
     from quorate.export.marks import is_unedited_export
+    from quorate.tla.read.toolbox import is_left_by_launch
 
     return is_left_by_launch(file) or is_unedited_export(Path(file))
 
@@ -128,6 +128,8 @@ def matching_paths(pattern: str, settings: ProjectSettings) -> list[str]:
 
     Raises SpecError (Q0705) for a directory on the way that cannot be listed.
     """
+    from quorate.tla.read.toolbox import is_left_by_launch
+
     root = settings.root
     parts = Path(pattern).parts
     for depth in range(1, len(parts)):
