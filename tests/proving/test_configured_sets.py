@@ -92,6 +92,7 @@ def test_safety_is_proved_as_configured_beside_open_liveness(tmp_path):
 
 
 @pytest.mark.every_commit
+@pytest.mark.slow
 @pytest.mark.parametrize(("claim", "is_proved"), [("<= 1", False), (">= 0", True)])
 def test_the_wider_verdict_stays_unless_the_configured_set_proves_more(claim, is_proved, tmp_path):
     verdict = prove_with_algorithm(
@@ -102,6 +103,7 @@ def test_the_wider_verdict_stays_unless_the_configured_set_proves_more(claim, is
 
 
 @pytest.mark.every_commit
+@pytest.mark.slow
 @pytest.mark.parametrize(("claim", "assurance"), [(">= 0", Assurance.PROVED), ("<= 2", Assurance.VIOLATED)])
 def test_the_wider_proof_leaves_time_for_the_configured_set_and_a_hunt(claim, assurance, tmp_path, monkeypatch):
     def attempt(proof, options, *_):

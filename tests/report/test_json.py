@@ -145,6 +145,7 @@ def everything() -> Verdict:
         left_out=(NO_ERRORS,),
         error_free_but_liveness=True,
         is_safe_without_ranges=True,
+        accepts_sample=True,
         stale_translations=(StaleTranslation("M.tla", Staleness.DIFFERS),),
         look=Look(
             (Trial(("crashes=none",), 7, "a remark"),),

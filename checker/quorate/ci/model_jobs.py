@@ -92,7 +92,7 @@ def plan_models(
 
 
 def _refuse_stale_copies(copies: Sequence[str], settings: ProjectSettings) -> None:
-    """Raise SpecError if the project has another text of a module, of which a model reads the Toolbox's copy."""
+    """Raise SpecError if a module of the project differs from its copy in the folder of a model."""
     for copy, file in product(copies, files_in(settings.root, settings) if copies else ()):
         is_namesake = file.name == Path(copy).name and not (toolbox.is_in_model(file) or settings.skips(file))
         if is_namesake and read_source(str(file)).text != read_source(copy).text:

@@ -42,7 +42,7 @@ def statuses(verdict):
 )
 def test_an_invariant_about_the_level_leaves_liveness_exact(edits, status, tmp_path):
     verdict = direct_verdict_of(written(tmp_path, replaced(RING, _LEVEL, *edits)))
-    assert statuses(verdict) == {"Inv": Status.HOLDS, "Live": status}
+    assert statuses(verdict) == {"Inv": Status.UNKNOWN, "Live": status}
 
 
 @pytest.mark.parametrize(

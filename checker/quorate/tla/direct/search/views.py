@@ -19,7 +19,7 @@ from quorate.tla.effects.printing import format_line, on_print
 from quorate.tla.errors import Refusal
 from quorate.tla.reference import Evaluator
 from quorate.tla.values.forms import State
-from quorate.verdict import Assurance, Status, Verdict, cut_text
+from quorate.verdict import Assurance, PropertyResult, Status, Verdict, cut_text
 
 _MAX_STATES = 100_000
 _MAX_ORDERED_STATES = 2_000
@@ -42,7 +42,12 @@ def with_tested_view(
     if not (verdict.assumes_view and system.has_level) or system.model.config.view:
         return verdict
     verdict = replace(verdict, assumes_view=False, notes=(*verdict.notes, f"{_MERGED_LEVELS}; {_LEVEL_ADVICE}"))
-    return without_claims(verdict, verdict.reason or _MERGED_LEVELS)
+    return with_results(without_claims(verdict, verdict.reason or _MERGED_LEVELS), _results_of_runs(verdict))
+
+
+def _results_of_runs(verdict: Verdict) -> list[PropertyResult]:
+    """Return the results for liveness, whose search uses no view."""
+    return [each for each in verdict.properties if each.kind == ClaimLevel.IN_RUNS.kind]
 
 
 def _test_view(
@@ -71,8 +76,7 @@ def _test_view(
         note = f"{merging} hides behaviour: a search without it has found this run"
         further = replace(further, notes=(*further.notes, note), cut="" if further.cut == "states" else further.cut)
         further = further if is_whole else without_claims(further, f"{merging} hides behaviour")
-        of_runs = [each for each in verdict.properties if each.kind == ClaimLevel.IN_RUNS.kind]  # they use no view
-        return with_violations_of(with_results(further, of_runs), verdict)
+        return with_violations_of(with_results(further, _results_of_runs(verdict)), verdict)
     if further.cut not in ("", "states"):
         return without_claims(replace(verdict, cut=further.cut), f"{cut_text(further.cut)} in the test of the view")
     if is_whole and not (system.effects.volatile and is_declared):
