@@ -143,6 +143,7 @@ class Rerun:
         """Waits for one, and returns its file."""
         while not (changed := self._changed_files()):
             time.sleep(_POLL * (1 + len(self._versions) // 100))
+        changed = self._changed_files() or changed  # a file can have moved between its test and that of its folder
         absence = Budget(_ABSENCE)
         while not all(map(_has_content, changed)) and not absence.is_late:
             time.sleep(_POLL)
