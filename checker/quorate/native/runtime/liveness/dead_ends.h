@@ -23,7 +23,7 @@ static void mark_ends(FairGraph *g, const FairQuestion *q, bool unaided, uint8_t
     free_arrays(g, kept);
 }
 
-/* Whether a step can lead out of a state. If `unaided`, it is fair, or the assumptions demand that the state is left. */
+/* Whether a step can lead out of a state. If `unaided`, it is fair, or the assumptions demand a way out. */
 static bool leads_on(const FairGraph *g, const FairQuestion *q, bool unaided, uint32_t s, Edge edge)
 {
     return edge.target != NONE && (!unaided || group_of(edge) || (g->goals[s] & q->lasting) != q->lasting);
