@@ -67,7 +67,8 @@ def _internal_error(crash: Crash, job: Job) -> Diagnostic:
 def _assess_verdict(settings: ProjectSettings, job: Job, result: Result, verdict: Verdict) -> Result:
     """Return the result with its outcome, given the baseline and the required assurance."""
     path = settings.relative(job.file)
-    verdict = replace(verdict, accepts_sample=job.limits.assurance == "sampled" or bool(job.limits.hunt))
+    is_sample = bool(job.limits.hunt) or _has_drawn_values(verdict)  # `_weakening_text` then names the cause
+    verdict = replace(verdict, accepts_sample=job.limits.assurance == "sampled" or is_sample)
     names = dict.fromkeys((*(p.name for p in verdict.failures), *_excusable_gaps(verdict)))
     excused = tuple(name for name in names if any(matches_pattern(b, path, job.name, name) for b in settings.baseline))
     result = replace(result, verdict=verdict, outcome=outcome(verdict, excused), known=excused)
@@ -119,11 +120,15 @@ def _why_not_excused(result: Result) -> str:
     return f"{cannot} a search that has not covered all states"
 
 
+def _has_drawn_values(verdict: Verdict) -> bool:
+    return verdict.assurance is Assurance.SAMPLED and verdict.seed is None  # walks have a seed
+
+
 def _weakening_text(limits: JobLimits, verdict: Verdict, unchecked: Iterable[Entry]) -> str:
     """How the settings or a module have weakened the search, or an empty text."""
     if limits.hunt:
         return "sampled by a hunt"
-    if verdict.assurance is Assurance.SAMPLED and verdict.seed is None:  # walks have a seed
+    if _has_drawn_values(verdict):
         return "sampled with the random values of the module"
     is_bounded = verdict.depth_bound is not None or any(entry.assurance is Assurance.BOUNDED for entry in unchecked)
     depth = limits.depth if verdict.depth_bound is None else verdict.depth_bound
