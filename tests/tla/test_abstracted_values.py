@@ -11,6 +11,7 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.prove.options import Effort, ProofOptions
+from quorate.proving.prover import NO_OBSERVER
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
@@ -354,7 +355,7 @@ def test_the_abstraction_of_a_random_module_has_its_steps(first, tmp_path):
         text = re.sub(r"(I\d) == .*", r"\1 == TRUE", random_module_to_abstract(seed))  # a claim can imply a range
         proof = ModuleTranslation(Request(written(tmp_path, text)))
         with solving_here():
-            proof.drop_range_guesses(BRIEF)
+            proof.drop_range_guesses(BRIEF, NO_OBSERVER)
         counts.append(count_kept_steps(proof) if proof.runs.translation.abstracted else 0)
     assert sum(counts) > 20
 
