@@ -19,10 +19,10 @@ from quorate.ci.spec_files import (
     files_in,
     is_derived,
     is_tla_file,
+    list_unreadable_directories,
     modules_with_configuration,
     shown_path,
     specs_at,
-    unreadable_in,
 )
 from quorate.files import may_be_file
 from quorate.report.results import Result, invalid_result
@@ -215,7 +215,9 @@ class Projects:
         configs = [config for config, owner in self._configurations if owner is project]
         places = [place for place, owner in self.places if owner is project]
         inner = (str(file) for place in places for file in files_in(place, self._home.settings) if file.name in FILES)
-        unreadable = (str(path) for place in places for each in unreadable_in(place) for path in (each, each / "*"))
+        unreadable = (
+            str(path) for place in places for each in list_unreadable_directories(place) for path in (each, each / "*")
+        )
         return [*specs, *configs, *map(_module_of, configs), *inner, *unreadable]
 
 

@@ -97,7 +97,7 @@ def files_in(directory: Path, settings: ProjectSettings | None = None) -> Iterat
     return _walk(directory, partial(_refuse_unreadable, settings=settings))
 
 
-def unreadable_in(directory: Path) -> list[Path]:
+def list_unreadable_directories(directory: Path) -> list[Path]:
     """Return the directories that `files_in` cannot list."""
     errors = list[OSError]()
     deque(_walk(directory, errors.append), maxlen=0)

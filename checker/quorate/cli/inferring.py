@@ -145,7 +145,7 @@ class _FileSearch:
             self.console.note("this repair was already found and proved for the same inputs", "soft")
             return decode(ProofRepair, json.loads(stored))
         search = InferOptions(request.seconds, self._load_candidates(), solver.hunt, request.guesses)
-        found = self.prover.infer(solver.for_proof(), search, self.observer)
+        found = self.prover.infer(solver.proof_options(), search, self.observer)
         if solver.cache and found.repaired is not None and not (found.repaired.cut or found.has_diverged):
             self.store.put(key, json.dumps(encode(found)).encode())
         return found
@@ -248,7 +248,7 @@ class _ModuleSearch(_FileSearch):
         unsaved = tuple(lemma for lemma in self.prover.request.lemmas if lemma not in self.request.choice.lemmas)
         request = replace(self.prover.request, path=path, lemmas=unsaved)
         try:
-            return prove_saved_module(request, found, self.request.solver.for_proof(), self.observer)
+            return prove_saved_module(request, found, self.request.solver.proof_options(), self.observer)
         except SpecError as error:
             reason = error.diagnostics[0].message
         except (SavedProofFails, Stopped) as failure:

@@ -85,7 +85,7 @@ def _prove_and_print(prover: Prover, request: ProofRequest, console: Console, wa
 def _run_proof(prover: Prover, request: ProofRequest, console: Console, *, is_watched: bool) -> Verdict:
     """Prove a file with a line of progress, and print its profile if that is requested."""
     solver = request.solver
-    options = solver.for_proof(Budget(request.time_limit, solver.memory))
+    options = solver.proof_options(Budget(request.time_limit, solver.memory))
     options.profile.add("start and front end", time.process_time())
     if is_watched:
         options = options.without_stored_failures()  # a stored run lacks its `Origin`

@@ -61,7 +61,7 @@ class SolverOptions:
         """The limit of the solver also ends a spec that takes too long to load. A translation can need much longer."""
         return None if any(map(is_module, files)) else self.timeout
 
-    def for_proof(self, total: Budget = UNLIMITED) -> ProofOptions:
+    def proof_options(self, total: Budget = UNLIMITED) -> ProofOptions:
         """Return the options of one proof with this budget."""
         from quorate.check.engines import engine
         from quorate.prove.options import Audit, ProofOptions, Recall

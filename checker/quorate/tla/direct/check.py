@@ -88,7 +88,7 @@ class DirectCheck:
             refuse_updates_in_values(assumption.body for assumption in self._model.assumptions)
             refuse_updates_in_several_modules(self._model.assumptions)
         except Unsupported as error:
-            raise UncheckedEffect.of(error) if self._request.replaces_tlc else error from None
+            raise UncheckedEffect.from_error(error) if self._request.replaces_tlc else error from None
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:

@@ -66,7 +66,9 @@ class ChangeTest:
                 return self._entry(base, key)
         return combine(Op.APPLY, function, key)
 
-    def _related(self, term: Closure, op: Op, *, truth: bool = True, is_symmetric: bool = False) -> Iterator[Closure]:
+    def _related_terms(
+        self, term: Closure, op: Op, *, truth: bool = True, is_symmetric: bool = False
+    ) -> Iterator[Closure]:
         """Yield each `other` for which a guard says that `term op other` has this `truth`."""
         for formula, value in self._guards:
             if formula.op is op and value is truth:
@@ -76,8 +78,8 @@ class ChangeTest:
 
     def _values(self, term: Closure) -> list[object] | None:
         """Return literals among which the value of a term is, or None."""
-        options = [[term], *([other] for other in self._related(term, Op.EQUAL, is_symmetric=True))]
-        for among in map(Closure.unfold, self._related(term, Op.IN)):
+        options = [[term], *([other] for other in self._related_terms(term, Op.EQUAL, is_symmetric=True))]
+        for among in map(Closure.unfold, self._related_terms(term, Op.IN)):
             options += [among.parts] * (among.op is Op.SET)
             if among.op is Op.RANGE and type(low := _literal(among.parts[0])) is int:
                 if type(high := _literal(among.parts[1])) is int and high - low < 1000:
@@ -118,13 +120,13 @@ class ChangeTest:
                 case Op.UNION, Op.SET:
                     return any(self._is_outside(item, old) for item in other.parts)
                 case Op.DIFFERENCE, Op.SET:
-                    return any(is_same_term(among, old) for x in other.parts for among in self._related(x, Op.IN))
+                    return any(is_same_term(among, old) for x in other.parts for among in self._related_terms(x, Op.IN))
                 case Op.MERGE, Op.SINGLETON:
                     return self._is_never_in(other.parts[0], domain_elements, old)
         return False
 
     def _is_outside(self, item: Closure, among: Closure) -> bool:
-        if any(is_same_term(other, among) for other in self._related(item, Op.IN, truth=False)):
+        if any(is_same_term(other, among) for other in self._related_terms(item, Op.IN, truth=False)):
             return True
         return self._is_never_in(item, lambda shape: shape.part(Part.ELEMENTS), among)
 

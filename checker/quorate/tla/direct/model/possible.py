@@ -13,7 +13,7 @@ REACHABLE_KIND = "reachable"
 
 
 @frozen
-class Possible:
+class PossibleCondition:
     """A formula about a state, or an action."""
 
     name: str

@@ -12,7 +12,7 @@ from quorate.tla.direct.model.effects import EffectLowering, EffectUse, refuse_u
 from quorate.tla.direct.model.graph import PRIMES, Code, Data, Node, flatten_tuples, walk_nodes
 from quorate.tla.direct.model.level_bounds import LevelBounds
 from quorate.tla.direct.model.lowering import Lowering
-from quorate.tla.direct.model.possible import Possible
+from quorate.tla.direct.model.possible import PossibleCondition
 from quorate.tla.direct.model.registers import RegisterRules, RegisterUpdates
 from quorate.tla.direct.model.statements import Mode
 from quorate.tla.direct.model.temporal import constant_set, stuttering_value
@@ -275,7 +275,7 @@ class System:
         step = self._with_level_increment(self.actions.statement)
         return Roots(self.lowering.statements.sequence(initial), step, g.literal(0), of_states, of_steps)
 
-    def witness_test(self, condition: Possible) -> Node:
+    def witness_test(self, condition: PossibleCondition) -> Node:
         """Return the test for a state or a step that satisfies a condition, within the constraints."""
         roots = self.roots()
         within = roots.step_constraints if condition.is_of_steps else roots.constraints
@@ -349,12 +349,12 @@ class System:
             raise BadConfiguration(message, formula.expr.span, "list it under `PROPERTY`")
         return Claim(word.text, word.text, ClaimLevel.IN_STATES, node, formula.expr.span)
 
-    def _possible_condition(self, word: Word) -> Possible:
+    def _possible_condition(self, word: Word) -> PossibleCondition:
         formula = self.model.formula_named(word)
         if (level := _level_of(node := self.lowering.lower_closure(formula), formula)) > Level.ACTION:
             message = f"`{word.text}` is a temporal formula, but `_POSSIBLE` needs a state formula or an action"
             raise BadConfiguration(message, word.span, "remove its temporal operators, or list it under `PROPERTY`")
-        return Possible(word.text, node, level is Level.ACTION, formula.expr.span)
+        return PossibleCondition(word.text, node, level is Level.ACTION, formula.expr.span)
 
     def _property_claims(self, word: Word) -> Iterator[Claim]:
         formula = self.model.formula_named(word)

@@ -7,7 +7,7 @@ from itertools import pairwise
 from quorate.interpret.spans import span_place
 from quorate.source import Span
 from quorate.tla.direct.evaluator.interface import NoValue, Row
-from quorate.tla.direct.model.possible import Possible
+from quorate.tla.direct.model.possible import PossibleCondition
 from quorate.tla.direct.model.system import Claim, ClaimLevel, System
 from quorate.tla.direct.results.traces import TraceBuilder, TraceFormatter
 from quorate.tla.direct.search.liveness import Lasso
@@ -78,7 +78,7 @@ class ClaimEvaluator:
         clause = self._wording.clause(reason, is_of_step=is_of_step)
         return replace(undecided_result(claim), status=Status.VIOLATED, clauses=(clause,))
 
-    def ends_in_witness(self, condition: Possible, run: Sequence[Row]) -> bool:
+    def ends_in_witness(self, condition: PossibleCondition, run: Sequence[Row]) -> bool:
         """Whether the last state or step of a run satisfies a condition, within the constraints."""
         rows = run[-2 if condition.is_of_steps else -1 :]
         if condition.is_of_steps and len(rows) < 2:
@@ -114,7 +114,7 @@ class Replay(ClaimEvaluator):
             raise Difference(f"a counterexample of the search does not violate `{claim.name}` in the module")
         return self._add_slice(replace(result, trace=self.traces.trace(run)), run, claim.origin)
 
-    def confirm_witness(self, condition: Possible, run: Sequence[Row]) -> PropertyResult:
+    def confirm_witness(self, condition: PossibleCondition, run: Sequence[Row]) -> PropertyResult:
         try:
             self.check_run(run)
             if not self.ends_in_witness(condition, run):

@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from itertools import islice
 
 from quorate.tla.direct.evaluator.interface import Row, Runtime
-from quorate.tla.direct.model.possible import Possible
+from quorate.tla.direct.model.possible import PossibleCondition
 from quorate.tla.direct.model.system import Claim, ClaimLevel, System
 from quorate.tla.direct.results.replay import Replay
 from quorate.tla.direct.search.liveness import Lasso
@@ -51,7 +51,7 @@ class Sampler:
                 raise
 
     def check_search(
-        self, runtime: Runtime, search: FinishedSearch, claims: Sequence[Claim], unreached: Sequence[Possible]
+        self, runtime: Runtime, search: FinishedSearch, claims: Sequence[Claim], unreached: Sequence[PossibleCondition]
     ) -> None:
         """Compares some initial states, and a state of each level that the search has expanded. The claims hold."""
 
