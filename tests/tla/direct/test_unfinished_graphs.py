@@ -75,7 +75,9 @@ def test_a_test_stays_within_the_depth(tmp_path):
     assert result_for(direct_verdict_of(written(tmp_path, ENDLESS), Options(depth=1))).status is Status.UNKNOWN
 
 
-@pytest.mark.parametrize(("cut", "limit"), [("time", {"seconds": 0.01}), ("memory", {"memory": 2_000_000})])
+@pytest.mark.parametrize(
+    ("cut", "limit"), [("time", {"seconds": 0.01}), ("memory", {"memory": 2_000_000}), ("time", {"seconds": 1e-9})]
+)
 def test_a_search_that_runs_out_of_time_or_memory_is_tested(cut, limit, tmp_path, monkeypatch):
     limits, settings_of = [limit], safety.settings_from_options
     monkeypatch.setattr(unfinished, "SHARE", 1 << 40)

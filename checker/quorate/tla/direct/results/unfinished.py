@@ -53,7 +53,7 @@ class UnfinishedTests:
         return mark_if_violated(with_results(verdict, missed))
 
     def test_at_limit(self, verdict: Verdict) -> Verdict:
-        """Test as many states as a search had when it reached a limit, if it did. Return the verdict."""
+        """After a search that reached a limit, make tests up to its size, and at least one. Return the verdict."""
         if verdict.assurance is not Assurance.BOUNDED and verdict.cut not in ("time", "memory", "states", "disk"):
             return verdict
         if self._options.stop_at_first and any(each.name not in self._options.known for each in verdict.violations):
@@ -61,7 +61,7 @@ class UnfinishedTests:
         budget = self._options.budget
         if verdict.cut == "time" and budget.seconds is not None:
             budget = Budget(max(_MIN_EXTRA_SECONDS, _EXTRA_TIME * budget.seconds), budget.memory)
-        return self.test_up_to(verdict.census.states, verdict, budget)
+        return self.test_up_to(max(1, verdict.census.states), verdict, budget)
 
     def test_up_to(self, states: int, verdict: Verdict, budget: Budget) -> Verdict:
         """Go on until a test has so many states or reaches a limit. Return the verdict with the violations."""
