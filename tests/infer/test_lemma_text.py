@@ -169,6 +169,30 @@ def test_a_name_has_the_number_that_its_lemma_compares_with(body: str, name: str
     assert make_patch(spec, read(spec, body)).names == (name,)
 
 
+@pytest.mark.parametrize(
+    ("variable", "name"),
+    [("_1aMsgs", "About1aMsgs"), ("deadlock", "AboutDeadlock"), ("range", "AboutRange"), ("set", "AboutSet")],
+)
+def test_a_name_is_not_reserved_and_begins_with_a_letter(variable: str, name: str) -> None:
+    spec = load_source(Source("odd.spec", f"spec Odd\nsort Node\nstate {variable}: Map[Node, Bool] = []\n")).spec
+    assert make_patch(spec, read(spec, f"forall a, b in Node: {variable}[a] or {variable}[b]")).names == (name,)
+
+
+@pytest.mark.parametrize(
+    ("declaration", "names"),
+    [
+        ("type n = Node", "p, q"),
+        ("invariant Blank\n    forall _ in Node: true", "n, p"),
+        ("invariant Hidden\n    forall _a in Node: up[_a]", "n, p"),
+    ],
+)
+def test_a_variable_is_named_neither_like_an_alias_nor_with_an_underscore(declaration: str, names: str) -> None:
+    text = f"spec Odd\nsort Node\nstate up: Map[Node, Bool] = []\n{declaration}\n"
+    spec = load_source(Source("odd.spec", text)).spec
+    (lemma,) = make_patch(spec, read(spec, "forall one, two in Node: up[one] or up[two]")).lemmas
+    assert f"forall {names} in Node:" in lemma.text
+
+
 CACHE = """spec Cache
 order Version from zero
 record Entry(version: Version)

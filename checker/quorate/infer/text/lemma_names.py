@@ -12,7 +12,10 @@ from quorate.infer.text.implications import Implication, is_blank, negate_readab
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.formula_printer import strip_lift
+from quorate.language.syntax.keywords import TYPES
 from quorate.language.traverse import subterms
+from quorate.verdict.agenda import NO_DEADLOCK
+from quorate.verdict.check import ERROR_NAMES
 
 _RELATIONS = {
     # with a subject on both sides, only on the right, only on the left, and with the same one on both
@@ -26,6 +29,7 @@ _RELATIONS = {
 _MIRRORED = {"<": "Above", "<=": "AtLeast"}
 _ENDS = {"from": "Sender", "to": "Receiver"}
 _LONGEST = 40  # characters
+_RESERVED = TYPES | {NO_DEADLOCK.name, *ERROR_NAMES.values()}
 
 
 def lemma_name(spec: ir.Spec, clauses: Sequence[Implication], taken: Container[str]) -> str:
@@ -46,7 +50,8 @@ def lemma_name(spec: ir.Spec, clauses: Sequence[Implication], taken: Container[s
 
 
 def _short_names(names: Iterable[str]) -> list[str]:
-    return [name for name in names if len(name) <= _LONGEST]
+    legal = (f"About{name}" if name[:1].isdigit() or name in _RESERVED else name for name in names)
+    return [name for name in legal if len(name) <= _LONGEST]
 
 
 def _candidate_names(spec: ir.Spec, clauses: Sequence[Implication]) -> Iterator[str]:

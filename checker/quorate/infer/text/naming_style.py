@@ -1,5 +1,6 @@
 """The style of a spec's author: the names of variables for each type, and the definitions that properties call."""
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
@@ -22,6 +23,8 @@ from quorate.language.traverse import (
 from quorate.support.frozen import frozen_by_identity
 
 _LETTERS = ascii_lowercase.replace("l", "").replace("o", "")  # these look like digits
+_UNTYPED_DECLARATION = re.compile(r"(?m)^(?:replace\s+)?(?:type|component|deprecated)\s+(\w+)")
+"""The declarations whose names are not in the typed form."""
 
 
 @frozen_by_identity
@@ -60,9 +63,8 @@ class NamingStyle:
         spec, found = self.spec, list[tuple[ty.Type, str]]()
         for place in (spec.properties, (spec.definitions, spec.actions)):
             bound = (part for part in walk_parts(place) if isinstance(part, ir.Binder))
-            written = Counter(
-                (_naming_type(b.type), b.name) for b in bound if len(b.name) < 3 and b.span.text == b.name
-            )
+            short = (b for b in bound if len(b.name) < 3 and b.name[0].isalpha())
+            written = Counter((_naming_type(b.type), b.name) for b in short if b.span.text == b.name)
             found += [each for each, _ in written.most_common()]
         return tuple(dict.fromkeys(found))
 
@@ -71,7 +73,9 @@ class NamingStyle:
         spec = self.spec
         types = (*spec.sorts, *spec.orders, *spec.quorums, *spec.enums, *spec.records, *spec.messages)
         values = (*spec.constants, *spec.variables, *spec.definitions, *spec.procedures, *spec.actions, *spec.claims)
-        return frozenset(decl.name for decl in (*types, *values)).union(*(enum.values for enum in spec.enums))
+        cases = (enum.values for enum in spec.enums)
+        untyped = (_UNTYPED_DECLARATION.findall(source.text) for source in (spec.source, *spec.bases))
+        return frozenset(decl.name for decl in (*types, *values)).union(*cases, *untyped)
 
     # --- definitions --------------------------------------------------------------------------------
 
