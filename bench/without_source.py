@@ -29,14 +29,12 @@ SWITCHES: dict[str, dict[str, object]] = {
         "arithmetic.conserved.ConservedFormSearch.forms_with_one_of": _nothing,
     },
     "arithmetic/streams": {"source.stored_queue_facts": _nothing, "source.stream_facts": _nothing},
-    "exchanges": {"source.exchange_facts": _nothing},
     "grammar": {"source.ClauseSource.search_exclusions": lambda *_: Exclusions((), exhausted=True)},
     "grammar/quotations": {
         "grammar.quotations.Quotations.terms": _nothing,
         "grammar.quotations.Quotations.atoms": _nothing,
     },
     "grammar/quorums": {"grammar.quorums.Quorums.atoms": _nothing},
-    "emptiness": {"source.split_into_emptiness": lambda clause, _: [clause]},
     "causes": {"causes.candidates.CauseClauses.find_formulas": _nothing},
     "causes/consequences": {
         f"causes.consequences.{name}": _nothing

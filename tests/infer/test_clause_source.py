@@ -9,7 +9,6 @@ import pytest
 from quorate.infer.clauses import sampling
 from quorate.infer.clauses.blocks import LoadedCircuit, StateBlock, pack_states
 from quorate.infer.clauses.conjectures import Conjecture
-from quorate.infer.clauses.emptiness import split_into_emptiness
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar, CubeLiteral
 from quorate.infer.clauses.instances import small_instances
@@ -185,16 +184,6 @@ def test_the_states_in_the_world_of_a_counterexample_refute_clauses():
     assert all(map(source.survives_sample, clauses))
     source.sample_instance(replace(five, valuations=tuple(w for w in five.valuations if len(w.constants["keys"]) == 5)))
     assert not any(map(source.survives_sample, clauses)) and texts(source, changed(source)) == []
-
-
-def test_sets_that_are_equal_only_if_empty_are_called_empty():
-    spec = spec_of("spec S\nsort N\nstate a: Set[N] = {}\nstate b: Set[N] = {}\ninvariant I\n    a == b\n")
-    clause = Conjecture("equal", spec.properties[0].clauses[0], 0)
-    assert [clause_text(spec, each.formula) for each in split_into_emptiness(clause, lambda _: True)] == [
-        "a == {}",
-        "b == {}",
-    ]
-    assert split_into_emptiness(clause, lambda _: False) == [clause]
 
 
 def test_definitions_that_clauses_cannot_call_are_named():

@@ -5,7 +5,6 @@ from unittest import mock
 
 import pytest
 from quorate.failed_proofs import growing
-from quorate.infer.clauses.source import ClauseSource
 from quorate.infer.repair import repair
 from quorate.infer.search.fallbacks import Fallbacks
 from quorate.infer.search.sizes import ScopeSizes
@@ -78,10 +77,9 @@ def obligations(text, **options):
 
 @pytest.mark.slow
 @pytest.mark.compiler
-def test_turns_on_a_link_need_no_spurious_run_and_no_search_in_the_grammar(monkeypatch):
+def test_turns_on_a_link_need_no_spurious_run(monkeypatch):
     monkeypatch.setattr(Verifier, "change_network", lambda *_: False)
     monkeypatch.setattr(Verifier, "fragile_obligations", lambda _: [])
-    monkeypatch.delattr(ClauseSource, "search_exclusions")
     found = repair(spec(replaced(CALLS, ("order Peer", "sort Peer"))), OPTIONS)
     assert found.proved and "not ahead(" in found.patch.text
     mutant = replaced(found.patch.text, ("        require p not in awaited\n", ""))

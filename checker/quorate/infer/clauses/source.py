@@ -16,8 +16,6 @@ from quorate.infer.clauses.conjectures import Conjecture, Exclusion, Exclusions
 from quorate.infer.clauses.derivation.candidates import derived_clauses
 from quorate.infer.clauses.derivation.facts import Fact
 from quorate.infer.clauses.derivation.terms import Terms
-from quorate.infer.clauses.emptiness import split_into_emptiness
-from quorate.infer.clauses.exchanges import exchange_facts
 from quorate.infer.clauses.gates import GateList
 from quorate.infer.clauses.grammar.vocabulary import ClauseGrammar
 from quorate.infer.clauses.instances import small_instances, stores_integers
@@ -290,13 +288,12 @@ class ClauseSource:
         return [(instance, state) for state in Interpreter(instance).sample_initial(1, random.Random(0))]
 
     def _fitted_facts(self, terms: Terms) -> Iterator[Fact]:
-        quantities = Quantities(terms, self._vocabulary.operators)
         if stores_integers(self.spec) and self._search.blocks:
+            quantities = Quantities(terms, self._vocabulary.operators)
             columns = Columns(terms, self._vocabulary, self._search.blocks)
             yield from Relations(terms, quantities, columns, self._tick).facts()
             yield from stored_queue_facts(terms, quantities)
             yield from stream_facts(terms, quantities)
-        yield from exchange_facts(terms, quantities)
 
     def derived_exclusions(
         self, observed: ObservedState, without: Collection[Conjecture], late: bool = False
@@ -357,8 +354,7 @@ class ClauseSource:
                 CubeQuery(observed.block, work // 2, extra_costs), max_clauses, without
             )
         clauses = map(self._conjecture, self._strongest(costs, max_clauses))
-        plain_forms = (form for each in clauses for form in split_into_emptiness(each, self.survives_sample))
-        best = [each for each in plain_forms if each not in without and not self.holds(each, observed)]
+        best = [each for each in clauses if each not in without and not self.holds(each, observed)]
         found = (Exclusion(c, frozenset(i for i, o in enumerate(others) if self.excludes(c, o))) for c in best)
         return Exclusions(tuple(found), exhausted and len(best) < max_clauses)
 
