@@ -20,7 +20,7 @@ from typing import NamedTuple
 import click
 
 from bench.cases import ROOT
-from bench.measure import python, run_capped
+from bench.measure import Capped, python, run_capped
 from bench.proofs import from_empty_cache
 
 _OURS = ROOT / "bench" / "modules"
@@ -80,8 +80,12 @@ def answer(command: Sequence[str], cap: float) -> tuple[str, float]:
     """Return the last line of a command with an empty cache, and its CPU seconds. It is killed at the `cap`."""
     with TemporaryDirectory() as cache:
         found = run_capped(["env", "COLUMNS=1000", *python(ROOT, cache), "-m", "quorate", *command, "--jobs=1"], cap)
+    return last_answer(found, cap), found.cpu
+
+
+def last_answer(found: Capped, cap: float) -> str:
     answers = _ANSWER.findall(found.output)
-    return answers[-1] if answers and found.cpu <= cap else "no answer", found.cpu
+    return answers[-1] if answers and found.cpu <= cap else "no answer"
 
 
 def classify(text: str) -> str:
