@@ -228,7 +228,12 @@ class _ModuleSearch(_FileSearch):
         own, path = self.prover.request, saved.saved_path(self.prover.request)
         if not (found.proved or (found.is_unfinished and (own.is_saved or not path.exists()))):
             return "", found
-        additions = additions_to_save(self.prover.translation, found, self.request.choice)
+        false = {self.prover.translation.module.lemma_texts[lemma.name] for lemma in found.false_lemmas}
+        if not false.issubset(self.request.choice.lemmas):  # it is in a file, from which nothing is deleted
+            return "", found
+        choice = self.request.choice
+        choice = replace(choice, lemmas=[text for text in choice.lemmas if text not in false])
+        additions = additions_to_save(self.prover.translation, found, choice)
         _require_savable(own)
         before = path.read_bytes() if path.exists() else None
         if own.is_saved and before is not None:
@@ -263,6 +268,8 @@ class _ModuleSearch(_FileSearch):
         if found.is_unfinished:
             words = ["infer", str(saved.saved_path(own)), "--write"]
             return NextCommand("search for what is still missing", words)
+        if found.false_lemmas and (self.request.write or not found.proved):
+            return None
         if found.proved and not own.invariants:
             return NextCommand("save this in a module that extends yours", command_line.arguments_with("--write"))
         added = [("--lemma", each.name) for each in found.lemmas]

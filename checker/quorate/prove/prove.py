@@ -565,5 +565,5 @@ def _violation_verdict(
         seconds=seconds,
         seed=options.seed,
         graph=ProofGraph(),
-        notes=(f"found by exploring the instance {violations[0][0]}; no proof was attempted",),
+        notes=(f"found by exploring the instance {violations[0][0]}",),
     )

@@ -88,8 +88,12 @@ class ModuleLemmaSearch:
         with assumed.errors_in_module():
             unrepaired = translate_result(repair, assumed)
             clauses = _new_clauses(repair, assumed)
-        if repair.false_lemmas or not (repair.repaired or repair.proved):
+        false = [lemma.name for lemma in unrepaired.false_lemmas if lemma.name in proof.module.lemmas]
+        if len(false) < len(repair.false_lemmas) or not (repair.repaired or repair.proved):
             return unrepaired
+        if false:
+            with observer.stage("checking", options.total):
+                proof = proof.without_lemmas(false)
         lines = assumed.verdict_translator().printer.conjunction(clauses)
         of_lemmas = replace(options, effort=TRIAL) if repair.proved else options
         prover = _LemmaProver(proof, lines, of_lemmas, observer, bool(repair.proofs))
@@ -122,7 +126,7 @@ class ModuleLemmaSearch:
                 return replace(unrepaired, candidates=texts, unreadable=error.diagnostics[0].message)
         if is_refuted(verdict):
             return replace(unrepaired, verdict=verdict)
-        if not (prover.lemmas or assumptions):
+        if not (prover.lemmas or assumptions or false):
             return replace(unrepaired, verdict=verdict, candidates=())
         return _with_repair(unrepaired, verdict, prover.lemmas, assumptions)
 
@@ -172,7 +176,7 @@ def _with_excluded_run(repair: ProofRepair, earlier: Verdict) -> ProofRepair:
 def _with_repair(
     unrepaired: ProofRepair, verdict: Verdict, lemmas: tuple[NewLemma, ...], assumptions: Sequence[str]
 ) -> ProofRepair:
-    without = verdict_without_repair(verdict)
+    without = unrepaired.verdict if unrepaired.false_lemmas else verdict_without_repair(verdict)
     return replace(unrepaired, verdict=without, repaired=verdict, lemmas=lemmas, assumptions=(*assumptions,))
 
 

@@ -92,7 +92,8 @@ def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: 
         wide = search.run(translation, options)
     except SpecError:
         return search.run(translation.with_configured_sets(), options)
-    if is_refuted(wide.verdict) or wide.verdict.cut or is_safety_proved(wide.repaired or wide.verdict):
+    is_enough = is_safety_proved(wide.repaired or wide.verdict) and not wide.false_lemmas
+    if is_refuted(wide.verdict) or wide.verdict.cut or is_enough:
         return wide
     is_refused = any(result.code == UNSUPPORTED and result.kind != "liveness" for result in wide.verdict.properties)
     with suppress(SpecError, Stopped):
@@ -102,6 +103,8 @@ def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: 
             with observer.stage("proving", options.total):
                 trial = replace(options, explore=0.0, effort=TRIAL)
                 narrow = ProofRepair(translation.with_configured_sets().prove(trial, observer=observer), text)
+        if narrow.false_lemmas and wide.proved:
+            return wide
         is_proved = is_safety_proved(narrow.repaired or narrow.verdict)
         if is_proved and (refuted := _refute_narrow_proof(translation, options)):
             return ProofRepair(refuted, text, seconds=clock.seconds)

@@ -7,6 +7,7 @@ from quorate.prove.missing_intersections import add_intersection_advice
 from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
 from quorate.prove.solver.cache import HintCache
+from quorate.proving.false_lemmas import prove_without_false_lemmas
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOptions, Observer
 from quorate.source import Diagnostic, Source, digests
 from quorate.support.frozen import frozen
@@ -53,6 +54,9 @@ class SpecProver:
         self, verdict: Verdict, options: ProofOptions, diagnosis: Diagnosis, observer: Observer
     ) -> Verdict:
         """Return the verdict with a run that a hunt finds, with advice on missing assumptions, and with lemmas."""
+        has_run = bool(verdict.violations)
+        if has_run:  # a property that this proves needs no hunt
+            verdict = prove_without_false_lemmas(self.spec, verdict, options, observer, self.hints)
         if diagnosis.hunt and not options.only:
             from quorate.failed_proofs.suspects import with_hunt
 
@@ -60,6 +64,8 @@ class SpecProver:
                 verdict = with_hunt(
                     self.spec, verdict, options.total, options.jobs, lambda _: observer.on_hunt(), engine=options.engine
                 )
+        if not has_run:
+            verdict = prove_without_false_lemmas(self.spec, verdict, options, observer, self.hints)
         if not (options.only or options.effort.fail_fast):
             verdict = add_intersection_advice(self.spec, verdict)
         if diagnosis.suggest == "none" or verdict.cut:

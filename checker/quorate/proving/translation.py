@@ -3,7 +3,7 @@
 A configuration gives the constants their types, and names the behaviour and the properties.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, replace
 
@@ -114,6 +114,12 @@ class ModuleTranslation:
         request = replace(self.request, lemmas=(*self.request.lemmas, *lemmas))
         request = replace(request, assumptions=(*request.assumptions, *assumptions))
         return ModuleTranslation(request, self._watches, has_liveness=False)
+
+    def without_lemmas(self, names: Collection[str]) -> ModuleTranslation:
+        """Return the translation without the lemmas of these names. Like a saved proof, it leaves liveness out."""
+        removed = {self.module.lemma_texts[name].strip() for name in names}
+        lemmas = tuple(text for text in self.request.lemmas if text.strip() not in removed)
+        return ModuleTranslation(replace(self.request, lemmas=lemmas), self._watches, has_liveness=False)
 
     @property
     def has_identifier_sorts(self) -> bool:
