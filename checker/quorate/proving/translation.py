@@ -24,7 +24,7 @@ from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.proofs.config_match import require_matching_config
 from quorate.tla.proofs.fixed_constants import is_only_configured_instance
 from quorate.tla.proofs.suggestions import drop_false_suggestions
-from quorate.tla.proofs.verdicts import ModuleVerdicts
+from quorate.tla.proofs.verdicts import WRONG_GUESS, ModuleVerdicts
 from quorate.tla.reporting.watching import ModuleWatcher
 from quorate.tla.request import ForProof, Request
 from quorate.verdict import Assurance, Status, Verdict
@@ -146,14 +146,29 @@ class ModuleTranslation:
         `hints` replaces the cache of proofs on disk. `derives`: whether an invariant may follow from others, without an
         induction of its own. `shows_failures`: whether the observer gets each obligation that fails. That would mislead
         if another attempt can still succeed.
+
+        If only lemmas that the translation has added are open, the proof is repeated without them.
         """
         in_module = _ModuleObserver(observer, self if shows_failures else None)
-        return self._run_prover(
+        verdict = self._run_prover(
             self._prepare_spec(options, observer, derives=derives),
             options,
             lambda spec, own_options: SpecProver(spec, hints=hints).prove(own_options, diagnosis, in_module),
             has_liveness=self.has_liveness,
         )
+        if options.only or not (obstacles := self._find_obstructing_lemmas(verdict)):
+            return verdict
+        request = replace(self.request, without=(*self.request.without, *obstacles))
+        without = ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
+        return without.prove(options, diagnosis, observer, hints=hints, derives=derives, shows_failures=shows_failures)
+
+    def _find_obstructing_lemmas(self, verdict: Verdict) -> list[str]:
+        """Return the translation's own lemmas that have failed, if nothing else has."""
+        failed = {obligation.property for obligation in verdict.obligations if obligation.status is not Status.HOLDS}
+        added = {name: part.word for name, part in self.runs.written.properties.items() if not part.origin}
+        if not (verdict.obligations or verdict.violations):  # a run that the module does not confirm
+            failed = {result.name for result in verdict.properties if result.message == WRONG_GUESS}
+        return [added[name] for name in sorted(failed)] if failed <= added.keys() and not verdict.cut else []
 
     def convert_proof(self, verdict: Verdict, options: ProofOptions, observer: Observer) -> Verdict:
         """Return the prover's verdict about the `spec` as one about the module. A corrected spec is proved again."""

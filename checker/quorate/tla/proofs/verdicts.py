@@ -43,6 +43,7 @@ _UNDECIDED_ADVICE = "name a lemma with `--lemma`, or give the solver more work w
 _LEMMA_ADVICE = "name a lemma with `--lemma`, or let `quorate infer` find one"
 _NO_LIVENESS = "proofs of modules do not cover liveness"
 _MAY_BE_UNDEFINED = "a step may be undefined"
+WRONG_GUESS = "the translation has added this lemma, but it is false"
 _NEVER_ENABLED = re.compile(r"(\w+) is not enabled in any state .*")
 _UNDEFINED_ALIKE = ir.Call, ir.Unwrap, ir.At, ir.Suffix, ir.Append, ir.SeqLiteral
 
@@ -131,7 +132,7 @@ class ModuleVerdicts:
                 original.size_limit, self._spec, self._runs, self.printer, self._module, is_saved=self._request.is_saved
             ),
             unconfigured=unconfigured[0] if unconfigured and all(unconfigured) else (),
-            graph=original.graph and self._without_domain_lemmas(original.graph),
+            graph=original.graph and self._without_added_lemmas(original.graph),
             scope=original.scope and module_scope(self._spec, self._runs, self.printer, self._module),
             agenda=self._runs.rename_part(tuple(map(self._runs.with_module_name, original.agenda))),
             validation=original.validation and self._convert_validation(original.validation),
@@ -147,10 +148,10 @@ class ModuleVerdicts:
         names = (f"a branch of {self.obligation_name(path)}" for path in validation.untested)
         return replace(validation, untested=tuple(dict.fromkeys(names)))
 
-    def _without_domain_lemmas(self, graph: ProofGraph) -> ProofGraph:
+    def _without_added_lemmas(self, graph: ProofGraph) -> ProofGraph:
         """Return the graph without the translation's lemmas among the unused ones, as the user cannot remove them."""
         names = self._runs.property_names
-        added = self._runs.translation.domain_lemmas
+        added = self._runs.translation.added_lemmas
         return replace(graph, unused=tuple(name for name in graph.unused if names.get(name, name) not in added))
 
     def _is_undefined_alike(self) -> bool:
@@ -241,6 +242,8 @@ class ModuleVerdicts:
 
     def _replay(self, result: PropertyResult, instance: CounterexampleInstance) -> PropertyResult:
         """Return the result if the module confirms its run, or else an unknown one with the reason."""
+        if (part := self._runs.written.properties.get(result.name)) and not part.origin:
+            return replace(result, status=Status.UNKNOWN, message=WRONG_GUESS, trace=None, clauses=())
         try:
             result = instance.replayer().confirm_violation(result)
             if not (self._runs.translation.numbers.has_cut_quantifier or instance.module.unchecked):

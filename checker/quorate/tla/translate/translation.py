@@ -1,6 +1,6 @@
 """The whole model as typed terms and statements."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -20,6 +20,7 @@ from quorate.tla.translate.behaviour.cases import Case, split_cases
 from quorate.tla.translate.behaviour.domains import find_domain_lemmas
 from quorate.tla.translate.behaviour.fairness import Conjunct, Fairness, FairnessMatcher
 from quorate.tla.translate.behaviour.initial import InitialStates, translate_init
+from quorate.tla.translate.behaviour.members import find_membership_lemmas
 from quorate.tla.translate.behaviour.properties import Goal, Kind, Property
 from quorate.tla.translate.behaviour.schedule import schedule_statements
 from quorate.tla.translate.behaviour.temporal import Literal, Mode
@@ -88,7 +89,8 @@ class Translation:
     numbers: InfiniteSetChecker = field(default_factory=InfiniteSetChecker)
     unproved: dict[str, Span | None] = field(default_factory=dict)
     """The properties whose liveness a translation for a proof lacks."""
-    domain_lemmas: list[str] = field(default_factory=list)
+    added_lemmas: list[str] = field(default_factory=list)
+    """The lemmas that the translation adds for a proof. Like a property, each can be left out by its name."""
     unused_assumptions: list[Span | None] = field(default_factory=list)
     abstraction: Translation | None = None
     """The translation that a proof uses in place of this one, if this has terms that proofs do not support."""
@@ -216,17 +218,26 @@ class _Pass:
                 formulas.term(item) for item in self._formula_up_to_level(config.view, Level.STATE).tuple_items()
             ] or [TRUE]
         if self._choices.for_proof and result.properties:
-            self._add_domain_lemmas()
+            statements = [statement for _, block in result.actions for statement in block]
+            lemmas = find_domain_lemmas(result.ty, [*self._model.variables], result.start, statements)
+            self._add_lemmas("keeps_its_domain", lemmas)
         if self._choices.for_import:
             self._add_assumptions()
 
-    def _add_domain_lemmas(self) -> None:
+    def _add_lemmas(self, suffix: str, by_variable: Mapping[str, Sequence[Term]]) -> None:
         result, spans = self._result, self._model.variables
-        statements = [statement for _, block in result.actions for statement in block]
-        for name, clauses in find_domain_lemmas(result.ty, [*spans], result.start, statements).items():
-            goals = [Goal(Literal(Mode.ALWAYS, clause), spans[name]) for clause in clauses]
-            result.domain_lemmas.append(word := f"{name}_keeps_its_domain")
-            result.properties.append(Property(Kind.LEMMA, word, "", spans[name], goals))
+        for name, clauses in by_variable.items():
+            result.added_lemmas.append(word := f"{name}_{suffix}")
+            if word not in self._choices.without:
+                goals = [Goal(Literal(Mode.ALWAYS, clause), spans[name]) for clause in clauses]
+                result.properties.append(Property(Kind.LEMMA, word, "", spans[name], goals))
+
+    def _add_membership_lemmas(self) -> None:
+        """Add those of the steps that the prover gets. An abstraction has the same lists of properties and lemmas."""
+        proved, variables = self._result.abstraction or self._result, [*self._model.variables]
+        assumptions = (term for term, _ in proved.assumptions)
+        lemmas = find_membership_lemmas(proved.ty, variables, proved.start, proved.actions, assumptions)
+        self._add_lemmas("stays_in_its_sets", lemmas if proved.properties else {})
 
     def _temporal_property(self, name: str, formula: Closure) -> list[Property]:
         """Translate a `PROPERTY`. A proof gets only its safety parts, and the rest is recorded as unproved."""
@@ -333,12 +344,13 @@ class _Pass:
         for name, span in self._model.variables.items():
             if not result.ty.variable_type(name):
                 raise Unsupported(f"the variable `{name}` never gets a value", span, f"add `{name} = …` to `Init`")
-        if unknown := sorted(set(self._choices.without) - result.left_out):
-            message = f"`--without {unknown[0]}` names no property and no fairness condition of this model"
-            raise BadConfiguration(message, None, "name one that the configuration or its specification has")
         if self._choices.for_proof:
             self._check_infinite_sets()
             result.abstraction = _abstract_unsupported_terms(result)
+            self._add_membership_lemmas()
+        if unknown := sorted(set(self._choices.without) - result.left_out - {*result.added_lemmas}):
+            message = f"`--without {unknown[0]}` names no property and no fairness condition of this model"
+            raise BadConfiguration(message, None, "name one that the configuration or its specification has")
         for each in filter(None, (result, result.abstraction)):
             each.actions = [(case, schedule_statements(result.ty, statements)) for case, statements in each.actions]
         return result
