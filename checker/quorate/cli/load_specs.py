@@ -100,10 +100,12 @@ def read_with_modules(
     takes_modules: bool = True,
     needs_config: bool = True,
     for_proof: bool = False,
+    is_lazy: bool = False,
 ) -> LoadedSpecs:
     """Also loads the chosen instances of each module. Raises SpecError (Q0713) if the choice fits no file.
 
-    Unless it `needs_config`, a module without a configuration is only read, and has no instance.
+    Unless it `needs_config`, a module without a configuration is only read, and has no instance. For `is_lazy`, see
+    `ModuleProver`.
     """
     of_modules = [each for each in distinct_paths(paths) if is_module(each) and takes_modules]
     require_module(choice, paths)
@@ -120,7 +122,7 @@ def read_with_modules(
             requests, own = chosen_requests(path, choice)
             warnings += own
             if for_proof:
-                proofs += _load_proofs(requests, watches, ProgressLine(console, path))
+                proofs += _load_proofs(requests, watches, ProgressLine(console, path), is_lazy=is_lazy)
                 continue
             with SearchProgress(console, path):
                 if needs_config or requests[0].config or may_be_file(requests[0].config_path):
@@ -133,7 +135,9 @@ def read_with_modules(
     return LoadedSpecs(found.loaded, tuple(refused), tuple(modules), tuple(warnings), tuple(proofs))
 
 
-def _load_proofs(requests: Sequence[Request], watches: Sequence[str], line: ProgressLine) -> list[ModuleProver]:
+def _load_proofs(
+    requests: Sequence[Request], watches: Sequence[str], line: ProgressLine, *, is_lazy: bool
+) -> list[ModuleProver]:
     from quorate.proving.modules import ModuleProver
 
     def tick() -> None:
@@ -141,7 +145,7 @@ def _load_proofs(requests: Sequence[Request], watches: Sequence[str], line: Prog
             line.show(f"translating the module, {format_seconds(elapsed)}", elapsed)
 
     with line.start_early(), ResourceGuard(tick=tick):
-        return [ModuleProver(each, watches) for each in requests]
+        return [ModuleProver(each, watches, is_lazy=is_lazy) for each in requests]
 
 
 def require_module(choice: ModuleOptions, paths: Iterable[str]) -> None:

@@ -15,10 +15,11 @@ from quorate.cli.solver_options import SolverOptions
 from quorate.language import ir
 from quorate.proving.prover import Diagnosis, Prover
 from quorate.report.formats.cache import VerdictCache
-from quorate.report.results import Result, interrupted_result, out_of_budget_result, verdict_result
+from quorate.report.results import Result, interrupted_result, invalid_result, out_of_budget_result, verdict_result
 from quorate.report.text.proof import answer, proof_graph_to_dot, report
 from quorate.report.text.style import named_answer
 from quorate.report.text.trace import View
+from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped
 from quorate.support.frozen import frozen
 from quorate.verdict import Assurance, Outcome, Verdict
@@ -42,6 +43,7 @@ class ProofRequest:
     printed: bool
     time_limit: float | None
     overrides: dict[str, str]
+    needs_solver: bool
 
 
 def proof_results(
@@ -54,6 +56,9 @@ def proof_results(
         except Stopped as reason:
             result = out_of_budget_result(prover.path, request.instance or "proof", "proof", str(reason))
             console.diagnose([limit_diagnostic(reason)])
+        except SpecError as error:
+            result = invalid_result(error.diagnostics, prover.path)
+            console.diagnose(error.diagnostics)
         except KeyboardInterrupt:
             result = interrupted_result(prover.path, request.instance or "proof", "proof")
             console.note(f"{result.title}: {result.message}")
@@ -63,15 +68,17 @@ def proof_results(
 
 
 def _prove_and_print(prover: Prover, request: ProofRequest, console: Console, watcher: Watcher | None) -> Result:
-    """Return the result of one file. The cache has only complete proofs."""
+    """Return the result of one file. The cache has only complete proofs that add no warning."""
     solver = request.solver
     cache = VerdictCache.default() if solver.may_reuse_verdict and request.instance is None else VerdictCache(None)
     key = cache.key("proof", prover.inputs, solver.timeout, solver.seed)
     if (earlier := cache.load_verdict(key)) is not None:
         verdict = replace(earlier, notes=(*earlier.notes, _CACHED_NOTE))
     else:
+        printed = {warning.order for warning in prover.warnings}
         verdict = _run_proof(prover, request, console, is_watched=watcher is not None)
-        if verdict.assurance is Assurance.PROVED:
+        console.diagnose_specs((), later := [warning for warning in prover.warnings if warning.order not in printed])
+        if verdict.assurance is Assurance.PROVED and not later:
             cache.store_verdict(key, verdict)
     verdict = verdict if watcher is None else watcher.annotate_verdict(verdict)
     if request.printed and console.quiet:
@@ -89,10 +96,13 @@ def _run_proof(prover: Prover, request: ProofRequest, console: Console, *, is_wa
     options.profile.add("start and front end", time.process_time())
     if is_watched:
         options = options.without_stored_failures()  # a stored run lacks its `Origin`
-    observer = ProofObserver(console, prover.spec.name, options.timeout)
+    observer = ProofObserver(console, prover.name, options.timeout)
     if request.instance is None:
         suggests = solver.hunt and not solver.only and request.printed and not console.quiet
-        verdict = prover.prove(options, Diagnosis(solver.hunt, "first" if suggests else "none"), observer)
+        diagnosis = Diagnosis(
+            solver.hunt, "first" if suggests else "none", "before solver" if request.needs_solver else "or solver"
+        )
+        verdict = prover.prove(options, diagnosis, observer)
     else:
         verdict = _prove_instance(prover.spec, request.instance, request, options, observer)
     if solver.profile and request.printed:

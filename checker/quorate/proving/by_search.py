@@ -12,7 +12,7 @@ from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.support.plurals import count
-from quorate.tla.loading import read_configuration
+from quorate.tla.loading import LoadedModule, read_configuration
 from quorate.tla.mistakes import MISTAKE_CODES
 from quorate.tla.proofs.fixed_constants import has_search_sections
 from quorate.tla.request import ForCheck
@@ -24,17 +24,24 @@ _MAX_STATES, _MAX_DEPTH, _MAX_SECONDS = 1_000_000, 2_000, 60.0
 """Limits that end the search of an infinite module soon, so that the prover gets it. The time includes compiling."""
 
 
+def may_prove_by_search(module: LoadedModule, options: ProofOptions) -> bool:
+    """Return whether a module has one instance, and nothing asks for induction."""
+    request = module.request
+    asks_for_solver = request.lemmas or request.is_saved or options.only or options.audit != Audit()
+    if asks_for_solver or module.dropped or not _names_only_model_values(module):
+        return False
+    return not has_search_sections(read_configuration(request))
+
+
 def prove_by_search(
     proof: ModuleTranslation, options: ProofOptions, observer: Observer = NO_OBSERVER
 ) -> Verdict | None:
     """Return the proof of safety if one search covers all behaviours of the module. Otherwise, return None."""
     request = replace(proof.request, purpose=ForCheck(), expected=())
-    asks_for_solver = request.lemmas or request.is_saved or options.only or options.audit != Audit()
-    if asks_for_solver or proof.module.dropped or not _names_only_model_values(proof):
+    if not may_prove_by_search(proof.module, options):
         return None
-    config = read_configuration(request)
-    request = replace(request, without=(*request.without, *(word.text for word in config.possible)))
-    if has_search_sections(config) or proof.is_evidently_inductive(options, observer):
+    request = replace(request, without=(*request.without, *(word.text for word in proof.module.model.config.possible)))
+    if proof.is_evidently_inductive(options, observer):
         return None  # the prover is quick, and needs no compiler
     limits = search_limits(options)
     with suppress(SpecError), limits.budget.suppress_own_stop():
@@ -59,9 +66,9 @@ def search_limits(options: ProofOptions) -> Options:
     return Options(_MAX_DEPTH, budget, deadlock=False, threads=options.jobs, symmetry=False, states=_MAX_STATES)
 
 
-def _names_only_model_values(proof: ModuleTranslation) -> bool:
+def _names_only_model_values(module: LoadedModule) -> bool:
     """Whether each setting is like `Nil = Nil`, for a declared constant."""
-    model = proof.module.model
+    model = module.model
     return not model.replaced_definitions and all(x.value == ModelValue(x.name.text) for x in model.config.settings)
 
 

@@ -1,30 +1,65 @@
 """The `Prover` for a module of TLA+ with one configuration."""
 
 from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
 
 from quorate.language import ir
 from quorate.prove.options import ProofOptions
-from quorate.proving.by_search import prove_by_search, search_limits
+from quorate.proving.by_search import may_prove_by_search, prove_by_search, search_limits
+from quorate.proving.first_answer import add_first_answer, find_first_answer, may_hide_proof
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOptions, Observer
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
-from quorate.source import Diagnostic, Source, digests
+from quorate.source import Diagnostic, Source, SpecError, digests
 from quorate.tla.direct.disabled import refuse_disabled_actions
+from quorate.tla.direct.near.answers import load_for_search
+from quorate.tla.loading import LoadedModule
+from quorate.tla.proofs.config_match import require_matching_config
 from quorate.tla.proofs.verdicts import never_enabled_actions
-from quorate.tla.request import Request
+from quorate.tla.reporting.watching import ModuleWatcher
+from quorate.tla.request import ForProof, Request
 from quorate.verdict import Verdict
 from quorate.verdict.repair import ProofRepair
 
 
 class ModuleProver:
-    """The proof of a module. For the arguments and the errors of the constructor, see `ModuleTranslation`."""
+    """The proof of a module. For the arguments and the errors of the constructor, see `ModuleTranslation`.
 
-    def __init__(self, request: Request, watches: Sequence[str] = (), *, has_liveness: bool | None = None) -> None:
-        self.translation = ModuleTranslation(request, watches, has_liveness=has_liveness)
+    One that `is_lazy` only reads the module, and raises the errors of the translation when it needs that.
+    """
+
+    def __init__(
+        self, request: Request, watches: Sequence[str] = (), *, has_liveness: bool | None = None, is_lazy: bool = False
+    ) -> None:
+        self.request, self._watches = replace(request, purpose=ForProof()), watches
+        self._has_liveness = not request.is_saved if has_liveness is None else has_liveness
+        self._translation: ModuleTranslation | None = None
+        self._searched = self._load_for_search() if is_lazy else None
+        self._module = self._searched or self.translation.module
+
+    def _load_for_search(self) -> LoadedModule | None:
+        """Return None for a module with an error, which the translation then reports."""
+        with suppress(SpecError):
+            if self.request.is_saved:
+                require_matching_config(self.request)
+            ModuleWatcher(module := load_for_search(self.request), self._watches)
+            return module
+        return None
 
     @property
-    def request(self) -> Request:
-        return self.translation.request
+    def translation(self) -> ModuleTranslation:
+        if self._translation is None:
+            translation = ModuleTranslation(self.request, self._watches, has_liveness=self._has_liveness)
+            if self._searched and digests(self._searched.sources) != digests(translation.sources):
+                message = f"`{self.path}` or a file that it reads changed while the command was running"
+                raise SpecError([Diagnostic("Q0734", message, hint="run the command again")])
+            self._translation = translation
+        return self._translation
+
+    @property
+    def name(self) -> str:
+        return self._module.model.modules.root.name
 
     @property
     def path(self) -> str:
@@ -40,24 +75,38 @@ class ModuleProver:
 
     @property
     def sources(self) -> Sequence[Source]:
-        return self.translation.sources
+        return self._module.sources
 
     @property
     def inputs(self) -> object:
-        return digests(self.sources), self.request, self.translation.has_liveness
+        return digests(self.sources), self.request, self._has_liveness
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
-        return self.translation.warnings
+        return self._translation.warnings if self._translation else (*self._module.warnings(),)
 
     def prove(
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER
     ) -> Verdict:
-        if verdict := prove_by_search(self.translation, options, observer):
+        first = None if diagnosis.search == "none" else self._find_first_answer(options, observer)
+        if first and diagnosis.search == "or solver" and not may_hide_proof(first):
+            return first
+        if first:
+            observer.on_counterexample(first.obligations[0])
+        with observer.stage("translating", options.total):
+            translation = self.translation
+        if verdict := prove_by_search(translation, options, observer):
             return verdict
-        verdict = prove_with_algorithm(self.translation, options, diagnosis, observer)
+        verdict = prove_with_algorithm(translation, options, diagnosis, observer)
         self._refuse_disabled_actions(verdict, options)
-        return verdict
+        return add_first_answer(verdict, first) if first else verdict
+
+    def _find_first_answer(self, options: ProofOptions, observer: Observer) -> Verdict | None:
+        """Search near the reachable states, unless a counterexample to induction would not rule out the proof."""
+        module = None if options.only else self._searched or self._load_for_search()
+        if module is None or may_prove_by_search(module, options):
+            return None
+        return find_first_answer(module, self._watches, options, observer)
 
     def infer(self, options: ProofOptions, search: InferOptions, observer: Observer = NO_OBSERVER) -> ProofRepair:
         from quorate.proving.module_inference import infer_with_algorithm

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Literal, Protocol
 from quorate.source import Diagnostic, Source
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
-from quorate.verdict import Verdict
+from quorate.verdict import ObligationResult, Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
@@ -16,18 +16,21 @@ if TYPE_CHECKING:
     from quorate.prove.options import ProofOptions
     from quorate.prove.prove import ProofProgress
 
-type Stage = Literal["translating", "solving", "checking", "searching", "weakening", "proving"]
-"""A proof has the first two stages. The search for lemmas has the others, and these can contain a proof."""
+type Stage = Literal["testing", "translating", "solving", "checking", "searching", "weakening", "proving"]
+"""A proof has the first three stages. The search for lemmas has the others, and these can contain a proof."""
 
 
 @frozen
 class Diagnosis:
-    """The work that follows a proof that fails."""
+    """The work that explains a proof that fails."""
 
     hunt: bool = False
     """Whether to hunt for a run that violates a property which is not proved."""
     suggest: Literal["none", "first", "all"] = "none"
     """The counterexamples to induction for which lemmas are suggested."""
+    search: Literal["none", "before solver", "or solver"] = "none"
+    """Whether a module is first searched near its reachable states, and whether a failure there ends the proof. The
+    verdict then does not say which other properties can be proved."""
 
 
 @frozen
@@ -58,6 +61,9 @@ class Observer:
         """Called when an obligation is decided, and several times a second while the solver works."""
         self.tick()
 
+    def on_counterexample(self, failed: ObligationResult) -> None:
+        """Called with a failure that is known before the solver starts."""
+
     def on_hunt(self) -> None:
         """Called several times a second during the hunt after a failed proof."""
         self.tick()
@@ -83,6 +89,10 @@ class Prover(Protocol):
     @property
     def path(self) -> str:
         """The file, as the user has named it."""
+
+    @property
+    def name(self) -> str:
+        """The name of the spec or the module."""
 
     @property
     def proof_name(self) -> str:

@@ -24,6 +24,10 @@ class SpecProver:
     hints: HintCache | None = None
 
     @property
+    def name(self) -> str:
+        return self.spec.name
+
+    @property
     def proof_name(self) -> str:
         return "proof"
 

@@ -11,6 +11,9 @@ UNPROVED_SUGGESTIONS = (
     "suggestions are true in all explored states, but not proved; `quorate infer` proves what it finds"
 )
 
+WITHOUT_SOLVER = "search"
+"""How an obligation is decided whose counterexample is from the search near reachable states."""
+
 
 @frozen
 class ImpossibleStep:
@@ -63,6 +66,9 @@ class InductionFailure:
     run_clauses: tuple[Clause, ...] = ()
     unconfigured: tuple[str, ...] = ()
     """The settings of the `run` that the configuration of a module does not have."""
+    edits: tuple[str, ...] = ()
+    """If the first state of `trace` is a reachable one with some changes: the formulas that these have made true. The
+    trace can then have earlier steps, which keep all hypotheses."""
 
 
 @frozen

@@ -201,11 +201,11 @@ class ProofProgressLine(CountProgress):
         self.refusals: list[str] = []
         self.printed, self.has_begun = 0, False
 
-    def show_preparation(self) -> None:
+    def show_preparation(self, work: str) -> None:
         """Show that work goes on before the first obligation is tried."""
         self._print_refusals()
         if not self.has_begun and self.is_due(elapsed := self.clock.seconds):
-            self.show(f"translating the spec, {format_seconds(elapsed)}", elapsed)
+            self.show(f"{work}, {format_seconds(elapsed)}", elapsed)
 
     def record_refusals(self, refused: Sequence[ObligationResult]) -> None:
         """Take note of what unsupported constructs prevent. It is printed before all other results."""

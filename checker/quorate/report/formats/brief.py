@@ -249,10 +249,8 @@ def _clause_json(clause: Clause) -> JsonObject:
 
 
 def _failed_proof_runs(verdict: Verdict) -> Iterator[JsonObject]:
-    """The run that the text report shows for a failed proof."""
-    broken = [o for o in verdict.obligations if o.failure is not None]
-    if (first := min(broken, key=proof.clarity_sort_key, default=None)) is not None and first.failure is not None:
-        yield _failure_json(first, first.failure)
+    """The runs that the text report shows for a failed proof."""
+    return (_failure_json(o, o.failure) for o in proof.clearest_failures(verdict) if o.failure is not None)
 
 
 def _failure_json(o: ObligationResult, failure: InductionFailure) -> JsonObject:

@@ -37,12 +37,14 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import FAILED_ASSERTION, proof_gaps
-from quorate.verdict.proof import SpuriousRun
+from quorate.verdict.proof import WITHOUT_SOLVER, SpuriousRun
 from quorate.verdict.values import sizes_text
 from quorate.verdict.words import Word, engine_name, scope_of_property, word_of_property, word_of_verdict
 
 _SLOW_SECONDS = 0.5  # seconds; a slower obligation is named
 _MAX_NAMED = 4  # further obligations that a short report names
+_MAX_OPEN = 12  # obligations that a short report names after a cut
+_MAX_SEARCHED = 3  # runs, and other counterexamples, that a short report shows if the solver was not asked
 _MAX_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
 _RANKING_KINDS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
 _CAUSES = {
@@ -122,16 +124,26 @@ def uncovered_phrase(verdict: Verdict) -> str:
 
 
 def counterexamples(verdict: Verdict, style: Style, view: View, option: str = "--full") -> list[str]:
-    """All counterexamples to induction, or the clearest one with the names of the others and the `option` for them."""
+    """All counterexamples to induction, or the clearest with the names of the others and the `option` for them."""
     broken = [o for o in verdict.obligations if o.failure is not None]
     if view.full or len(broken) < 2:
         return [render_failure(o, style, view) for o in broken]
-    first, *rest = sorted(broken, key=clarity_sort_key)
-    others = [headline(o) for o in distinct_failures([first, *rest])[1:]]
+    shown = clearest_failures(verdict)
+    ranked = distinct_failures([*shown, *sorted(broken, key=clarity_sort_key)])
+    others = [headline(o) for o in ranked if o not in shown]
     return [
-        render_failure(first, style, view),
+        *(render_failure(o, style, view) for o in shown),
         *filter(None, ["\n".join(_truncated_list("also:", others, style, option))]),
     ]
+
+
+def clearest_failures(verdict: Verdict) -> list[ObligationResult]:
+    """The failures that a short report shows: one of the solver, or the first few of the search that precedes it."""
+    broken = [o for o in verdict.obligations if o.failure is not None]
+    if any(o.how != WITHOUT_SOLVER for o in verdict.obligations):
+        return sorted(broken, key=clarity_sort_key)[:1]
+    runs = [o for o in broken if o.failure and o.failure.run]
+    return [*runs[:_MAX_SEARCHED], *[o for o in broken if o not in runs][:_MAX_SEARCHED]]
 
 
 def _failure_list(verdict: Verdict, style: Style) -> str:
@@ -296,6 +308,9 @@ def explain_failure(o: ObligationResult, failure: InductionFailure) -> str:
     if failure.reachable:
         larger = f" with {sizes_text(failure.larger)}" if failure.larger else ""
         return f"a run{larger} violates the property: the protocol or the property is wrong"
+    if failure.edits:
+        facts = " and ".join(f"`{edit}`" for edit in failure.edits)
+        return f"no lemma forbids {facts} in this state; apart from that, a run reaches it"
     if failure.spurious:
         return (
             "the proof needs a lemma about the messages in transit, with `flying`, `copies` or `ahead`. Without one, "
@@ -342,8 +357,9 @@ def _describe_impossible_step(run: SpuriousRun) -> str:
 
 
 def _undecided_lines(verdict: Verdict, style: Style, view: View) -> Iterator[str]:
-    # After a cut, obligations that were not tried are only counted.
-    undecided = [o for o in verdict.obligations if o.status is Status.UNKNOWN and (o.tried or not verdict.cut)]
+    """The undecided obligations. After a cut, those whose attempts had not ended are only named."""
+    unknown = [o for o in verdict.obligations if o.status is Status.UNKNOWN]
+    undecided = [o for o in unknown if o.tried or not verdict.cut]
     shown = undecided if view.full else undecided[:1]
     for o in shown:
         yield from _labelled_lines("unknown:", o.name, o.place, style)
@@ -353,6 +369,9 @@ def _undecided_lines(verdict: Verdict, style: Style, view: View) -> Iterator[str
             tried = f"tried: {'; '.join(o.tried)}"
             yield from style.indent_lines(tried, 11, "soft")
     yield from _truncated_list("unknown:", [o.name for o in undecided[len(shown) :]], style)
+    if names := [*dict.fromkeys(o.name for o in unknown if verdict.cut and not o.tried)]:
+        more = [f"and {len(names) - _MAX_OPEN} more; --full names all"] * (len(names) > _MAX_OPEN and not view.full)
+        yield from _labelled_lines("open:", ", ".join([*names[: _MAX_OPEN if more else None], *more]), None, style)
 
 
 def undecided_reason(o: ObligationResult) -> str:
@@ -515,7 +534,7 @@ def _statistics_lines(verdict: Verdict, style: Style) -> Iterator[str]:
         yield from _validation_lines(verdict.validation, style)
     if not verdict.obligations or verdict.graph is None:
         return
-    stated = [o for o in verdict.obligations if o.kind != "refused"]
+    stated = [o for o in verdict.obligations if o.kind != "refused" and o.how != WITHOUT_SOLVER]
     how = Counter("solver" if o.how not in ("frame", "form", "refinement") else o.how for o in stated)
     parts = [
         f"{len(stated)} obligations: {how['frame']} unaffected by the step, "

@@ -8,6 +8,8 @@ The entry point is `check`, which starts the `searches`. The packages are in the
 4. `search/`, `disk/` and `walks/` run the kernels, or take single steps.
 5. `results/` makes the verdict. After it, `disabled` refuses a module whose `UNCHANGED` always disables an action.
 
+`near/` searches for counterexamples to induction, before a proof.
+
 The C code is not trusted. The reference evaluator repeats each counterexample, and tests each "holds" on a sample.
 It also searches an `ordered` model, whose steps draw random values or write files.
 

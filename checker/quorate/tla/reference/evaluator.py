@@ -2,7 +2,7 @@
 
 import sys
 from collections.abc import Container, Iterable, Iterator, Sequence
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import islice
@@ -26,7 +26,7 @@ from quorate.tla.reference.machine import Machine, with_place
 from quorate.tla.reference.named_steps import NamedSteps
 from quorate.tla.reference.obstacles import Choice, DisabledChoice, find_disabled_choices, split_actions
 from quorate.tla.reference.premises import InitialPremises
-from quorate.tla.reference.reasons import Reason, reason_for
+from quorate.tla.reference.reasons import FalseConjunct, Reason, find_false_conjuncts, reason_for, without_last_number
 from quorate.tla.reference.scopes import Constant, Definition, Names, Scope, Variable
 from quorate.tla.reference.temporal import Form
 from quorate.tla.reference.terms import Frame, Term, read_term, resolve_name
@@ -212,6 +212,26 @@ class Evaluator:
         """Yield the successors of a state. Constraints are ignored, and a state can occur several times."""
         return self._generate_states(self._specification.next, dict(state))
 
+    def is_step(self, before: State, after: State) -> bool:
+        """Return whether an action is known to allow a step. Only its arguments may come from a part of `Nat`."""
+        t, frame = self._specification.next[0]
+        with self._machine_in_state(t, dict(before)) as m:
+            branches = [*split_actions(m, t, frame, Choice("Next"))]
+        with self.without_last_number():
+            for _, action, inner in branches:
+                with suppress(Refusal), self._machine_in_state(action, dict(before)) as m:
+                    m.after = dict(after)
+                    if m.compile_test(action)(inner):
+                        return True
+            for _, action, inner in branches:  # `x' = 1 \/ x' = "a"` compares what TLC only assigns
+                with suppress(Refusal):
+                    if after in self._generate_states([(action, inner)], dict(before)):
+                        return True
+        return False
+
+    def without_last_number(self) -> AbstractContextManager[None]:
+        return without_last_number(self._machine)
+
     def named_steps(self) -> NamedSteps:
         """Return the steps by the names and arguments of their actions. Constraints are ignored."""
         return NamedSteps(self._machine, *self._specification.next[0], self.variables)
@@ -248,6 +268,10 @@ class Evaluator:
         with self._machine_in_state(t := self._term_for_name(name), dict(state)) as m:
             m.after = dict(after or {})
             return bool(m.compile_test(t)(self._frame))
+
+    def false_conjuncts(self, name: str, state: State) -> list[FalseConjunct]:
+        with self._machine_in_state(t := self._term_for_name(name), dict(state)) as m:
+            return [*find_false_conjuncts(m, t, self._frame)]
 
     def satisfies(self, name: str, run: Sequence[State], loop_from: int) -> bool:
         """Whether a property holds for the behaviour that goes from the last state to `run[loop_from]` forever."""

@@ -1,7 +1,7 @@
 """Why a formula is false: the part that fails, the values of its bound names, and what it reads."""
 
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import NamedTuple
 
 from quorate.source import Span
@@ -59,6 +59,56 @@ def reason_for(m: Machine, t: Term, frame: Frame, witnesses: Witnesses) -> Reaso
         t, frame = inner
     reads = () if is_temporal(m, t, set()) else _collect_reads(m, t, frame)
     return Reason(clause or shown.span, witnesses, shown.span, reads, changes)
+
+
+class FalseConjunct(NamedTuple):
+    """A false part of a formula that is not a conjunction. `within` has the places of the conjuncts around it.
+
+    It `is_certain` unless it may be false only because `Nat` is listed up to a last number.
+    """
+
+    within: tuple[Span, ...]
+    reason: Reason
+    is_certain: bool
+
+
+@contextmanager
+def without_last_number(m: Machine) -> Iterator[None]:
+    """Make the machine refuse to list `Nat` and `Int` during a `with` block."""
+    last, m.last_number = m.last_number, None
+    try:
+        yield
+    finally:
+        m.last_number = last
+
+
+def find_false_conjuncts(
+    m: Machine, t: Term, frame: Frame, witnesses: Witnesses = (), within: tuple[Span, ...] = ()
+) -> Iterator[FalseConjunct]:
+    """Yield the false conjuncts of a state formula, also behind definitions, `\\A` and `=>`."""
+    whole, inner = unfold(m, t, frame)
+    if whole.kind == "\\land":
+        for part in whole.parts:
+            yield from find_false_conjuncts(m, part, inner, witnesses, (*within, part.span))
+    elif whole.kind == "forall":
+        body = whole.parts[-1]
+        for each in binder_frames(m, whole)(inner):
+            yield from find_false_conjuncts(m, body, each, witnesses + bound_values(body, each), within)
+    elif whole.kind == "\\implies":
+        is_true, is_certain = _test_with_certainty(m, whole.parts[0], inner)
+        for part in find_false_conjuncts(m, whole.parts[1], inner, witnesses, within) if is_true else ():
+            yield part._replace(is_certain=part.is_certain and is_certain)
+    else:
+        is_true, is_certain = _test_with_certainty(m, t, frame)
+        if not is_true:
+            yield FalseConjunct(within, reason_for(m, t, frame, witnesses), is_certain)
+
+
+def _test_with_certainty(m: Machine, t: Term, frame: Frame) -> tuple[bool, bool]:
+    """Return the value of a formula, and whether it was found without listing an infinite set."""
+    with suppress(Refusal), without_last_number(m):
+        return bool(m.compile_test(t)(frame)), True
+    return bool(m.compile_test(t)(frame)), False
 
 
 def _false_part(m: Machine, t: Term, frame: Frame) -> tuple[Term, Frame] | None:

@@ -3,7 +3,7 @@
 import ctypes
 import struct
 from array import array
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import IntEnum
 from itertools import repeat
 from typing import Any
@@ -82,6 +82,36 @@ class Codec:
         header = heap[start - 1]
         items: list[int] = heap[start : start + (header >> 3) + (header & 7 == _FUNCTION)]
         return items
+
+    def members(self, word: int) -> list[int] | None:
+        """Return the words of the elements of a set, or None for another value."""
+        return self.items(word) if self._form_of(word) is _Form.SET else None
+
+    def entries(self, word: int) -> dict[int, int] | None:
+        """Return the words of the keys and values of a function or a sequence, or None for another value."""
+        match self._form_of(word):
+            case _Form.SEQUENCE:
+                return dict(enumerate(self.items(word), ZERO + 1))
+            case _Form.FUNCTION:
+                *values, domain = self.items(word)
+                return dict(zip(self.items(domain), values, strict=True))
+        return None
+
+    def word_of_set(self, members: Iterable[int]) -> int:
+        """Return the word of a set. A program must be loaded."""
+        listed = array("I", members)
+        return self._checked(self._c.module_store_set(listed.tobytes(), len(listed)))
+
+    def word_of_function(self, table: Mapping[int, int]) -> int:
+        """Return the word of the function with these `entries`. A program must be loaded."""
+        positions = range(ZERO + 1, ZERO + 1 + len(table))
+        if all(key in positions for key in table):
+            return self._store(_Form.SEQUENCE, map(table.__getitem__, positions))
+        domain = self.word_of_set(table)
+        return self._store(_Form.FUNCTION, [*map(table.__getitem__, self.items(domain)), domain])
+
+    def _form_of(self, word: int) -> _Form | None:
+        return _FORMS[(self._heap or self._locate_heap())[word * _UNIT] & 7] if word >= FIRST_STORED else None
 
     def _locate_heap(self) -> Any:
         self._heap = self._c.module_header(0)

@@ -387,9 +387,16 @@ class Runtime:
 
     def word_steps(self, state: Iterable[int], *, are_interpreted: bool = True) -> list[WordStep]:
         """Return the `successors` as words. Generated code gives no arguments."""
-        words, items_of = array("I", state).tobytes(), self._codec.items
-        link = self.run_query(lambda: self._c.module_steps(words, are_interpreted))
-        steps = []
+        words = array("I", state).tobytes()
+        return self._read_steps(self.run_query(lambda: self._c.module_steps(words, are_interpreted)))
+
+    def action_steps(self, state: Words, action: int) -> list[WordStep]:
+        """Return the `word_steps` of one of the `actions` of the model."""
+        words = array("I", state).tobytes()
+        return self._read_steps(self.run_query(lambda: self._c.module_action_steps(words, action)))
+
+    def _read_steps(self, link: int) -> list[WordStep]:
+        items_of, steps = self._codec.items, list[WordStep]()
         while items := items_of(link):
             steps.append((items[0] - ZERO, items[1], tuple(items[3:])))
             link = items[2]
@@ -440,6 +447,28 @@ class Runtime:
             return self.run_query(lambda: self._c.module_test_goal(finding, packed, len(words))) > FALSE
         except NoValue:
             return None
+
+    def first_goal(self, words: Words, is_wanted: bytes) -> int:
+        """Return the finding of the first wanted goal that a state or a step meets, or 0.
+
+        It also ends at a goal that is undefined, and then `has_failed`.
+        """
+        packed = array("I", words).tobytes()
+        return self.run_query(lambda: self._c.module_first_goal(packed, len(words), is_wanted)) - ZERO
+
+    def limit_work(self, work: int) -> None:
+        """Make each evaluation fail soon after so many units of a few nanoseconds. With 0, there is no limit."""
+        self._c.module_limit_work(c_uint64(work))
+
+    @property
+    def work_of_queries(self) -> int:
+        """The units of work that the queries of this thread have taken."""
+        self._c.module_work_of_queries.restype = c_uint64
+        return int(self._c.module_work_of_queries())
+
+    @property
+    def codec(self) -> Codec:
+        return self._codec
 
     def pack(self, values: Iterable[Value]) -> bytes:
         """Return the state with these values of the variables, and with its view or its feature hashes."""
