@@ -5,8 +5,9 @@ undefined in a state, the guess is corrected and the spec is written again.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 from itertools import combinations
 
 from quorate.formatting.formatter import format_unchecked
@@ -82,6 +83,7 @@ class Import:
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
             self._translation = translate(self._model, self._choices)  # its refusals need no samples
             self._samples.explore(request.without)
+            self._is_comparison_costly = self._samples.has_costly_state
             self._ranges = self._guess_ranges()
             is_reported = bool(self._samples.reference.ambiguous)  # one warning is enough
             finds_ties = self._is_for_check and not (is_reported or self._translation.ty.has_known_order())
@@ -234,11 +236,7 @@ class Import:
             try:
                 with self._errors_in_module():
                     self._load_spec(written, self._translation)
-                    meter = Meter(_WORK_BEFORE_PROOF) if self._may_postpone else None
-                    self.is_compared = False
-                    with suppress(TooCostly):
-                        Comparison(self.loaded.spec, written, self._translation, self._samples, meter).run()
-                        self.is_compared = True
+                    self._compare(written)
                     if abstraction := self._translation.abstraction:
                         self._ranges.allow_negative(abstraction.start.signed)
                         self._ranges.allow_any_value(abstraction.picked_types)
@@ -248,6 +246,21 @@ class Import:
                     return
             except TranslationMismatch as mismatch:
                 self._correct_guess(mismatch)
+
+    def _compare(self, written: WrittenSpec) -> None:
+        """Compare the loaded spec with the module, or postpone that if it is allowed and would take long."""
+        compare = partial(Comparison, self.loaded.spec, written, self._translation, self._samples)
+        self.is_compared = False
+        if not self._may_postpone:
+            compare().run()
+            self.is_compared = True
+        elif not self._is_comparison_costly:
+            try:
+                with self._samples.limit_work():
+                    compare(Meter(_WORK_BEFORE_PROOF)).run()
+                self.is_compared = True
+            except TooCostly:
+                self._is_comparison_costly = True
 
     def _load_spec(self, written: WrittenSpec, translation: Translation) -> None:
         source = Source(f"<translation of {self._request.path}>", written.text, is_for_proof=self._request.for_proof)

@@ -5,11 +5,12 @@ The samples are repeatable, because the seed is fixed and the limits count work 
 
 import random
 from collections.abc import Container, Iterable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, nullcontext, suppress
 from functools import cached_property
 
 from quorate.source import Span
 from quorate.support.waiting import on_wait
+from quorate.support.work import TooCostly
 from quorate.tla.errors import Refusal, TooLarge, Undefined
 from quorate.tla.read.configuration import Configuration
 from quorate.tla.reference import Evaluator
@@ -27,13 +28,15 @@ _MAX_STATES, _MAX_EFFORT = 200, 2_000_000
 """Sampling ends at this many states, or when their number times the evaluator's work exceeds this effort."""
 _BRIEF_WORK = 100_000
 """Brief samples also end at this work, which is about a second."""
+_MAX_BRIEF_WORK = 2 * _BRIEF_WORK
+"""At this work, they end even in the middle of a state."""
 
 
 class Samples:
     """Sampled states and runs of a module, with a cache of all evaluations. Raises what the evaluator does."""
 
     def __init__(self, reference: Evaluator, config: Configuration, order: Order, *, brief: bool = False) -> None:
-        self._max_work = _BRIEF_WORK if brief else _MAX_EFFORT
+        self._is_brief, self._max_work = brief, _BRIEF_WORK if brief else _MAX_EFFORT
         self.reference, self._config, self._order = reference, config, order
         self.seen: dict[Row, None] = {}
         self._successors: dict[Row, list[Row]] = {}
@@ -41,6 +44,20 @@ class Samples:
         self._costs: dict[Row, int] = {}
         self._initial: list[Row] | None = None
         self.has_all_initial = False
+        self.has_costly_state = False
+        """Whether `explore` has ended in the middle of a state."""
+
+    @contextmanager
+    def limit_work(self) -> Iterator[None]:
+        """Make a block raise TooCostly if the evaluator works much longer than brief samples may take."""
+        limit = self.reference.work + _MAX_BRIEF_WORK
+        try:
+            with self.reference.work_limit(_MAX_BRIEF_WORK):
+                yield
+        except TooLarge:
+            if self.reference.work > limit:
+                raise TooCostly from None
+            raise
 
     def named_state(self, row: Row) -> State:
         return dict(zip(self.reference.variables, row, strict=True))
@@ -50,7 +67,7 @@ class Samples:
 
     def initial_states(self) -> list[Row]:
         """Return the first initial states. Afterwards, `has_all_initial` says whether there are no others."""
-        return self._list_initial(_MAX_INITIAL) if self._initial is None else self._initial
+        return self._list_initial(_MAX_INITIAL, is_brief=self._is_brief) if self._initial is None else self._initial
 
     def all_initial_states(self, span: Span | None) -> list[Row]:
         """Return all initial states, as `initial_states` does from now on. Raises TooLarge."""
@@ -61,15 +78,17 @@ class Samples:
             raise TooLarge(message, span, "use smaller constants, or only conjuncts such as `x = 0` and `y \\in 1..N`")
         return self.initial_states()
 
-    def _list_initial(self, limit: int) -> list[Row]:
+    def _list_initial(self, limit: int, *, is_brief: bool = False) -> list[Row]:
         rows: dict[Row, None] = {}
-        for row in self._rows(self.reference.initial_states()):
-            on_wait.get()("listing the initial states")
-            rows[row] = None
-            if len(rows) > limit:
-                break
+        with suppress(TooCostly), self.limit_work() if is_brief else nullcontext():
+            for row in self._rows(self.reference.initial_states()):
+                on_wait.get()("listing the initial states")
+                rows[row] = None
+                if len(rows) > limit:
+                    break
+            self.has_all_initial = len(rows) <= limit
         self.seen |= rows
-        self._initial, self.has_all_initial = [*rows], len(rows) <= limit
+        self._initial = [*rows]
         return self._initial
 
     @cached_property
@@ -114,12 +133,18 @@ class Samples:
         As a search does, a run ends where it violates an invariant, because values can grow quickly from there.
         """
         invariants = [word.text for word in self._config.invariants if word.text not in without]
-        with suppress(Refusal):
-            for run in self.sample_runs(self.initial_states() if start is None else [start]):
-                with suppress(Undefined):
-                    if all(self.holds(name, run[-1]) for name in invariants):
-                        continue
-                run.clear()
+        try:
+            starts = self.initial_states() if start is None else [start]
+            with self.limit_work() if self._is_brief else nullcontext():
+                for run in self.sample_runs(starts):
+                    with suppress(Undefined):
+                        if all(self.holds(name, run[-1]) for name in invariants):
+                            continue
+                    run.clear()
+        except Refusal:
+            pass
+        except TooCostly:
+            self.has_costly_state = True
 
     def sample_runs(self, starts: Sequence[Row]) -> Iterator[list[Row]]:
         """Yield runs from these states: the shortest ones, then random walks. Each prefix is yielded before its run.

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import islice
+from random import Random
 from typing import Any
 
 from quorate.tla.errors import TooLarge, Undefined, Unsupported
@@ -25,7 +26,7 @@ class LazySet:
     `elements` raises Unsupported if the set is infinite, and can repeat one. `size` is given if it is known.
     `backwards` gives the elements from the other end, if that is as cheap. `kinds` has types of its elements. `base` is
     the set whose subsets these are, if they are. A set of functions has the values for each key as `factors`.
-    An interval has its `numbers`.
+    An interval has its `numbers`. `draw` gives a random element without listing the others.
     """
 
     has: Callable[[Any], bool]
@@ -37,6 +38,7 @@ class LazySet:
     base: AnySet | None = None
     factors: Mapping[Any, AnySet] | None = None
     numbers: range | None = None
+    draw: Callable[[Random], Any] | None = None
 
     def __contains__(self, value: object) -> bool:
         return self.has(value)

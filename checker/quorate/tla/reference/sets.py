@@ -3,8 +3,9 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from itertools import chain, combinations, product
+from itertools import chain, combinations, islice, product
 from math import prod
+from random import Random
 from typing import Any
 
 from quorate.tla.errors import Refusal, Unsupported
@@ -154,12 +155,43 @@ def _lazy_product(
 ) -> LazySet:
     sizes = [len(each) if isinstance(each, frozenset) else each.size for each in sets]
 
-    def elements(way: int = 1) -> Iterable[Any]:
-        return () if 0 in sizes else map(make, product(*[m.sorted(enumerate_set(each))[::way] for each in sets]))
+    def elements(is_backwards: bool = False) -> Iterable[Any]:
+        if 0 in sizes:
+            return ()
+        listing = m.reversed_elements if is_backwards else m.elements
+        factors = [each if _is_large_and_sorted(each) else enumerate_set(each) for each in sets]
+        if LazySet not in map(type, factors):
+            return map(make, product(*map(listing, factors)))
+        return map(make, _product_without_lists([partial(listing, each) for each in factors]))
+
+    def draw(rng: Random) -> Any:
+        return make(tuple(m.draw_element(each, rng) for each in sets))
 
     size = None if None in sizes else prod(each or 0 for each in sizes)
     is_infinite = 0 not in sizes and any(map(_is_infinite, sets))
-    return LazySet(has, elements, size, is_infinite, lambda: elements(-1), (Function,))
+    can_draw = 0 not in sizes and all(isinstance(each, frozenset) or each.draw for each in sets)
+    return LazySet(
+        has, elements, size, is_infinite, partial(elements, True), (Function,), draw=draw if can_draw else None
+    )
+
+
+def _is_large_and_sorted(items: AnySet) -> bool:
+    """Whether a set may be large, and gives each element once and in their order without being listed."""
+    return isinstance(items, LazySet) and bool(items.draw) and (items.size is None or items.size > _SMALL_SET_SIZE)
+
+
+def _product_without_lists(factors: Sequence[Callable[[], Iterable[Any]]]) -> Iterator[tuple[Any, ...]]:
+    """Yield the tuples in the order of `itertools.product`, which would first list each factor."""
+    iterators, chosen = [iter(factors[0]())], list[Any]()
+    while iterators:
+        del chosen[len(iterators) - 1 :]
+        chosen += islice(iterators[-1], 1)
+        if len(chosen) < len(iterators):
+            iterators.pop()
+        elif len(chosen) == len(factors):
+            yield tuple(chosen)
+        else:
+            iterators.append(iter(factors[len(chosen)]()))
 
 
 def _functions_with_ranges(m: Machine, ranges: dict[Any, AnySet]) -> LazySet:
@@ -219,12 +251,21 @@ def _subsets(m: Machine, items: AnySet) -> AnySet:
     def has(value: Any) -> bool:
         return type(value) is frozenset and all(contains(m, items, each) for each in value)
 
+    listed: list[list[Any]] = []
+
+    def members() -> list[Any]:
+        if not listed:
+            listed.append(m.sorted(enumerate_set(items)))
+        return listed[0]
+
     def elements(way: int = 1) -> Iterator[Any]:
-        members = m.sorted(enumerate_set(items))
-        return (frozenset(each) for size in range(len(members) + 1)[::way] for each in combinations(members, size))
+        return (frozenset(each) for size in range(len(members()) + 1)[::way] for each in combinations(members(), size))
+
+    def draw(rng: Random) -> frozenset[Any]:
+        return frozenset(rng.sample(members(), rng.randint(0, len(members()))))
 
     size = 2 ** len(items) if isinstance(items, frozenset) else None
-    return LazySet(has, elements, size, _is_infinite(items), lambda: elements(-1), (frozenset,), items)
+    return LazySet(has, elements, size, _is_infinite(items), lambda: elements(-1), (frozenset,), items, draw=draw)
 
 
 def _restrict_to_size(m: Machine, subsets: AnySet, size: Callable[[], Any]) -> AnySet:
@@ -237,7 +278,7 @@ def _restrict_to_size(m: Machine, subsets: AnySet, size: Callable[[], Any]) -> A
         is_possible = type(wanted) is int and 0 <= wanted <= len(members)
         return map(frozenset, combinations(members, wanted if is_possible else 0))
 
-    return replace(subsets, elements=elements, backwards=None, size=None, base=None)
+    return replace(subsets, elements=elements, backwards=None, size=None, base=None, draw=None)
 
 
 def _demanded_size(m: Machine, t: Term) -> Code | None:
@@ -383,6 +424,7 @@ def _compile_interval(m: Machine, t: Term, loose: bool) -> Code:
             whole.__reversed__,
             (int,),
             numbers=whole,
+            draw=lambda rng: rng.randint(low, high),
         )
 
     return _finish_set_code(m, t, loose, run)

@@ -206,8 +206,7 @@ def _assignment_step(m: Machine, t: Term) -> Step:
 
     def choices(name: str, frame: Frame, assigned: State) -> Iterator[State]:
         try:
-            values = m.count_as_work((m.reversed_elements if m.is_backwards else m.elements)(code(frame)))
-            for each in _restoring_state(m, m.order_alternatives(values), assigned):
+            for each in _restoring_state(m, m.order_elements(code(frame)), assigned):
                 yield {**assigned, name: each}
         except Refusal as error:
             raise with_place(error, right) from None
