@@ -98,6 +98,8 @@ def guard_against_order_ends(formula: ir.Expr, analysis: Analysis, orders: Conta
         each = ir.Binder("element", expr.right.type, None, expr.span)
         return replace(expr, right=ir.Extreme("max", each, None, build.use(each), type=each.type, span=expr.span))
 
+    if not analysis.spec.orders:
+        return formula
     try:
         conditions = _EvaluableOrderBounds(analysis, orders).conditions(formula)
     except _NoConditions:

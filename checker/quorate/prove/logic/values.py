@@ -6,11 +6,12 @@ sequences become functions of their arguments.
 
 import itertools
 import math
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import replace
 from enum import Flag
-from functools import cache, partial, reduce
-from typing import assert_never
+from functools import cache, cached_property, partial, reduce
+from typing import Any, assert_never, cast
 
 from quorate.language import types as ty
 from quorate.language.ir import Expr, Spec, UnionDecl
@@ -47,6 +48,10 @@ class RecordV:
     """A record or message, by its fields in the order of the layout."""
 
     fields: Mapping[str, SymbolicValue]
+
+    @cached_property
+    def identity(self) -> Hashable:
+        return _Identity(tuple((name, value_identity(value)) for name, value in self.fields.items()))
 
 
 @frozen_by_identity
@@ -102,6 +107,28 @@ class SeqV:
 SymbolicValue = Term | RecordV | OptionV | SetV | MapV | SeqV | BagV["SymbolicValue"] | QueueV["SymbolicValue"]
 
 
+def value_identity(value: SymbolicValue) -> Hashable:
+    """A key that two values share only if they have the same parts. A collection is the same only as itself."""
+    if isinstance(value, RecordV):
+        return value.identity
+    return (value.some, value_identity(value.item), value.is_padded) if isinstance(value, OptionV) else value
+
+
+class _Identity:
+    """A tuple that keeps its hash."""
+
+    __slots__ = ("_digest", "_parts")
+
+    def __init__(self, parts: tuple[Hashable, ...]) -> None:
+        self._parts, self._digest = parts, hash(parts)
+
+    def __hash__(self) -> int:
+        return self._digest
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, _Identity) and self._parts == other._parts
+
+
 class RangeEnds(Flag):
     """The ends of a range that a formula is about."""
 
@@ -151,10 +178,34 @@ class Signature:
         self.counter: Iterator[int] = itertools.count()
         self.collection_sorts: list[CollectionSort] = []
         self._representatives: dict[tuple[ty.Type, SymbolicValue], Term] = {}
+        self._results: dict[Hashable, Any] | None = None
+        self._arbitrary_values: dict[ty.Type, SymbolicValue] = {}
+        self._blank_row = cache(lambda type_: tuple(map(_blank_value, self._row_sorts(type_))))
         self._counts = cache(lambda type_: (self._count_shapes(type_, max), self._count_shapes(type_, sum)))
 
     def fresh_variable(self, sort: Sort) -> Term:
         return t.var(LogicVariable("v", next(self.counter)), sort)
+
+    @contextmanager
+    def sharing_results(self) -> Iterator[None]:
+        """A block in which `share_result` computes each result once. States and definitions must not change in it."""
+        outer, self._results = self._results, {}
+        try:
+            yield
+        finally:
+            self._results = outer
+
+    def share_result[T](self, key: Hashable, compute: Callable[[], T]) -> T:
+        """The result of a computation that depends only on the key, apart from the names of its bound variables."""
+        if (results := self._results) is None:
+            return compute()
+        if (found := results.get(key)) is None:
+            found = results[key] = compute()
+        return cast(T, found)
+
+    def with_shared_results[T](self, function: Callable[[SymbolicValue], T]) -> Callable[[SymbolicValue], T]:
+        """The same function. Maps that are defined by other maps would look up a key exponentially often."""
+        return lambda value: self.share_result((function, value_identity(value)), partial(function, value))
 
     # --- sorts
 
@@ -250,7 +301,7 @@ class Signature:
                 return SetV(lambda v: self._membership_formula(item, name, args, v))
             case ty.Map(key, value):
                 entry = cache(lambda path, a: self._unknown_function_value(value, name.extend_path(*path), args + a))
-                return MapV(lambda k: self.apply_to_composite(key, k, entry))
+                return MapV(self.with_shared_results(lambda k: self.apply_to_composite(key, k, entry)))
             case ty.Seq(index, item):
                 length, items = t.app(name.extend_path("length"), args, self.sort(index)), name.extend_path("item")
                 return SeqV(length, cache(lambda p: self._unknown_function_value(item, items, (*args, p))))
@@ -323,6 +374,8 @@ class Signature:
                         if t.and_(c, d) != t.FALSE
                     ]
                 return cases
+            case ty.Option(), OptionV(t.FALSE):
+                return [(t.TRUE, ("absent",), ())]
             case ty.Option(item), OptionV(some, inside):
                 cases = [(t.not_(some), ("absent",), ())]
                 cases += [(t.and_(some, c), ("present", *s), a) for c, s, a in self.split_into_cases(item, inside)]
@@ -336,7 +389,10 @@ class Signature:
         """The scalars of a value, with a flag for each option. Rows are equal exactly if their values are."""
         match type_, value:
             case ((ty.Record() | ty.Message()), RecordV(fields)):
-                return tuple(x for name, field in self.fields(type_) for x in self.flatten_to_row(field, fields[name]))
+                row = (x for name, field in self.fields(type_) for x in self.flatten_to_row(field, fields[name]))
+                return self.share_result((type_, value_identity(value)), lambda: tuple(row))
+            case ty.Option(item), OptionV(t.FALSE, _, False):
+                return t.FALSE, *self._blank_row(item)
             case ty.Option(item), OptionV(some, inside, is_padded):
                 return some, *(
                     x if is_padded else t.ite(some, x, _blank_value(x.sort)) for x in self.flatten_to_row(item, inside)
@@ -347,6 +403,15 @@ class Signature:
                 return (value,)
             case _:
                 raise TypeError(f"not a value of {ty.show(type_)}: {value}")
+
+    def _row_sorts(self, type_: ty.Type) -> list[Sort]:
+        match type_:
+            case ty.Record() | ty.Message():
+                return [sort for _, field in self.fields(type_) for sort in self._row_sorts(field)]
+            case ty.Option(item):
+                return [t.BOOL, *self._row_sorts(item)]
+            case _:
+                return [self.sort(type_)]
 
     def representative(self, type_: ty.Type, value: SetV | MapV | SeqV) -> Term:
         """The element that represents a set, map or sequence."""
@@ -461,8 +526,11 @@ class Signature:
         """The patterns of one case of an enum with fields."""
         choices = {union.fields[0][0]: [ValuePattern((), _case_tag(union, case))]}
         for (name, option), declared in zip(union.fields[1:], ty.case_layouts(union)[case], strict=True):
-            absent, *present = self.shapes(option)
-            choices[name] = [absent] if declared is None else [absent, *present] if declared == option else present
+            if declared is None:
+                assert isinstance(option, ty.Option)
+                choices[name] = [ValuePattern((), OptionV(t.FALSE, self.arbitrary_value(option.item)))]
+            else:
+                choices[name] = self.shapes(option)[declared != option :]  # the first is `none`
         return _record_patterns(choices)
 
     def substitute_in_pattern(
@@ -508,11 +576,15 @@ class Signature:
             case _, Term(), Term():
                 return t.eq(a, b)
             case ((ty.Record() | ty.Message()), RecordV(x), RecordV(y)):
+                if ty.union_decl(self.spec, type_) and t.eq(as_term(x[ty.CASE]), as_term(y[ty.CASE])) is t.FALSE:
+                    return t.FALSE
                 return t.and_(*(self.equal(ft, x[f], y[f]) for f, ft in self.fields(type_)))
             case ty.Option(item), OptionV(some_a, a_value, padded_a), OptionV(some_b, b_value, padded_b):
                 if (padded_a or padded_b) and ty.is_flat(item, self.spec):  # this gives each variable an equation
                     return t.and_(*map(t.eq, self.flatten_to_row(type_, a), self.flatten_to_row(type_, b)))
-                both = t.implies(t.and_(some_a, some_b), self.equal(item, a_value, b_value))
+                if (has_both := t.and_(some_a, some_b)) is t.FALSE:
+                    return t.iff(some_a, some_b)
+                both = t.implies(has_both, self.equal(item, a_value, b_value))
                 return t.and_(t.iff(some_a, some_b), both)
             case ty.Set(item), SetV(in_a), SetV(in_b):
                 return self.forall_values(item, lambda v: t.iff(in_a(v), in_b(v)))
@@ -538,9 +610,10 @@ class Signature:
                 limits = {RangeEnds.LOW: t.le(self.bound(low), value), RangeEnds.HIGH: t.le(value, self.bound(high))}
                 return t.and_(*(limit for end, limit in limits.items() if end in ends))
             case ((ty.Record() | ty.Message()), RecordV(fields)):
-                return t.and_(*(fits(ft, fields[f]) for f, ft in self.fields(type_)))
+                parts = (fits(ft, fields[f]) for f, ft in self.fields(type_))
+                return self.share_result((type_, value_identity(value), ends), lambda: t.and_(*parts))
             case ty.Option(item), OptionV(some, inside):
-                return t.implies(some, fits(item, inside))
+                return t.TRUE if some is t.FALSE else t.implies(some, fits(item, inside))
             case ty.Queue(kinds), QueueV():
                 each = (copy for kind in kinds for copy in copies_in_lane(self, value, kind))
                 messages = ((c, fits(ty.Message(c.kind), c.message)) for c in each)
@@ -579,7 +652,9 @@ class Signature:
 
     def arbitrary_value(self, type_: ty.Type) -> SymbolicValue:
         """An arbitrary value of the type."""
-        return self.unknown_value(type_, Arbitrary(ty.show(type_)))
+        if type_ not in self._arbitrary_values:
+            self._arbitrary_values[type_] = self.unknown_value(type_, Arbitrary(ty.show(type_)))
+        return self._arbitrary_values[type_]
 
 
 def add_shape_totals(totals: list[Term]) -> Term:
