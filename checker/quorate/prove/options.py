@@ -13,6 +13,7 @@ from quorate.support.frozen import frozen
 
 if TYPE_CHECKING:
     from quorate.prove.failures.recall import FailureStore
+    from quorate.prove.planning.prepared import PreparedSpec
     from quorate.prove.solver.queries import FailedQueries
 
 
@@ -69,12 +70,14 @@ class Audit:
 
 @frozen
 class Recall:
-    """The stores from which a proof takes earlier failures, and to which it adds its own."""
+    """The stores from which a proof takes earlier work, and to which it adds its own."""
 
     failures: FailureStore | None = None
     """The obligations that have failed, with their counterexamples."""
     failed_queries: FailedQueries | None = None
     """The single queries that have failed, in a series of proofs."""
+    prepared: PreparedSpec | None = None
+    """The steps that an earlier plan has translated. The proof of any other spec ignores them."""
 
 
 @frozen

@@ -1,19 +1,23 @@
 """A brief look at a spec before its proof, for a tool that writes the spec. The proof trusts nothing of it."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import closing
 from dataclasses import replace
+from functools import cached_property
 from typing import cast
 
 from quorate.language import ir
+from quorate.prove.logic.terms import FALSE
 from quorate.prove.options import SHORT_QUERIES, ProofOptions
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import range_subject
-from quorate.prove.prove import build_full_plan
+from quorate.prove.prove import build_full_plan, prepare_spec
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.results import DischargeResult
 from quorate.support.budget import Cause, stop_for
+from quorate.support.cache_directory import directory
 
 _SECONDS_PER_OBLIGATION = 2.0  # of work for each obligation
 
@@ -25,7 +29,8 @@ class ProofPreview:
     """
 
     def __init__(self, spec: ir.Spec, options: ProofOptions, tick: Callable[[], None]) -> None:
-        self._plan = build_full_plan(spec, wanted=lambda _: False)
+        self.prepared = prepare_spec(spec)
+        self._plan = build_full_plan(spec, wanted=lambda _: False, prepared=self.prepared)
         self._tick = tick
         timeout = min(options.timeout, _SECONDS_PER_OBLIGATION)
         self._options = replace(options, timeout=timeout, only=()).without_explanations().without_stored_failures()
@@ -33,7 +38,9 @@ class ProofPreview:
     def find_unproved_ranges(self) -> list[str]:
         """Return the variables that are not evidently within their ranges."""
         ranges = (o for o in self._plan.obligations if o.kind == "range")
-        results = self._discharge(ranges, replace(self._options, effort=SHORT_QUERIES))
+        hints = HintCache(directory() if self._options.cache else None)  # the proof needs most of these results too
+        results = self._discharge(ranges, replace(self._options, effort=SHORT_QUERIES), hints)
+        hints.save()
         unproved = {result.obligation.about for result in results if result.status != "proved"}
         return [variable.name for variable in self._plan.spec.variables if range_subject(variable.name) in unproved]
 
@@ -60,7 +67,7 @@ class ProofPreview:
             self._derivation_obligation(x, tuple(fact for fact in facts if fact.source != name))
             for name, x in last.items()
         ]
-        results = self._discharge((goal for goal in goals if goal.hypotheses), self._options)
+        results = self._discharge((goal for goal in goals if goal.hypotheses), self._derivation_options)
         return [result.obligation.about for result in results if result.status == "proved"]
 
     def _derivation_obligation(self, fact: Assumption, others: tuple[Assumption, ...]) -> Obligation:
@@ -70,13 +77,23 @@ class ProofPreview:
 
     def _find_used_facts(self, goals: Iterable[Obligation]) -> set[str] | None:
         """Return the names of the facts that prove all goals, or None if a goal is not proved."""
-        results = self._discharge(goals, self._options)
+        results = self._discharge(goals, self._derivation_options)
         return (
             {name for result in results for name in result.used} if all(x.status == "proved" for x in results) else None
         )
 
-    def _discharge(self, obligations: Iterable[Obligation], options: ProofOptions) -> tuple[DischargeResult, ...]:
-        discharger = Discharger(self._plan, options, HintCache(None))
+    @cached_property
+    def _derivation_options(self) -> ProofOptions:
+        """The options for derivations. Most of them fail, and in a large scope each failure would take seconds."""
+        plan = self._plan
+        with closing(Discharger(plan, self._options, HintCache(None))) as discharger:
+            is_small = discharger.checks[2].is_quick_to_ground((*plan.axioms, *plan.ranges, *plan.invariants), FALSE)
+        return self._options if is_small else replace(self._options, effort=SHORT_QUERIES)
+
+    def _discharge(
+        self, obligations: Iterable[Obligation], options: ProofOptions, hints: HintCache | None = None
+    ) -> tuple[DischargeResult, ...]:
+        discharger = Discharger(self._plan, options, hints or HintCache(None))
         results = discharger.run(obligations, waiting=self._tick)
         if discharger.cut:
             raise stop_for(cast(Cause, discharger.cut))

@@ -33,7 +33,14 @@ from quorate.prove.open_ranges import retry_with_open_ranges
 from quorate.prove.options import SHORT_QUERIES, ProofOptions, Variant
 from quorate.prove.planning.constraints import Constraints, classify_constraints
 from quorate.prove.planning.known_start import needs_declared_network
-from quorate.prove.planning.obligations import Obligation, ProofPlan, number_repeated_labels, plan_obligations
+from quorate.prove.planning.obligations import (
+    Obligation,
+    ProofPlan,
+    TranslatedSteps,
+    number_repeated_labels,
+    plan_obligations,
+)
+from quorate.prove.planning.prepared import PreparedSpec
 from quorate.prove.planning.reach import add_reach_laws
 from quorate.prove.planning.refusals import Refusal, UntranslatablePart
 from quorate.prove.planning.selection import may_select, select_obligations, verdict_for_selection
@@ -124,6 +131,7 @@ def _run_proof(
             unbounded=options.variant.has_unbounded_orders,
             in_transit=options.variant.in_transit,
             left_out=options.variant.left_out,
+            prepared=options.recall.prepared,
         )
     if refused := _refused_results(proof_plan):
         progress(ProofProgress(0, len(proof_plan.obligations) - len(refused), refused=refused))
@@ -334,20 +342,25 @@ def build_full_plan(
     left_out: Sequence[str] = (),
     kept_ends: Mapping[str, RangeEnds] | None = None,
     wanted: Callable[[ir.Property], bool] | None = None,
+    prepared: PreparedSpec | None = None,
 ) -> ProofPlan:
     """Return the plan with all obligations of a spec, without the parts that have an unsupported construct.
 
-    For `inherited`, `kept_ends` and `wanted`, see `plan_obligations`. With `only`, the plan has the obligations that
-    match these patterns. `unbounded`: no order is known to have a last element. Raises SpecError (Q0901, Q0902, Q0904)
-    if nothing is left to prove.
+    For `inherited` and `wanted`, see `plan_obligations`, and for `kept_ends`, `TranslatedSteps`. With `only`, the plan
+    has the obligations that match these patterns. `unbounded`: no order is known to have a last element. `prepared`
+    saves work if it is for this spec. Raises SpecError (Q0901, Q0902, Q0904) if nothing is left to prove.
     """
-    spec, constraints = spec_for_every_size(spec, in_transit=in_transit)
-    spec = spec.without_liveness_properties(left_out)  # it may have been loaded again
+    if prepared is not None and prepared.declared is spec and not (in_transit or left_out or kept_ends):
+        spec, constraints, steps = prepared.spec, prepared.constraints, prepared.steps
+    else:
+        spec, constraints = spec_for_every_size(spec, in_transit=in_transit)
+        spec = spec.without_liveness_properties(left_out)  # it may have been loaded again
+        steps = TranslatedSteps(spec, kept_ends)
     refusals: list[Refusal] = []
     while True:
         try:
             proof_plan = add_liveness_obligations(
-                plan_obligations(spec, inherited, refusals, wanted or partial(may_select, only), kept_ends)
+                plan_obligations(spec, inherited, refusals, wanted or partial(may_select, only), steps)
             )
             proof_plan = (
                 mark_orders_unbounded(proof_plan, {order.name for order in spec.orders})
@@ -364,6 +377,12 @@ def build_full_plan(
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
     proof_plan = number_repeated_labels(replace(proof_plan, constraints=constraints))
     return select_obligations(proof_plan, only) if only else proof_plan
+
+
+def prepare_spec(declared: ir.Spec) -> PreparedSpec:
+    """Return what the plans for a spec can share."""
+    spec, constraints = spec_for_every_size(declared)
+    return PreparedSpec(declared, spec, constraints, TranslatedSteps(spec))
 
 
 def _mark_cut_short(outcome: Verdict, cut: Cut) -> Verdict:

@@ -6,6 +6,7 @@ Goals and facts are formulas over one symbolic state. This module does not call 
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
+from contextlib import nullcontext
 from dataclasses import field, replace
 from functools import cached_property
 from typing import Literal
@@ -161,13 +162,13 @@ def plan_obligations(
     inherited: AbstractSet[str] = frozenset(),
     refusals: Sequence[Refusal] = (),
     wanted: Callable[[ir.Property], bool] = lambda _: True,
-    kept_ends: Mapping[str, RangeEnds] | None = None,
+    steps: TranslatedSteps | None = None,
 ) -> ProofPlan:
     """Return the safety obligations of a spec whose network has the form that proofs use.
 
     `prove.spec_for_every_size` gives that form. The `inherited` invariants are proved in an abstract spec. The parts in
-    `refusals` are left out. Only the `wanted` properties need their obligations. `kept_ends` has the variables whose
-    ranges lack an end. Raises SpecError with Q0901 (no property to prove) or Q0902 (an unsupported construct in another
+    `refusals` are left out. Only the `wanted` properties need their obligations. The `steps` of the spec may be known
+    from another plan. Raises SpecError with Q0901 (no property to prove) or Q0902 (an unsupported construct in another
     part).
     """
     if (
@@ -177,7 +178,10 @@ def plan_obligations(
     ):
         hint = "add an `invariant`, a `lemma`, a `step` property or a `liveness` property"
         raise SpecError([Diagnostic("Q0901", "the spec has no property to prove", spec.span, hint)])
-    return _Planner(SymbolicEvaluator(spec, kept_ends), inherited, refusals, wanted).build_plan()
+    steps = steps or TranslatedSteps(spec)
+    # The translation of a module defines maps by other maps, where a spec has statements.
+    with steps.evaluator.signature.sharing_results() if spec.source.is_for_proof else nullcontext():
+        return _Planner(spec, steps, inherited, refusals, wanted).build_plan()
 
 
 def number_repeated_labels(plan: ProofPlan) -> ProofPlan:
@@ -191,18 +195,62 @@ def number_repeated_labels(plan: ProofPlan) -> ProofPlan:
     return replace(plan, obligations=tuple(map(labelled, plan.obligations)))
 
 
+class TranslatedSteps:
+    """The symbolic state and the transitions of a spec, each translated on first use.
+
+    Plans can share them if their specs differ only in their `proofs`. `kept_ends` has the variables whose ranges lack
+    an end.
+    """
+
+    def __init__(self, spec: ir.Spec, kept_ends: Mapping[str, RangeEnds] | None = None) -> None:
+        self.spec, self._kept_ends = spec, kept_ends
+        self._prefixes: Prefixes = {}
+        self._transitions: dict[int, Transition] = {}
+
+    @cached_property
+    def evaluator(self) -> SymbolicEvaluator:
+        return SymbolicEvaluator(self.spec, self._kept_ends)
+
+    @cached_property
+    def state(self) -> Mapping[str, SymbolicValue]:
+        state: dict[str, SymbolicValue] = {}
+        for v in self.spec.variables:
+            with locate_errors_at(v.span):
+                state[v.name] = self.evaluator.signature.unknown_value(v.type, SpecVariable(v.name))
+        return state | {p.asserted: t.TRUE for p in self.spec.properties if p.asserted}  # only their lemmas read them
+
+    @cached_property
+    def extensionality_axioms(self) -> tuple[Assumption, ...]:
+        signature = self.evaluator.signature
+        for kind in nested_collection_types(self.spec):
+            signature.sort(kind)
+        return tuple(Assumption(f"equal {name}", formula) for name, formula in signature.extensionality_axioms())
+
+    @cached_property
+    def paths(self) -> tuple[Path, ...]:
+        return tuple(path for action in self.spec.actions for path in control_paths_of(self.spec, action))
+
+    def translate_path(self, path: Path) -> Transition:
+        """Return the transition for one of the `paths`."""
+        if id(path) not in self._transitions:
+            self._transitions[id(path)] = translate_transition(self.evaluator, path, self.state, None, self._prefixes)
+        return self._transitions[id(path)]
+
+
 class _Planner:
     """Collects the facts and the safety obligations of one spec."""
 
     def __init__(
         self,
-        e: SymbolicEvaluator,
+        spec: ir.Spec,
+        steps: TranslatedSteps,
         inherited: AbstractSet[str],
         refusals: Sequence[Refusal],
         wanted: Callable[[ir.Property], bool],
     ) -> None:
-        self.spec = spec = e.spec
-        self.e = e
+        self.spec = spec
+        self.steps = steps
+        self.e = steps.evaluator
         self.wanted = wanted
         self.left_out = {refusal.form for refusal in refusals}
         self.forms: dict[int, tuple[SpecPart, object]] = {}  # by identity, so it keeps the part alive
@@ -221,18 +269,11 @@ class _Planner:
         self.state_properties = [
             p for p in self.properties if p.kind in ("invariant", "lemma") and p.name not in self.initial_only
         ]
-        self.state: dict[str, SymbolicValue] = {}
-        for v in spec.variables:
-            with locate_errors_at(v.span):
-                self.state[v.name] = self.e.signature.unknown_value(v.type, SpecVariable(v.name))
-        self.state |= {p.asserted: t.TRUE for p in spec.properties if p.asserted}  # only their own lemmas read them
+        self.state = steps.state
         self.explicit = {p.name for p in spec.properties if p.explicit}
         self.hint_applier = HintApplier(self.e, self.state, self.refused.keys())
-        for kind in nested_collection_types(spec):
-            self.e.signature.sort(kind)
         self.pre_state_env = Environment({}, self.state.__getitem__)
         self.obligations: list[Obligation] = []
-        self.prefixes: Prefixes = {}
         self.axioms_by_property: dict[str, tuple[Assumption, ...]] = {}
         """The axioms that only the obligations of one property get."""
         self.partial: dict[tuple[str, int], Assumption] = {}
@@ -243,9 +284,7 @@ class _Planner:
         }
 
     def build_plan(self) -> ProofPlan:
-        objects = tuple(
-            Assumption(f"equal {name}", formula) for name, formula in self.e.signature.extensionality_axioms()
-        )
+        objects = self.steps.extensionality_axioms
         self.axioms = (
             *quorum_intersection_axioms(self.spec, self.e.signature),
             *self.size_axioms(),
@@ -258,9 +297,7 @@ class _Planner:
         self.ranges = tuple(self.range_facts())
         self.invariants = tuple(self.invariant_facts())
         self.offered = self.drop_explicit_lemmas(self.invariants) if self.explicit else self.invariants
-        steps = translate_all(
-            (path for action in self.spec.actions for path in control_paths_of(self.spec, action)), self.translate_path
-        )
+        steps = translate_all(self.steps.paths, self.translate_path)
         self.set_initial_state()
         self.find_partial_clauses()
         self.add_initial_obligations()
@@ -300,7 +337,7 @@ class _Planner:
         with attribute_refusal_to(path):
             if path.action in self.unknown_steps:
                 raise NotInLogic("proofs do not know exactly which messages are in transit")
-            return translate_transition(self.e, path, self.state, prefixes=self.prefixes)
+            return self.steps.translate_path(path)
 
     # --- facts
 

@@ -165,7 +165,8 @@ class HintApplier:
 
         outer, self.e.folded_value = self.e.folded_value, unknown
         try:
-            yield
+            with self.e.signature.sharing_results():  # those from outside have the bodies
+                yield
         finally:
             self.e.folded_value = outer
 
