@@ -89,6 +89,26 @@ def test_an_inductive_clause_of_the_pool_replaces_a_cheaper_one_without_a_search
     source.search_exclusions.assert_not_called()
 
 
+def test_a_bypassed_clause_does_not_count_as_a_search_of_the_grammar():
+    first, last = pool_of(ALARM, "not a", "not c")
+    source = mock.Mock(work_seconds=0.0, is_shallow=False, **{"derived_exclusions.return_value": ()})
+    with closing(StrengtheningSearch(Goals(build_full_plan(spec(ALARM))), lambda: source, lambda _: None)) as search:
+
+        def bypass(clause):
+            search.reject([clause])
+            return True
+
+        causes = [last, first]
+
+        def add_cause(solver, *_):
+            search.pools.add(solver, [causes.pop()])
+            return True
+
+        search._try_bypass, search.pools.add_causes = bypass, add_cause
+        assert with_pool(search).run_attempt(AttemptLimits(0, 1, 1, uses_causes=True)) is None
+        assert search.needed_clauses() == [last] and search.counterexamples == 3
+
+
 def test_a_separate_attempt_that_fails_leaves_the_earlier_choices():
     (clause,) = pool_of(ALARM, "not c")
     with search_for(ALARM) as search:

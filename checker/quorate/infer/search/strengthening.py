@@ -183,7 +183,7 @@ class StrengtheningSearch:
         self._effort, self.is_out_of_work = limits.effort, False
         self.pools.aside.clear()
         self._reject_false()  # the sample grows
-        last = self.counterexamples + limits.counterexamples
+        searches = 0
         blamed, end = next(iter(self.roots.values())), inf
         while True:
             needed = self.needed_clauses()
@@ -204,7 +204,6 @@ class StrengtheningSearch:
                 or self._refute_by_sampling(goal, observed)
                 or self._postpone(goal)
             ):
-                last += 1  # only searches of the grammar count
                 continue
             if isinstance(goal.origin, Conjecture) and self._try_bypass(goal.origin):
                 continue
@@ -213,9 +212,10 @@ class StrengtheningSearch:
                 end = self._work_seconds() + limits.seconds if end == inf else end
                 if self._prefer_inductive(solver):
                     continue
-                if is_excluded := limits.uses_causes and self.pools.add_causes(solver, observed, needed, goal):
-                    last += 1
-                else:
+                is_excluded = limits.uses_causes and self.pools.add_causes(solver, observed, needed, goal)
+            if not is_excluded:
+                searches += 1
+                if observed:
                     is_excluded = self.pools.add_searched(solver, observed, self.needed_clauses(), goal, limits.effort)
             if isinstance(goal.origin, Conjecture):
                 self.pools.failures[goal.origin] += 1
@@ -227,7 +227,7 @@ class StrengtheningSearch:
                 if not is_excluded:
                     return blamed
             self.is_out_of_work = end < inf and self._work_seconds() > end
-            if self.counterexamples >= last or self.is_out_of_work:
+            if searches >= limits.counterexamples or self.is_out_of_work:
                 return blamed
 
     def run_separate_attempt(self, limits: AttemptLimits) -> Obligation | None:
