@@ -270,14 +270,20 @@ sort Node
 type Key = 2..4 | Node
 state level: Map[Key, 0..2] = [k in Key -> 0]
 state asked: Map[Set[Node], Bool] = []
+state met: Map[Node, Map[Set[Node], Bool]] = []
+state named: Map[Set[Node?], Bool] = []
 action lift(n in Node)
     level[n] := 1
     level[3] := 2
     asked[{n}] := true
+    met[n][Node minus {n}] := true
 invariant Right
     level[2] == 0 and level[4] == 0 and level[3] != 1
     forall n in Node: level[n] == 0 or level[n] == 1 and level[3] == 2
+    forall n in Node: asked[{n}] <=> level[n] == 1
+    forall n in Node, s in subsets(Node): met[n][s] <=> level[n] == 1 and s == Node minus {n}
 invariant Wrong
+    forall n in Node: not met[n][Node minus {n}]
     level[3] == 0
     forall k in Key: level[k] != 1
 instance two
@@ -286,16 +292,12 @@ instance two
 
 
 @pytest.mark.slow
-def test_sparse_maps_are_sampled_and_those_with_a_union_of_keys_are_read():
+def test_sparse_maps_are_sampled_and_those_with_unions_or_sets_as_keys_are_read():
     source = ClauseSource(with_total_maps(spec_of(MIXED)))
     clauses = [clause for p in source.spec.properties for clause in p.clauses]
-    assert [source.survives_sample(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)] == [
-        True,
-        True,
-        False,
-        False,
-    ]
-    assert "candidates cannot mention `asked`" in source.notes
+    survivals = [source.survives_sample(Conjecture(str(i), x, 0)) for i, x in enumerate(clauses)]
+    assert survivals == 4 * [True] + 3 * [False]
+    assert "candidates cannot mention `named`" in source.notes
 
 
 LINKS = """

@@ -10,8 +10,8 @@ from enum import IntEnum
 
 from quorate.infer.clauses.core import LANES, CCircuit, CConditions, CPacking, CPart, CTable, core_library, int32_array
 from quorate.infer.clauses.gates import MAX_REGISTERS, GateList
-from quorate.infer.clauses.tables import Slots, Subsets, TableLayout, Tables
-from quorate.interpret.domains import Value
+from quorate.infer.clauses.tables import Cells, Slots, Subsets, TableLayout, Tables
+from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import Instance
 from quorate.interpret.interpreter import State
 from quorate.interpret.operations.bags_and_queues import message_counter
@@ -28,6 +28,8 @@ MAX_ELEMENTS = 100
 
 MIN_SLOTS = 2
 """The least number of slots of a set. An empty set needs some, so that random changes can fill them."""
+
+_SLOTS, _CELLS_OF = -1, -2  # as in unpack.h
 
 
 class _Form(IntEnum):
@@ -149,8 +151,7 @@ def describe_packing(tables: Tables, instance: Instance, layout: Layout) -> CPac
     parts = list(_describe_parts([(stored, field.shape) for stored, field, _ in placed]))
     roots = [number for i, (_, field, constant) in enumerate(placed) for number in (i, field.at, constant)]
     lows = [domains.bounds(each)[0] if isinstance(each, ty.Range) else 0 for each in tables.domains]
-    types = (ty.Set(each.of) if isinstance(each, Subsets) else each for each in tables.domains)
-    sizes = [-1 if isinstance(each, Slots) else min(MAX_ELEMENTS, domains.size(each)) for each in types]
+    sizes = [_describe_size(domains, each) for each in tables.domains]
     valuation_field = layout.field_by_name.get(VALUATION_FIELD)
     return CPacking(
         (CPart * (len(parts) + 1))(*parts),
@@ -161,6 +162,15 @@ def describe_packing(tables: Tables, instance: Instance, layout: Layout) -> CPac
         MIN_SLOTS,
         len(tables.landmarks),
     )
+
+
+def _describe_size(domains: Domains, domain: ty.Type | Slots | Cells | Subsets) -> int:
+    """The size of a domain, or the code of unpack.h for one that depends on the block."""
+    if isinstance(domain, Slots):
+        return _SLOTS
+    if isinstance(domain, Cells):
+        return _CELLS_OF - domain.table
+    return min(MAX_ELEMENTS, domains.size(ty.Set(domain.of) if isinstance(domain, Subsets) else domain))
 
 
 def _describe_copies(part: CPart, kind: ty.Type, store: sh.Shape) -> sh.Shape:

@@ -21,24 +21,25 @@ class Gate(IntEnum):
     """The operations of gates. Those with a register and a domain apply their body to each element."""
 
     CONSTANT = 0  # number
-    REGISTER = 1  # register
-    ELEMENTS = 2  # domain
-    LEAST = 3  # domain
-    LOAD = 4  # table, first key
-    KEY = 5  # gate, next key
-    NOT = 6
-    AND = 7
-    EQUAL = 8
-    LESS = 9
-    ADD = 10
-    SUBTRACT = 11
-    MULTIPLY = 12
-    QUOTIENT = 13  # rounded down; 0 unless the divisor is positive
-    BIT = 14  # number, position
-    SELECT = 15
-    SOME = 16  # register, domain, body
-    SUM = 17  # register, domain, body
-    GREATEST = 18  # register, domain, body: the greatest element for which it is true, or else 0
+    CELL_KEY = 1  # register with one of the `Cells` of a table, that table, position of the key
+    REGISTER = 2  # register
+    ELEMENTS = 3  # domain
+    LEAST = 4  # domain
+    LOAD = 5  # table, first key
+    KEY = 6  # gate, next key
+    NOT = 7
+    AND = 8
+    EQUAL = 9
+    LESS = 10
+    ADD = 11
+    SUBTRACT = 12
+    MULTIPLY = 13
+    QUOTIENT = 14  # rounded down; 0 unless the divisor is positive
+    BIT = 15  # number, position
+    SELECT = 16
+    SOME = 17  # register, domain, body
+    SUM = 18  # register, domain, body
+    GREATEST = 19  # register, domain, body: the greatest element for which it is true, or else 0
 
 
 Wires = Any
@@ -69,6 +70,8 @@ class SetWires:
     some: Callable[[Test], int]
     total: Callable[[Test], int] | None = None
     """The sum of a number over the items, if the set is stored."""
+    bits: int | None = None
+    """The set as one of the `Subsets`, if it was made from that number."""
 
 
 class CopyWires(tuple[Wires, ...]):
@@ -165,7 +168,7 @@ class GateList:
             elif operation > Gate.LOAD:
                 known.append(known[a] | known[b] | known[c])
             else:
-                known.append(1 << a if operation is Gate.REGISTER else 0)
+                known.append(1 << a if operation in (Gate.REGISTER, Gate.CELL_KEY) else 0)
         return known[gate]
 
     def only_item(self, type_: ty.Type, some: Callable[[Test], int]) -> Wires:
@@ -241,7 +244,16 @@ class GateList:
         if isinstance(type_, ty.Record):
             union = ty.union_decl(self.spec, type_)
             return self._union_position(union, value) if union else self._record_position(type_, value)
+        if isinstance(type_, ty.Set):
+            return self._set_position(type_, value)
         return self.gate(Gate.SUBTRACT, value, self.gate(Gate.LEAST, self.tables.domain(type_)))
+
+    def _set_position(self, type_: ty.Set, value: SetWires) -> int:
+        """The number that has a bit for each member of a set of a sort."""
+        if value.bits is not None:
+            return value.bits
+        subsets = self.tables.domain(Subsets(type_.item))
+        return self.loop_gate(Gate.GREATEST, subsets, lambda bits: self.subset(self.bit_set(type_.item, bits), value))
 
     def _record_position(self, record: ty.Record, value: Wires) -> int:
         """The number of values of a record of scalars that come before this one."""
@@ -292,9 +304,11 @@ class GateList:
     def bit_set(self, item: ty.Type, bits: int) -> SetWires:
         """The set of scalars whose bits are set in a number."""
         domain, has = self.tables.domain(item), partial(self.gate, Gate.BIT, bits)
-        return SetWires(
-            has, lambda test: self.loop_gate(Gate.SOME, domain, lambda each: self.and_gate(has(each), test(each)))
-        )
+
+        def some(test: Test) -> int:
+            return self.loop_gate(Gate.SOME, domain, lambda each: self.and_gate(has(each), test(each)))
+
+        return SetWires(has, some, bits=bits)
 
     def _load(self, stored: TableLayout, keys: tuple[int, ...]) -> int:
         link = FALSE

@@ -33,6 +33,13 @@ class Slots:
 
 
 @frozen
+class Cells:
+    """The domain of the cells of a table, in which the first key varies fastest. For a set, the last key is a slot."""
+
+    table: int
+
+
+@frozen
 class Subsets:
     """The domain of the sets of elements of a sort, each as a number with a bit for each element."""
 
@@ -63,7 +70,7 @@ class Tables:
         """For each table, the domains of its keys."""
         self.values: list[int] = []
         """For each table, the domain of its cells."""
-        self.domains: dict[ty.Type | Slots | Subsets, int] = {ty.Bool(): 0}
+        self.domains: dict[ty.Type | Slots | Cells | Subsets, int] = {ty.Bool(): 0}
         self.roots: dict[str, TableLayout] = {}
         """The variables and constants, except those in `left_out`."""
         self.left_out: list[str] = []
@@ -98,7 +105,7 @@ class Tables:
         bags = [self.transit_bags[kind].name for kind, v in self.stores.items() if v.name == name]
         return [self.roots[each] for each in bags or [name] if each in self.roots]
 
-    def domain(self, type_: ty.Type | Subsets) -> int:
+    def domain(self, type_: ty.Type | Cells | Subsets) -> int:
         """The domain of the values of a type. Raises NoTableFormError if it has none."""
         if type_ not in self.domains or isinstance(type_, ty.Record | ty.Option):
             raise NoTableFormError
@@ -112,10 +119,20 @@ class Tables:
                 self.left_out.append(each.name)
         return len(self.keys)
 
-    def _tabulate_compound_map(self, type_: ty.Type) -> TableLayout | None:
-        """Return a map whose keys are a union or a record of scalars, or None for another type."""
+    def _tabulate_compound_map(self, type_: ty.Type, keys: tuple[int, ...] = ()) -> TableLayout | None:
+        """Return a map whose keys are sets of a sort, or a union or a record of scalars; None for another type.
+
+        It can also be in the entries of maps with scalar keys.
+        """
         if not isinstance(type_, ty.Map):
             return None
+        if is_scalar(type_.key):
+            domain = self._add_domain(type_.key)
+            entry = self._tabulate_compound_map(type_.value, (*keys, domain))
+            return entry and TableLayout(type_, 0, domain, (entry,))
+        if isinstance(type_.key, ty.Set):
+            domain = self.domain(Subsets(type_.key.item))
+            return TableLayout(type_, 0, domain, (self._tabulate(type_.value, (*keys, domain)),))
         key = type_.key.item if isinstance(type_.key, ty.Option) else type_.key
         if not isinstance(key, ty.Record):
             return None
@@ -125,7 +142,7 @@ class Tables:
             return None
         for part in parts:
             self._add_domain(part)
-        return self._tabulate_numbered_map(type_, ())
+        return self._tabulate_numbered_map(type_, keys)
 
     def _tabulate_numbered_map(self, type_: ty.Map, keys: tuple[int, ...]) -> TableLayout:
         """Return a map whose keys are not scalars. Its domain numbers these keys in their order."""
@@ -172,9 +189,10 @@ class Tables:
                 return TableLayout(type_, self._add_table((*keys, domain)), domain)
             case ty.Set(item):
                 domain = self._add_domain(Slots(len(self.keys)))
-                return TableLayout(
-                    type_, self._add_table((*keys, domain)), domain, (self._tabulate(item, (*keys, domain)),)
-                )
+                table = self._add_table((*keys, domain))
+                if keys:
+                    self.domains[Cells(table)] = len(self.domains)
+                return TableLayout(type_, table, domain, (self._tabulate(item, (*keys, domain)),))
             case ty.Bag(item) if not keys:
                 slots = self._tabulate(ty.Set(item), ())
                 return replace(slots, type=type_, parts=(*slots.parts, self._tabulate(ty.Int(), (slots.domain,))))

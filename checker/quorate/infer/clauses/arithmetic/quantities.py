@@ -73,7 +73,9 @@ class Quantities:
                 keys[terms.intern(build.use(binder))] = self._key_variable(binder.type, [*keys.values()])
             term, *guards = (terms.substitute(terms.intern(x), keys) for x in (each.expr, *each.guards))
             members = [x for x in term.variables if x.type in sets]
-            guards[:0] = (terms.compare(x, "in", terms.intern(terms.make.read(sets[x.type]))) for x in members)
+            if any(sets[x.type].keys for x in members):
+                continue
+            guards[:0] = (terms.compare(x, "in", terms.intern(sets[x.type].expr)) for x in members)
             if each.head and term.operation is not ir.SentMatch and not _is_in_transit(term):
                 yield GuardedTerm(term, tuple(guards))
             if term.type == ty.Option(ty.Int()):
@@ -152,9 +154,8 @@ class Quantities:
 
     def _totals(self) -> Iterator[Term]:
         terms, in_transit = self._terms, self._operators.in_transit
-        sets = [
-            terms.intern(terms.make.read(v)) for v in self._operators.messages.values() if isinstance(v.type, ty.Set)
-        ]
+        stored = (each for each in self._operators.messages.values() if isinstance(each.layout.type, ty.Set))
+        sets = [terms.intern(each.expr) for each in stored if not each.keys]
         sets += [each.term for each in self._parts if isinstance(each.term.type, ty.Set) and not each.guards]
         sets = [each for each in sets if isinstance(each.type, ty.Set) and self._is_countable(each.type.item)]
         yield from (terms.intern(ir.Size(each.expr, type=ty.Int(), span=terms.spec.span)) for each in sets)

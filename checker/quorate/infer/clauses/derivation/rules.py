@@ -27,6 +27,11 @@ def _without_offsets(term: Term) -> Term:
             return term
 
 
+def _is_plain_field(term: Term) -> bool:
+    """Whether it is a field of a record. The case of a union decides which fields there are, so it is not."""
+    return isinstance(term.expr, ir.FieldOf) and term.expr.field != ty.CASE
+
+
 class AntecedentRules:
     """Makes the candidate lemmas of one antecedent: closed facts that pass the test `holds` in the sample."""
 
@@ -252,7 +257,14 @@ class AntecedentRules:
         if not is_conditional:
             antecedent.lemmas[lemma if antecedent.member or antecedent.tags else whole] = None
         earlier = (each for fact in generalise_to_prefix(terms, lemma) for each in self._test_lemma(fact) or ())
-        return [*pointwise_facts(terms, whole), *earlier]
+        return [*pointwise_facts(terms, self._for_all_cases(whole)), *earlier]
+
+    def _for_all_cases(self, fact: Fact) -> Fact:
+        """The fact without the tags in the fields of the antecedent's record, if it is true of each record."""
+        antecedent = self._antecedent
+        tags = [each for each in antecedent.tags if each.operation == "==" and _is_plain_field(each.parts[0])]
+        general = Fact(tuple(each for each in fact.premises if each not in tags), fact.claim)
+        return general if tags and self._holds(general) else fact
 
     def _is_general(self, lemma: Fact) -> bool:
         """Whether the fact is also true without the antecedent."""

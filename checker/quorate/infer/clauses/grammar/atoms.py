@@ -171,7 +171,12 @@ class Atoms:
         assert phrase.operator is not None
         expr, cost = phrase.operator.expr, ATOM + phrase.cost
         twice = isinstance(expr, ir.SentMatch) and ty.component_types(expr.messages.type)[0] in self._operators.messages
-        return AtomPattern(phrase, (cost, cost + PATTERN_PREMISE * twice))
+        is_case = isinstance(expr, ir.Binary) and any(map(self._is_one_case, phrase.arguments))
+        return AtomPattern(phrase, (cost, NEVER if is_case else cost + PATTERN_PREMISE * twice))
+
+    def _is_one_case(self, term: Phrase) -> bool:
+        """Whether it is a new record with a literal, though a variable for an item can cover all cases at once."""
+        return _is_built(term) and term.type in self._operators.messages and any(map(_is_constant, term.arguments))
 
     # --- comparisons
 
@@ -208,8 +213,10 @@ class Atoms:
             return VARIABLES
         if len(a.holes) + len(b.holes) > MAX_HOLES or (not a.holes and a is b):
             return None
-        if not a.head and not b.head and a.operator is not None and b.operator is not None:
+        if _is_built(a) and _is_built(b):
             return None
+        if a.type in self._operators.messages and all(x.operator is None or _is_built(x) for x in (a, b)):
+            return None  # the fields of the item say the same
         usual = not a.head or not b.head or self._usage.are_related(a.head, b.head)
         more = UNUSUAL_SETS if isinstance(a.type, ty.Set) else 1 if FIELD in (a.cost, b.cost) else UNUSUAL_PAIR
         return ATOM + a.cost + b.cost + (0 if usual else more)
@@ -273,10 +280,10 @@ class Atoms:
         for kind, stored in self._operators.messages.items():
             for name, part in ty.fields(self._spec, kind) if isinstance(kind, ty.Record) else ():
                 if isinstance(part, ty.Sort):
-                    item, value = make.binder(kind, make.read(stored)), make.binder(part)
+                    item, value = make.binder(kind, stored.expr), make.binder(part)
                     field = ir.FieldOf(make.reference(item), name, type=part, span=make.span)
                     has_it = _exists(item, build.compare(field, "==", make.reference(value)))
-                    yield _conclusion_atom((value,), has_it, ATOM + FIELD + FOR_SOME)
+                    yield _conclusion_atom((*stored.keys, value), has_it, ATOM + FIELD + FOR_SOME)
 
     def _literals(self, atom: AtomPattern, bound: ir.Binder) -> Iterator[tuple[int, tuple[ir.Binder, ...], ir.Expr]]:
         """The atom and its negation with a bound name in one hole. Each has its cost and its other parameters."""
@@ -327,6 +334,11 @@ def _conclusion_atom(parameters: tuple[ir.Binder, ...], formula: ir.Expr, cost: 
 
 def _strip_option(type_: ty.Type) -> ty.Type:
     return type_.item if isinstance(type_, ty.Option) else type_
+
+
+def _is_built(term: Phrase) -> bool:
+    """Whether it is a literal or a new record, and not a value from the state or a variable."""
+    return not term.head and term.operator is not None and not isinstance(term.operator.expr, ir.FieldOf)
 
 
 def _is_constant(term: Phrase) -> bool:

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.infer.clauses.assumed_quorums import find_assumed_quorums
+from quorate.infer.clauses.grammar.item_sets import ItemSet, find_record_sets
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator
 from quorate.infer.clauses.grammar.usage import Usage, is_alias
 from quorate.infer.clauses.tables import Tables, is_scalar
@@ -45,8 +46,8 @@ _WORDS = {"copies": ir.QueueLength, "ahead": ir.Ahead, "positions": ir.Positions
 class Operators:
     """The operators of one spec. `variables` has the types over which clauses quantify.
 
-    `messages` has the set over which a variable for a message or a record ranges. For a record, it is the first one.
-    `quorums` has the same for a variable for an assumed quorum, and `sets` has both.
+    `messages` has the set over which a variable for a message or a record ranges. For a record, it is the first one
+    with the fewest keys. `quorums` has the constant for each type of assumed quorums, and `sets` has the sets of both.
     """
 
     def __init__(self, tables: Tables, make: ExpressionMaker, usage: Usage) -> None:
@@ -56,18 +57,15 @@ class Operators:
         self._stored = [v for v in tables.variables if v.name in named and v.kind not in _UNWRITTEN]
         sets = [(v, v.type.item) for v in self._stored if v.holds_messages and isinstance(v.type, ty.Set | ty.Bag)]
         self._networks = [(v, kind) for v, kind in sets if isinstance(kind, ty.Message)]
-        self.messages: dict[ty.Type, ir.VariableDecl] = {
-            kind: v for v, kind in self._networks if v.kind == "sent" and self._has_many_fields(kind)
-        }
+        sent = {kind: v for v, kind in self._networks if v.kind == "sent" and self._has_many_fields(kind)}
         self.in_transit = {kind: v for v, kind in self._networks if isinstance(v.type, ty.Bag)}
-        self.messages.update(self.in_transit.items())
-        for v in self._stored:
-            if (
-                isinstance(v.type, ty.Set)
-                and isinstance(item := v.type.item, ty.Record)
-                and self._has_many_fields(item)
-            ):
-                self.messages.setdefault(item, v)
+        self.messages: dict[ty.Type, ItemSet] = {
+            kind: ItemSet(make.read(v), tables.roots[v.name]) for kind, v in (sent | self.in_transit).items()
+        }
+        records = (each for v in self._stored for each in find_record_sets(make, make.read(v), tables.roots[v.name]))
+        for record, items in sorted(records, key=lambda pair: len(pair[1].keys)):
+            if self._has_many_fields(record, len(items.keys)):
+                self.messages.setdefault(record, items)
         roles = {"", *(role.name for role in self.spec.roles)}
         self._names = {each.name for each in self.spec.definitions if each.name.rpartition(".")[0] in roles}
         self._given = [each for each in self.spec.constants if each.origin is not ir.Origin.BOUND]
@@ -85,7 +83,8 @@ class Operators:
         self.quorums: dict[ty.Type, ir.ConstantDecl] = {}
         for each in find_assumed_quorums(self.spec):
             self.quorums.setdefault(ty.Set(each.of), each.constant)
-        self.sets: dict[ty.Type, ir.VariableDecl | ir.ConstantDecl] = {**self.messages, **self.quorums}
+        families = {type_: ItemSet(make.read(each), tables.roots[each.name]) for type_, each in self.quorums.items()}
+        self.sets = self.messages | families
         self.variables += self.sets
 
     def all_operators(self) -> Iterator[Operator]:
@@ -116,6 +115,14 @@ class Operators:
                 yield self._with_heads(Operator(fields, built, type_, 1))
         for variable, kind in self._networks:
             yield from self._sent_patterns(variable, kind)
+
+    def key_operators(self) -> Iterator[Operator]:
+        """For an item of one of several sets, the keys of its set. Like a variable, such a key is usual anywhere."""
+        for kind, items in self.messages.items():
+            item = self._make.binder(kind)
+            for position, key in enumerate(items.keys):
+                value = items.key_of(self._make.reference(item), position)
+                yield Operator((item,), value, key.type, FIELD, places=("?",))
 
     def transit_atoms(self) -> Iterator[Operator]:
         """The atoms `copies(m) <= 1` and `ahead(m, n)`, and that `m` is the last of its kind in its queue."""
@@ -158,11 +165,11 @@ class Operators:
         union = ty.union_decl(self.spec, type_)
         return isinstance(type_, ty.Message) or (type_ in self.messages and union is not None and union.untagged)
 
-    def _has_many_fields(self, kind: ty.Message | ty.Record) -> bool:
-        """Whether one variable for an item is better than one for each field."""
+    def _has_many_fields(self, kind: ty.Message | ty.Record, keys: int = 0) -> bool:
+        """Whether one variable for an item is better than one for each field, and for each key of its set."""
         if union := ty.union_decl(self.spec, kind):
-            return any(isinstance(each, ty.Record) and self._has_many_fields(each) for each in union.members.values())
-        return len(ty.fields(self.spec, kind)) > 2
+            return any(isinstance(x, ty.Record) and self._has_many_fields(x, keys) for x in union.members.values())
+        return keys + len(ty.fields(self.spec, kind)) > 2
 
     def _with_heads(self, path: Operator) -> Operator:
         uses = [use for part in subterms(path.expr) for use in self.usage.places(part)]

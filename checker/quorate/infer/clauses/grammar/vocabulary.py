@@ -4,18 +4,20 @@ import itertools
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import cache
 from typing import NamedTuple
 
 from quorate.infer.clauses.gates import MAX_HOLES, TRUE, Gate, GateList, OptionWires, Wires
 from quorate.infer.clauses.grammar.atoms import AtomPattern, Atoms, Twins
+from quorate.infer.clauses.grammar.item_sets import ItemSet
 from quorate.infer.clauses.grammar.key_guards import guard_keys
 from quorate.infer.clauses.grammar.operators import Operators
 from quorate.infer.clauses.grammar.phrases import ExpressionMaker, Operator, Phrase
 from quorate.infer.clauses.grammar.quorums import Quorums
 from quorate.infer.clauses.grammar.quotations import Quotations
 from quorate.infer.clauses.grammar.usage import Usage
-from quorate.infer.clauses.tables import NoTableFormError, is_scalar
+from quorate.infer.clauses.tables import Cells, NoTableFormError, is_scalar
 from quorate.infer.clauses.wiring import CircuitTranslator
 from quorate.language import ir
 from quorate.language import types as ty
@@ -23,7 +25,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.ranges import in_range_conditions
 from quorate.language.formula_printer import FormulaPrinter
 from quorate.language.ir import build
-from quorate.language.traverse import free_uids, substitute, subterms, with_fresh_uids
+from quorate.language.traverse import free_uids, rewrite_bottom_up, substitute, subterms, with_fresh_uids
 from quorate.support.frozen import frozen_by_identity
 
 MAX_FAMILIES = 10_000
@@ -81,7 +83,8 @@ class ClauseGrammar:
         quoted = Quotations(self.operators, self._make)
         operators = [guard_keys(each, analysis) for each in (*self.operators.all_operators(), *quoted.terms())]
         usable = [each for each in operators if self._is_usable(each)]
-        atoms = Atoms(self.operators, usable, self._make, usage)
+        self._key_operators = [*self.operators.key_operators()]
+        atoms = Atoms(self.operators, [*usable, *self._key_operators], self._make, usage)
         quorums = Quorums(self._make, self.operators.variables)
         possible = (
             each for each in (*quorums.atoms(), *self.operators.transit_atoms()) if self.operators.can_quote(each.expr)
@@ -105,8 +108,9 @@ class ClauseGrammar:
 
     def domain(self, type_: ty.Type) -> int:
         """The domain of a variable."""
-        messages = self.operators.sets.get(type_)
-        return self._gates.tables.domain(type_) if messages is None else self._gates.tables.roots[messages.name].domain
+        if (items := self.operators.sets.get(type_)) is None:
+            return self._gates.tables.domain(type_)
+        return self._gates.tables.domain(Cells(items.layout.table)) if items.keys else items.layout.domain
 
     # --- clauses
 
@@ -125,16 +129,22 @@ class ClauseGrammar:
 
     def formula(self, types: Sequence[ty.Type], cube: Sequence[CubeLiteral]) -> ir.Expr:
         """The clause that the facts are never true together."""
-        make, messages = self._make, self.operators.sets
-        binders = [make.binder(each, make.read(messages[each]) if each in messages else None) for each in types]
-        ranges = (each for each in binders if isinstance(each.type, ty.Range))
+        make, keys = self._make, dict[ir.Expr, ir.Binder]()
+        binders = [self._bind_variable(each, keys) for each in types]
+        ranges = (each for each in (*keys.values(), *binders) if isinstance(each.type, ty.Range))
         known = [bound for each in ranges for bound in in_range_conditions(make.reference(each), each.type, make.spec)]
         literals: list[ir.Expr] = []
+
+        def name_key(part: ir.Expr) -> ir.Expr:
+            return make.reference(keys[part]) if isinstance(part, ir.FieldOf) and part in keys else part
+
         for fact in sorted(cube, key=lambda fact: not fact.is_true):
             guards: list[ir.Expr] = []
             atom = self.families[fact.family].pattern.phrase.fill_holes(
                 (make.reference(binders[v]) for v in fact.variables), guards
             )
+            if keys:
+                atom, *guards = (rewrite_bottom_up(each, name_key) for each in (atom, *guards))
             guards = [g for g in guards if not (isinstance(g, ir.Binary) and g.operator == "<=" and g.left == g.right)]
             guards = [guard for guard in guards if guard not in known]
             literals += (*map(build.negate, guards), build.negate(atom) if fact.is_true else atom)
@@ -142,8 +152,19 @@ class ClauseGrammar:
             if (shorter := _eliminate_variable(binder, literals)) is not None:
                 literals = shorter
                 binders.remove(binder)
+        binders, literals = _merge_equal_keys([*keys.values()], binders, literals)
         clause = build.any_of(list(dict.fromkeys(literals)) or [build.boolean(False, make.span)])
         return with_fresh_uids(build.quantified("forall", binders, clause) if binders else clause)
+
+    def _bind_variable(self, type_: ty.Type, keys: dict[ir.Expr, ir.Binder]) -> ir.Binder:
+        """Return a new variable. For an item, `keys` gets a new variable for each placeholder of a key of its set."""
+        make = self._make
+        if (items := self.operators.sets.get(type_)) is None:
+            return make.binder(type_)
+        own = {key.uid: make.binder(key.type) for key in items.keys}
+        item = make.binder(type_, substitute(items.expr, {uid: make.reference(key) for uid, key in own.items()}))
+        keys |= {items.key_of(make.reference(item), i): key for i, key in enumerate(own.values())}
+        return item
 
     # --- atoms as circuits
 
@@ -177,11 +198,17 @@ class ClauseGrammar:
 
     def wire_hole(self, type_: ty.Type, register: int) -> tuple[Wires, int, frozenset[str]]:
         """The value of a variable in a register, its guard, and what it reads."""
-        gate, messages = self._gates.gate(Gate.REGISTER, register), self.operators.sets.get(type_)
-        if messages is None:
-            return gate, TRUE, frozenset()
-        slot = self._gates.slot(self._gates.tables.roots[messages.name], (gate,))
-        return slot.item, slot.present, self._analysis.variables_read(self._make.read(messages))
+        if (items := self.operators.sets.get(type_)) is None:
+            return self._gates.gate(Gate.REGISTER, register), TRUE, frozenset()
+        slot = self._gates.slot(items.layout, self._wire_keys(items, register))
+        return slot.item, slot.present, self._analysis.variables_read(items.expr)
+
+    def _wire_keys(self, items: ItemSet, register: int) -> tuple[int, ...]:
+        """The keys of the set of an item in a register, and then its slot."""
+        if not items.keys:
+            return (self._gates.gate(Gate.REGISTER, register),)
+        positions = range(len(items.keys) + 1)
+        return tuple(self._gates.gate(Gate.CELL_KEY, register, items.layout.table, i) for i in positions)
 
     def _wire(self, phrase: Phrase, first: int) -> tuple[Wires, int, frozenset[str]]:
         """The value of a phrase with its holes in the registers from `first` on, its guard, and what it reads."""
@@ -189,6 +216,10 @@ class ClauseGrammar:
             return known
         if (operator := phrase.operator) is None:
             return self._wired.setdefault((phrase, first), self.wire_hole(phrase.type, first))
+        if operator in self._key_operators:
+            (item,) = phrase.holes
+            position = [each for each in self._key_operators if each.parameters[0].type == item].index(operator)
+            return self._wire_keys(self.operators.sets[item], first)[position], *self.wire_hole(item, first)[1:]
         names, guard, reads, register = {}, TRUE, self._reads(operator), first
         for binder, argument in zip(operator.parameters, phrase.arguments, strict=True):
             names[binder.uid], inner, more = self._wire(argument, register)
@@ -225,6 +256,22 @@ class ClauseGrammar:
 
 def _called_definitions(operators: Iterable[Operator]) -> dict[str, None]:
     return dict.fromkeys(part.name for each in operators for part in subterms(each.expr) if isinstance(part, ir.Call))
+
+
+def _merge_equal_keys(
+    keys: Sequence[ir.Binder], others: Sequence[ir.Binder], literals: Sequence[ir.Expr]
+) -> tuple[list[ir.Binder], list[ir.Expr]]:
+    """Return all variables and the literals, with one variable for the keys that a premise equates."""
+    uids = {key.uid for key in keys}
+    for premise in literals:
+        match premise:
+            case ir.Not(ir.Binary("==", ir.Local() as kept, ir.Local(uid=gone))) if {kept.uid, gone} <= uids:
+                return _merge_equal_keys(
+                    [key for key in keys if key.uid != gone],
+                    [replace(x, domain=x.domain and substitute(x.domain, {gone: kept})) for x in others],
+                    [substitute(each, {gone: kept}) for each in literals if each is not premise],
+                )
+    return [*keys, *others], [*literals]
 
 
 def _eliminate_variable(variable: ir.Binder, literals: Sequence[ir.Expr]) -> list[ir.Expr] | None:

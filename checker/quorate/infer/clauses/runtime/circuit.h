@@ -23,6 +23,7 @@ typedef int8_t Cell;
 /* See `Gate` in gates.py. */
 enum {
     CONSTANT,
+    CELL_KEY,
     REGISTER,
     ELEMENTS,
     LEAST,
@@ -90,6 +91,17 @@ typedef struct {
 /* The division is that of floats, which a compiler can vectorise. The offset makes it round down. */
 HOT Cell divided(Cell a, Cell b) { return b > 0 ? (Cell)((int)((float)(a + 128 * b) / (float)b) - 128) : 0; }
 
+/* A key of the cell with this number in `Cells` of tables.py. */
+static int key_of_cell(const Block *block, const Table *table, int32_t number, int32_t position)
+{
+    for (int32_t k = 0;; k++) {
+        int32_t size = block->size[table->domain[k]];
+        if (size <= 0) return 0;
+        if (k == position) return block->low[table->domain[k]] + number % size;
+        number /= size;
+    }
+}
+
 static int value_in_lane(Evaluation *e, int32_t number)
 {
     const Gate *gates = e->circuit->gates, *g = &gates[number];
@@ -97,6 +109,7 @@ static int value_in_lane(Evaluation *e, int32_t number)
     e->work++;
     switch (g->operation) {
     case CONSTANT: return g->a;
+    case CELL_KEY: return key_of_cell(block, &e->circuit->tables[g->b], e->registers[g->a], g->c);
     case REGISTER: return e->registers[g->a];
     case ELEMENTS: return block->size[g->a];
     case LEAST: return block->low[g->a];

@@ -7,6 +7,8 @@
 
 #define MOST_SLOTS 127
 #define FIRST_LARGE 112
+#define SLOTS (-1)    /* in place of the size of a domain */
+#define CELLS_OF (-2) /* the same for the cells of table 0; each later table has the next lower number */
 
 /* See `Form` in blocks.py. */
 enum { IGNORED, SCALAR, OPTION, RECORD, MAP, SEQUENCE, BIT_SET, SLOTS_OF_BITS, SLOTS_OF_LIST, COPIES };
@@ -29,7 +31,7 @@ typedef struct {
     const Part *parts;
     const Root *roots;
     const uint64_t *worlds;
-    const int32_t *low, *size; /* of each domain; the size is -1 for slots, whose number depends on the block */
+    const int32_t *low, *size; /* of each domain; the size depends on the block if it is SLOTS or below */
     const int64_t *landmarks;  /* see large_numbers.py */
     int32_t root_count, state_words, world_words, world_at, world_bits, least_slots, landmark_count;
 } Packing;
@@ -145,6 +147,17 @@ static size_t entries_of(const Circuit *circuit, const Block *block, size_t tabl
     return entries;
 }
 
+/* The number of choices of the keys of a table, if the domains have these sizes. It fits into a cell. */
+static int32_t count_cells(const Table *table, const int32_t *size)
+{
+    int32_t count = 1;
+    for (int32_t k = 0; k < table->keys; k++) {
+        count *= size[table->domain[k]] > 0 ? size[table->domain[k]] : 0;
+        if (count > MOST_SLOTS) count = MOST_SLOTS;
+    }
+    return count;
+}
+
 void free_block(Block *block)
 {
     if (block) free(block->cells), free(block->loops);
@@ -163,7 +176,13 @@ Block *new_block(const Circuit *circuit, const Packing *packing, const uint64_t 
     unpack_states(packing, states, block);
     block->filled = memcpy(block->size + domains, block->size, domains * sizeof(int32_t));
     for (size_t d = 0; d < domains; d++)
-        if (packing->size[d] < 0 && block->size[d] < packing->least_slots) block->size[d] = packing->least_slots;
+        if (packing->size[d] == SLOTS && block->size[d] < packing->least_slots) block->size[d] = packing->least_slots;
+    for (size_t d = 0; d < domains; d++) {
+        if (packing->size[d] > CELLS_OF) continue;
+        const Table *table = &circuit->tables[CELLS_OF - packing->size[d]];
+        block->size[d] = count_cells(table, block->size);
+        block->filled[d] = count_cells(table, block->filled);
+    }
     for (size_t t = 0; t < tables; t++) {
         block->first[t] = cells;
         cells += entries_of(circuit, block, t);
