@@ -109,6 +109,11 @@ class Interpreter:
         for valuation, machine in enumerate(self._machines):
             yield from machine.initial(valuation)
 
+    def find_first_initial(self) -> State | None:
+        """The first initial state, without the work for the others. None if it finds none. Raises SpecError."""
+        found = (machine.find_first_initial(valuation) for valuation, machine in enumerate(self._machines))
+        return next(filter(None, found), None)
+
     def initial_if_few(self, most: int) -> list[State] | None:
         """All initial states, or None if there are more than `most`."""
         states = list(itertools.islice(self.initial(), most + 1))
@@ -286,12 +291,22 @@ class CompiledSpec:
             for values in itertools.product(*self.variable_values(pattern)):
                 yield (*values, valuation)
 
+    def find_first_initial(self, valuation: int) -> State | None:
+        given = self.initial_values(valuation)
+        pattern = self._solve_initially(given, InitialPredicate.find_first_solution) if self.spec.initially else given
+        if pattern is None or not all(values := self.variable_values(pattern)):
+            return None
+        return (*(each[0] for each in values), valuation)
+
     def solutions(self, valuation: int) -> Solutions:
         """The initial states of a valuation, with None for the `free_variables`. Raises SpecError."""
         if valuation not in self._solutions:
             given = self.initial_values(valuation)
-            found = self._solve_initially(given) if self.spec.initially else Solutions((), given, self.spec.span)
-            self._solutions[valuation] = found
+            self._solutions[valuation] = (
+                self._solve_initially(given, InitialPredicate.solutions)
+                if self.spec.initially
+                else Solutions((), given, self.spec.span)
+            )
         return self._solutions[valuation]
 
     def variable_values(self, pattern: State) -> list[Sequence[Value]]:
@@ -299,12 +314,12 @@ class CompiledSpec:
         pairs = zip(self.spec.variables, pattern, strict=False)
         return [self.domains.values(v.type, v.span) if v.name in self._free else (value,) for v, value in pairs]
 
-    def _solve_initially(self, given: State) -> Solutions:
+    def _solve_initially[T](self, given: State, solve: Callable[[InitialPredicate], T]) -> T:
         unknown = {v.name: i for i, v in enumerate(self.spec.variables) if v.initial is None}
         unknown = {name: i for name, i in unknown.items() if name not in self._free}
         predicate = InitialPredicate(self.domains, Analysis(self.spec), self.clause, self.choices, given, unknown)
         try:
-            return predicate.solutions()
+            return solve(predicate)
         except EvaluationError as error:
             raise SpecError([error.diagnostic]) from None
 

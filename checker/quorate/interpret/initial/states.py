@@ -10,6 +10,7 @@ of the plan itself if they have many candidates.
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 
 from quorate.interpret.closures import Env, Eval
@@ -18,11 +19,12 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.initial.definedness import Definedness, DefinednessByRanges
 from quorate.interpret.initial.images import counted_image, prefix_tests
 from quorate.interpret.initial.sequences import SequenceSearch
-from quorate.interpret.initial.solutions import Solutions
+from quorate.interpret.initial.solutions import MAX_TRIES, Solutions
 from quorate.interpret.initial.steps import (
     Conjunct,
     Enumerate,
     Filter,
+    OutOfTries,
     Place,
     Solve,
     Step,
@@ -87,14 +89,23 @@ class InitialPredicate:
 
     def solutions(self) -> Solutions:
         """Raises EvaluationError if a formula is undefined, and SpecError (Q0508) for too many values to try."""
+        plan, start = self._plan_search()
+        deferred = [*itertools.takewhile(_is_deferrable, reversed(plan[-MAX_DEFERRED:]))]
+        return Solutions(plan, start, self.analysis.spec.initially[0].span, len(deferred))
+
+    def find_first_solution(self) -> Values | None:
+        """The first of the `solutions`, if few enough tries find it. It has no error that only a later one has."""
+        with suppress(OutOfTries):
+            return next(iter(run_plan(*self._plan_search(), Tries(MAX_TRIES))), None)
+        return None
+
+    def _plan_search(self) -> tuple[list[Step], Values]:
         spec, start = self.analysis.spec, self.start
         for number in self.unknown.values():
             start = with_value(start, (number,), self._empty_value(spec.variables[number].type))
         cells = {cell for number in self.unknown.values() for cell in self._cells((number,))}
         conjuncts = [part for formula in spec.initially for part in self.split_conjuncts(formula, {})]
-        plan = self._make_plan(conjuncts, set(), cells)
-        deferred = [*itertools.takewhile(_is_deferrable, reversed(plan[-MAX_DEFERRED:]))]
-        return Solutions(plan, start, spec.initially[0].span, len(deferred))
+        return self._make_plan(conjuncts, set(), cells), start
 
     # --- conjuncts ----------------------------------------------------------------------------------
 

@@ -81,7 +81,7 @@ class InitialStateSearch:
             with suppress(ValueError):
                 state = proposal.proposed_state(interpreter, initial=True)
             if state is None or not interpreter.is_initial(state):
-                state = next(interpreter.initial(), None)
+                state = interpreter.find_first_initial()
             if state is not None:
                 self.witnesses.append(proposal_of(interpreter.instance, state))
                 return True
