@@ -112,15 +112,22 @@ class SizeRemover:
         self.unknowns: list[Term] = []
         self.obstacle = ""
         self.numbers = count(1)
+        self.translated: dict[tuple[Term, _FormulaContext], Term] = {}
 
     def remove_sizes(self, formula: Term) -> Term:
-        self.numbers = count(1)
+        self.numbers, self.translated = count(1), {}
         return self.translate(t.renumber_bound_variables(formula, "u"), _FormulaContext(1, frozenset()))
 
     def fresh_variable(self, sort: Sort) -> Term:
         return t.var(LogicVariable("a", next(self.numbers)), sort)
 
     def translate(self, f: Term, place: _FormulaContext) -> Term:
+        """The term without sizes. The cases of a comparison repeat most of their parts."""
+        if f.quantified and (f, place) not in self.translated:
+            self.translated[f, place] = self._translate_uncached(f, place)
+        return self.translated[f, place] if f.quantified else f
+
+    def _translate_uncached(self, f: Term, place: _FormulaContext) -> Term:
         if not has_count(f):
             return f
         match f.op:
@@ -133,13 +140,27 @@ class SizeRemover:
                 pass
             case "forall" | "exists":
                 place = place.enter_quantifier(f.bound, place.sign != (1 if f.op == "exists" else -1))
-            case "le" | "eq" if any(x.op == "count" or x.op == "ite" for a in f.args for x in arithmetic_operands(a)):
+            case "le" | "eq" if any(map(self.depends_on_size, f.args)):
                 return self.translate_comparison(f, place)
             case "count" | "sum":
                 return self.replace_with_unknown(f)
             case _:
                 place = place.multiply_sign(0)
         return t.rebuild(f, tuple(self.translate(a, place) for a in f.args))
+
+    def depends_on_size(self, number: Term) -> bool:
+        """Whether a size is an operand of a number in some case, or a condition may have a quorum.
+
+        Only then is it worth splitting a comparison into cases, of which there can be exponentially many.
+        """
+        return any(
+            x.op == "count"
+            or (
+                x.op == "ite"
+                and (any(map(self.depends_on_size, x.args[1:])) or any(map(self.counts_a_sort, t.subterms(x.args[0]))))
+            )
+            for x in arithmetic_operands(number)
+        )
 
     def replace_with_unknown(self, size: Term) -> Term:
         if self.counts_a_sort(size) and self.is_constant(size):
