@@ -31,6 +31,8 @@ class Effort:
     Such a proof does not search for steps that are never enabled."""
     finds_inductive_part: bool = False
     """Whether a proof that rests on a failed property is tried again without it."""
+    ends_at_failure: bool = False
+    """Whether a property gets no more queries after one of its obligations stays open. It is for short queries."""
 
 
 FULL = Effort()
@@ -42,6 +44,8 @@ EXPLAINING = Effort(finds_inductive_part=True)
 """For the report of a failed search for lemmas, with all counterexamples."""
 SHORT_QUERIES = Effort(portfolio=False, uses_scopes=False)
 """For finding out which obligations are easy."""
+FIRST_FAILURE = replace(SHORT_QUERIES, ends_at_failure=True)
+"""For finding out which properties have only easy obligations."""
 
 
 @frozen

@@ -8,7 +8,7 @@ from typing import cast
 
 from quorate.language import ir
 from quorate.prove.logic.terms import FALSE
-from quorate.prove.options import SHORT_QUERIES, ProofOptions
+from quorate.prove.options import FIRST_FAILURE, ProofOptions
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import range_subject
@@ -39,7 +39,7 @@ class ProofPreview:
         """Return the variables that are not evidently within their ranges."""
         ranges = (o for o in self._plan.obligations if o.kind == "range")
         hints = HintCache(directory() if self._options.cache else None)  # the proof needs most of these results too
-        results = self._discharge(ranges, replace(self._options, effort=SHORT_QUERIES), hints)
+        results = self._discharge(ranges, replace(self._options, effort=FIRST_FAILURE), hints)
         hints.save()
         unproved = {result.obligation.about for result in results if result.status != "proved"}
         return [variable.name for variable in self._plan.spec.variables if range_subject(variable.name) in unproved]
@@ -88,7 +88,7 @@ class ProofPreview:
         plan = self._plan
         with closing(Discharger(plan, self._options, HintCache(None))) as discharger:
             is_small = discharger.checks[2].is_quick_to_ground((*plan.axioms, *plan.ranges, *plan.invariants), FALSE)
-        return self._options if is_small else replace(self._options, effort=SHORT_QUERIES)
+        return self._options if is_small else replace(self._options, effort=FIRST_FAILURE)
 
     def _discharge(
         self, obligations: Iterable[Obligation], options: ProofOptions, hints: HintCache | None = None

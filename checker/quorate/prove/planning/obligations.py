@@ -204,6 +204,8 @@ class TranslatedSteps:
 
     def __init__(self, spec: ir.Spec, kept_ends: Mapping[str, RangeEnds] | None = None) -> None:
         self.spec, self._kept_ends = spec, kept_ends
+        self.forms: dict[int, tuple[SpecPart, object]] = {}
+        """The canonical forms of parts, by their identity. It keeps them alive."""
         self._prefixes: Prefixes = {}
         self._transitions: dict[int, Transition] = {}
 
@@ -253,7 +255,7 @@ class _Planner:
         self.e = steps.evaluator
         self.wanted = wanted
         self.left_out = {refusal.form for refusal in refusals}
-        self.forms: dict[int, tuple[SpecPart, object]] = {}  # by identity, so it keeps the part alive
+        self.forms = steps.forms
         self.refused = find_unprovable_subjects(self.e.analysis, refusals)
         self.initial_only = {
             initial_property_name(r.name) for r in spec.refinements

@@ -219,6 +219,10 @@ class _PhaseScheduler:
     def run(self, obligations: list[Obligation]) -> None:
         self.record_results(DischargeResult(o, "proved", how=o.decided) for o in obligations if o.decided)
         works = [ObligationWork(o, seconds_to_steps(self.options.timeout)) for o in obligations if not o.decided]
+        if self.options.effort.ends_at_failure:
+            steps = (*phases.DIRECT.steps, *phases.CORE_REUSE.steps, *phases.ALL_PREMISES.steps)
+            self.run_phase(Phase(steps, batched=True), works)
+            return
         works = self.run_phase(phases.DIRECT, works)
         self.options.total.check_time()
         works = self.run_phase(phases.CORE_REUSE, works)
@@ -272,7 +276,7 @@ class _PhaseScheduler:
             return works
         for known in self.results.values():
             self.discharger.writer.used_facts_by_property[known.obligation.about].update(known.used)
-        alone = not phase.batched or self.discharger.is_small
+        alone = not phase.batched or (self.discharger.is_small and not self.options.effort.ends_at_failure)
         batches = [[work] for work in works] if alone else _batch_by_property(works)
         tasks = zip(ordered_turns(len(batches)), batches, strict=True)
         asked = {self.pool.submit(partial(self.run_batch, phase, turn, batch)) for turn, batch in tasks}
@@ -299,9 +303,14 @@ class _PhaseScheduler:
         options, fresh = self.options, not discharger.is_small
         session = QuerySession(discharger.writer, self.idle.get(), options.seed, fresh, options.recall.failed_queries)
         try:
+            abandoned = set[str]()
             for work, model in zip(works, models, strict=True):
+                if work.obligation.about in abandoned:
+                    continue
                 if found := discharger.decide_in_phase(phase, session, work, model):
                     self.arrived.append(found)
+                elif options.effort.ends_at_failure:
+                    abandoned.add(work.obligation.about)
         finally:
             self.idle.put(session.child)
 
