@@ -9,6 +9,7 @@ _LINE = "[node |-> 1..3, edge |-> {{1, 2}, {2, 3}}]"
 _SPLIT = "[node |-> 1..3, edge |-> {{1, 2}, {3}}]"
 _LESS, _AT_MOST = "[a, b \\in 1..3 |-> a < b], 1..3", "[a, b \\in 1..3 |-> a <= b], 1..3"
 _NEXT, _OTHER = "[a, b \\in 1..3 |-> a + 1 = b], 1..3", "[a, b \\in 1..3 |-> a # b], 1..3"
+_EQUAL, _DIFFER, _BY_TWO = "LAMBDA a, b : a = b", "LAMBDA a, b : a # b", "LAMBDA a, b : a + 1 < b"
 _BAG, _DIGITS = "(5 :> 2 @@ 7 :> 1)", "LAMBDA a, b : 10 * a + b"
 _A1, _B1, _A2 = '<<"a", [a |-> 1]>>', '<<"b", [a |-> 1, b |-> 1]>>', '<<"a", [a |-> 2, b |-> 1]>>'
 _FIELDS = "LAMBDA line : line[2], LAMBDA line : line[1], LAMBDA clock : DOMAIN clock"
@@ -165,6 +166,21 @@ _TABLES = {
         <<IsAsymmetric({_LESS}), IsAsymmetric({_AT_MOST})>> ==> <<TRUE, FALSE>>
         <<IsAntiSymmetric({_AT_MOST}), IsAntiSymmetric({_OTHER})>> ==> <<TRUE, FALSE>>
         <<IsTransitive({_LESS}), IsTransitive({_NEXT})>> ==> <<TRUE, FALSE>>
+        <<IsReflexiveUnder(<=, 1..3), IsReflexiveUnder(<, 1..3)>> ==> <<TRUE, FALSE>>
+        <<IsIrreflexiveUnder(<, 1..3), IsIrreflexiveUnder(<=, 1..3)>> ==> <<TRUE, FALSE>>
+        <<IsSymmetricUnder({_DIFFER}, 1..3), IsSymmetricUnder(<, 1..3)>> ==> <<TRUE, FALSE>>
+        <<IsAsymmetricUnder(<, 1..3), IsAsymmetricUnder(<=, 1..3)>> ==> <<TRUE, FALSE>>
+        <<IsAntiSymmetricUnder(<=, 1..3), IsAntiSymmetricUnder({_DIFFER}, 1..3)>> ==> <<TRUE, FALSE>>
+        <<IsTransitiveUnder(<, 1..3), IsTransitiveUnder({_DIFFER}, 1..3)>> ==> <<TRUE, FALSE>>
+        IsStrictlyPartiallyOrderedUnder(<, 1..3) ==> TRUE
+        IsStrictlyPartiallyOrderedUnder({_DIFFER}, 1..3) ==> FALSE
+        <<IsPartiallyOrderedUnder({_EQUAL}, 1..3), IsPartiallyOrderedUnder(<, 1..3)>> ==> <<TRUE, FALSE>>
+        <<IsStrictlyTotallyOrderedUnder(<, 1..3), IsStrictlyTotallyOrderedUnder({_BY_TWO}, 1..3)>> ==> <<TRUE, FALSE>>
+        <<IsTotallyOrderedUnder(<=, 1..3), IsTotallyOrderedUnder({_EQUAL}, 1..3)>> ==> <<TRUE, FALSE>>
+        <<IsStrictlyPartiallyOrdered({_LESS}), IsStrictlyPartiallyOrdered({_NEXT})>> ==> <<TRUE, FALSE>>
+        <<IsPartiallyOrdered({_AT_MOST}), IsPartiallyOrdered({_LESS})>> ==> <<TRUE, FALSE>>
+        <<IsStrictlyTotallyOrdered({_LESS}), IsStrictlyTotallyOrdered({_AT_MOST})>> ==> <<TRUE, FALSE>>
+        <<IsTotallyOrdered({_AT_MOST}), IsTotallyOrdered({_LESS})>> ==> <<TRUE, FALSE>>
         TransitiveClosure({_NEXT}) ==> [a, b \in 1..3 |-> a < b]
         ReflexiveTransitiveClosure({_NEXT}) ==> [a, b \in 1..3 |-> a <= b]
         <<IsConnected({_OTHER}), IsConnected({_LESS})>> ==> <<TRUE, FALSE>>

@@ -25,10 +25,6 @@ _NAMES = {
         ToJsonString ToJsonArrayString ToJsonObjectString""",
     "Randomization": "RandomSubset RandomSetOfSubsets TestRandomSetOfSubsets",
     "Reals": r"Real Infinity \slash",
-    "Relation": """IsReflexiveUnder IsIrreflexiveUnder IsSymmetricUnder IsAntiSymmetricUnder IsAsymmetricUnder
-        IsTransitiveUnder IsStrictlyPartiallyOrdered IsStrictlyPartiallyOrderedUnder IsPartiallyOrdered
-        IsPartiallyOrderedUnder IsStrictlyTotallyOrdered IsStrictlyTotallyOrderedUnder IsTotallyOrdered
-        IsTotallyOrderedUnder""",
     "SVG": """SVGElem Line Circle Rect Text Image Group Svg SVGDoc SVGElemToString NodeOfRingNetwork
         NodesOfDirectedMultiGraph PointOnLine SVGSerialize""",
     "SequencesExt": "Interleave IndexFirstSubSeq ReplaceSubSeqAt ReplaceFirstSubSeq ReplaceAllSubSeqs",
