@@ -5,7 +5,7 @@ undefined in a state, the guess is corrected and the spec is written again.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
 from itertools import combinations
@@ -32,6 +32,7 @@ from quorate.tla.importing.samples import Row, Samples
 from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import LAST_NUMBER, CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import ForCheck, ForImport, ForProof, Request
+from quorate.tla.translate.expressions.parameters import sort_elements
 from quorate.tla.translate.translation import Translation, TranslationOptions, translate, translate_until_stable
 from quorate.tla.values.forms import Function, Value
 from quorate.tla.write.expressions import Style
@@ -40,6 +41,7 @@ from quorate.tla.write.spec import WrittenSpec, write_spec
 from quorate.verdict import Verdict
 
 _MAX_SLACK, _MAX_OUTLIERS = 4, 16
+_FEW_ELEMENTS = 2
 _WORK_BEFORE_PROOF = 5 * PER_SECOND
 _LIMIT_CODES = frozenset({"Q0105", "Q0108", "Q0417", "Q0508", "Q0612"})
 """The codes of the limits of the language that a translation can exceed."""
@@ -60,6 +62,7 @@ class Import:
     def __init__(self, request: Request) -> None:
         self._request = request
         self._slack = 0
+        self._protocol_texts = list[str]()  # of the exact spec and of its abstraction
         self._outliers = list[Row]()
         self._possible_ties: list[Span] = []
         self._signed_variables: set[str] = set()
@@ -154,8 +157,32 @@ class Import:
     def finish_comparison(self) -> None:
         """Compare the spec with the module, however long that takes. This can change the spec."""
         self._may_postpone = False
+        if self._samples.has_costly_state and self._agrees_with_smaller_sets():
+            self.is_compared = True
+            return
         with self._explaining_failures():
             self._write_until_agreement()
+
+    def _agrees_with_smaller_sets(self) -> bool:
+        """Compare the spec with the module where the sorts have few elements, and return whether that was possible.
+
+        The spec of a proof is the same for all sizes. With smaller sets, many states take less work than one before.
+        """
+        order, configured = self._model.order, {setting.name for setting in self._model.settings}
+        overrides = {
+            sort.word: order.text(frozenset(order.sorted(sort_elements(sort))[:_FEW_ELEMENTS]))
+            for sort in self.runs.written.sorts.values()
+            if sort.word in configured and len(sort_elements(sort)) > _FEW_ELEMENTS
+        }
+        if overrides:
+            with suppress(SpecError):  # for example, an assumption needs more elements
+                smaller = Import(replace(self._request, overrides={**self._request.overrides, **overrides}))
+                if self._signed_variables:
+                    smaller.allow_negative_numbers(self._signed_variables)
+                if not smaller.is_compared and smaller._protocol_texts == self._protocol_texts:
+                    smaller.finish_comparison()
+                return smaller.is_compared and smaller._protocol_texts == self._protocol_texts
+        return False
 
     def search_options(self, options: Options) -> Options:
         """Return the options for a search of the spec, given those for the module."""
@@ -236,6 +263,7 @@ class Import:
             try:
                 with self._errors_in_module():
                     self._load_spec(written, self._translation)
+                    self._protocol_texts = [_without_instance(written)]
                     self._compare(written)
                     if abstraction := self._translation.abstraction:
                         self._ranges.allow_negative(abstraction.start.signed)
@@ -243,6 +271,7 @@ class Import:
                         written = write_spec(abstraction, self._ranges, self._style)
                         assert not abstraction.ty.changed, "an abstraction has changed a type"
                         self._load_spec(written, abstraction)
+                        self._protocol_texts.append(_without_instance(written))
                     return
             except TranslationMismatch as mismatch:
                 self._correct_guess(mismatch)
@@ -376,6 +405,11 @@ class Import:
                     message = f"`{name}` can have a number or a Boolean in one place, and the import confuses them"
                     raise Unsupported(message, span, "use a string or a model value instead of the Boolean") from error
             raise
+
+
+def _without_instance(written: WrittenSpec) -> str:
+    """Return the text of a spec before its instance, which comes last."""
+    return written.text.rpartition("\ninstance ")[0] or written.text
 
 
 def import_as_fallback(request: Request, reason: Refusal | Unavailable) -> Import:
