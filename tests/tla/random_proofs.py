@@ -68,6 +68,51 @@ def random_module_to_prove(seed):
     return f"{_START}Next == {steps}\n{claims}{config}"
 
 
+_FREE_FORMS = {
+    "I": ["n", "0", "1", "(<I> + <I>)", "Load[<E>]", "Cost(<E>)", "(IF <B> THEN <I> ELSE <I>)", "Cardinality(<R>)"],
+    "E": ["e", "e", "Boss", "After[<E>]"],
+    "R": ["r", "Rank", "{}", "(<R> \\cup <R>)", "(<R> \\ {<I>})", "{$ \\in <R> : $ > <I>}"],
+    "B": [
+        "n >= 0", "n \\in Rank", "r \\subseteq Rank", "<I> <= <I>", "<I> \\in <R>", "<E> = <E>", "<E> # <E>", "~(<B>)",
+        "(<B> \\/ <B>)", "(\\A $ \\in <R> : $ <= <I>)", "(\\E $ \\in Team : <E> \\in $)", "Load[e] <= Cost(e)",
+    ],
+}  # fmt: skip
+_FREE_CHANGES = {
+    "n": ["n' = <I>", "n' \\in <R>"],
+    "e": ["e' = <E>", "\\E $ \\in Team : e' \\in $"],
+    "r": ["r' = <R>", "\\E $ \\in Rank : r' = r \\cup {$}"],
+}
+_FREE_START = r"""CONSTANTS Node, Boss, Team, Rank, Load, After, Cost(_)
+ASSUME \A k \in Node : Cost(k) \in Nat
+ASSUME Load \in [Node -> Int] /\ After \in [Node -> Node] /\ Rank \subseteq Int
+VARIABLES n, e, r
+Init == n = 0 /\ e = Boss /\ r = {}
+Near == TLCGet("level") < 4
+Load1 == [k \in Node |-> 1]  After1 == [k \in Node |-> "a"]  Cost1(k) == 2
+Load2 == [k \in Node |-> IF k = "a" THEN -3 ELSE 4]  After2 == [k \in Node |-> "b"]
+Cost2(k) == IF k = "b" THEN 0 ELSE 5
+Rank1 == {1, 2}  Rank2 == {-2, 0, 7}
+"""
+FREE_SETTINGS = [
+    'Node = {"a", "b"} Boss = "a" Team = {{"a"}} Rank <- Rank1 Load <- Load1 After <- After1 Cost <- Cost1',
+    'Node = {"a", "b", "c"} Boss = "c" Team = {{"b", "c"}} Rank <- Rank2 Load <- Load2 After <- After2 Cost <- Cost2',
+    'Node = {"a", "b"} Boss = "b" Team = {} Rank = {0} Load <- Load2 After <- After1 Cost <- Cost2',
+]
+
+
+def random_module_with_free_constants(seed, settings):
+    """A text for `written`, with a set of numbers, a set of sets of strings, functions and an operator."""
+    terms = RandomTerms(chance := Random(seed), _FREE_FORMS)
+
+    def action(changed):
+        change = terms.filled(chance.choice(_FREE_CHANGES[changed]), 1)
+        return f"({change}) /\\ UNCHANGED <<{', '.join(x for x in _FREE_CHANGES if x != changed)}>>"
+
+    steps = " \\/ ".join(f"({action(each)})" for each in _FREE_CHANGES)
+    claims = "".join(f"I{number} == {terms.term('B', 2)}\n" for number in range(4))
+    return f"{_FREE_START}Next == {steps}\n{claims}-- CONSTANTS {settings} INVARIANTS I0 I1 I2 I3 CONSTRAINT Near"
+
+
 _ABSTRACTED_FORMS = {
     "I": [
         "n", "0", "1", "Wave(<I>)", "Mark(<I>).at", "Best(<R>).at", "(IF <B> THEN <I> ELSE <I>)",

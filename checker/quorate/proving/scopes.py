@@ -5,11 +5,14 @@ of nodes. If that fails, the *narrow* proof keeps the configured set. A narrow p
 node, so `_refute_narrow_proof` hunts for such a run, whatever `Diagnosis` the caller has chosen.
 
 A proof and a search for lemmas share that rule. They differ in their use of time, since a search takes minutes.
+
+Both keep the other sets, the functions and the operators of the configuration. So `_try_free_constants` comes first,
+with all values that the assumptions allow. Authors rarely write all assumptions, so only its success is a verdict.
 """
 
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from quorate.check.algorithms import decide_with_algorithm
 from quorate.prove.options import TRIAL, ProofOptions
@@ -17,6 +20,8 @@ from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, Observe
 from quorate.proving.translation import ModuleTranslation, is_refuted, is_safety_proved
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped, Stopwatch, cause_of
+from quorate.tla.errors import Difference
+from quorate.tla.proofs.free_constants import describe_failed_attempt, find_freeable_values, propose_signs_of_sets
 from quorate.verdict import Cut, Verdict
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import ProofRepair
@@ -42,6 +47,57 @@ def prove_with_algorithm(
 def _prove_widest(
     translation: ModuleTranslation, options: ProofOptions, diagnosis: Diagnosis, observer: Observer
 ) -> Verdict:
+    """Return the proof with free constants if it succeeds, and else the verdict for the configured ones."""
+    attempt = _try_free_constants(translation, options, observer)
+    return attempt.final or attempt.explain(_prove_sizes(translation, options, diagnosis, observer))
+
+
+class _FreeAttempt(NamedTuple):
+    """The proof with free constants: its verdict if no other proof should follow, or else why it has failed."""
+
+    final: Verdict | None = None
+    notes: tuple[str, ...] = ()
+    cut: Cut = ""
+
+    def explain(self, configured: Verdict) -> Verdict:
+        """Return a proof for the configured constants with the notes, and with the cut, so that no cache keeps it."""
+        if not is_safety_proved(configured):
+            return configured
+        return replace(configured, notes=(*configured.notes, *self.notes), cut=configured.cut or self.cut)
+
+
+def _try_free_constants(translation: ModuleTranslation, options: ProofOptions, observer: Observer) -> _FreeAttempt:
+    """Try the proof with free sets, functions and operators, in half of the time.
+
+    If a counterexample has a number of another sign than the configured ones, it is tried again with their signs.
+    """
+    trial = replace(_with_half_the_time(options), explore=0.0, effort=TRIAL).without_explanations()
+    try:
+        if (wider := translation.with_free_constants()) is None:
+            return _FreeAttempt()
+        verdict = wider.prove(trial, observer=observer)
+        signs = propose_signs_of_sets(verdict, wider.runs.translation)
+        if signs and not verdict.cut and (narrower := translation.with_free_constants(signs)):
+            verdict = narrower.prove(trial, observer=observer)
+    except Stopped as stop:
+        return _FreeAttempt(cut=cause_of(stop))
+    except SpecError, Difference:  # an operator can be called outside of the set that its assumption has
+        return _FreeAttempt()
+    if is_safety_proved(verdict):
+        return _FreeAttempt(verdict)
+    if verdict.cut == "interrupted":
+        raise KeyboardInterrupt  # its failures are not verdicts about the module
+    return _FreeAttempt(None, tuple(describe_failed_attempt(verdict, wider.runs.translation)), verdict.cut)
+
+
+def _with_half_the_time(options: ProofOptions) -> ProofOptions:
+    seconds = options.total.seconds_left
+    return replace(options, total=Budget(seconds and seconds / 2, options.total.memory))
+
+
+def _prove_sizes(
+    translation: ModuleTranslation, options: ProofOptions, diagnosis: Diagnosis, observer: Observer
+) -> Verdict:
     """Return the verdict of the wide proof, or else of the narrow one if that proves more and hides no run.
 
     The wide proof gets half of the time. If it is stopped and the narrow one succeeds, the verdict has its cut, so that
@@ -49,12 +105,10 @@ def _prove_widest(
     """
     if not translation.has_identifier_sorts:
         return translation.prove(options, diagnosis, observer, shows_failures=True)
-    seconds = options.total.seconds_left
-    half = replace(options, total=Budget(seconds and seconds / 2, options.total.memory))
     wide = None
     cut: Cut = ""
     try:
-        wide = translation.prove(half, replace(diagnosis, hunt=True), observer)
+        wide = translation.prove(_with_half_the_time(options), replace(diagnosis, hunt=True), observer)
         cut = wide.cut
     except Stopped as stop:
         cut = cause_of(stop)
@@ -77,6 +131,25 @@ def _prove_widest(
 
 
 def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: ModuleLemmaSearch) -> ProofRepair:
+    """Try the proof with free constants. Otherwise search for lemmas with the configured ones, and try it again."""
+    with search.observer.stage("checking", options.total):
+        attempt = _try_free_constants(translation, options, search.observer)
+    if attempt.final:
+        return ProofRepair(attempt.final, translation.sources[0].text, seconds=attempt.final.seconds)
+    repair = _infer_for_sizes(translation, options, search)
+    if repair.repaired is None:
+        return replace(repair, verdict=attempt.explain(repair.verdict))
+    if not (repair.proved and find_freeable_values(translation.runs.translation)) or repair.false_lemmas:
+        return repair
+    with suppress(SpecError), search.observer.stage("proving", options.total):
+        bodies = [lemma.text.partition("\n")[2] for lemma in repair.lemmas]
+        repaired = translation.with_formulas(assumptions=repair.assumptions, lemmas=bodies)
+        attempt = _try_free_constants(repaired, options, search.observer)
+        return replace(repair, repaired=attempt.final or attempt.explain(repair.repaired))
+    return repair
+
+
+def _infer_for_sizes(translation: ModuleTranslation, options: ProofOptions, search: ModuleLemmaSearch) -> ProofRepair:
     """Search for the lemmas of the wide proof, or else try the narrow one.
 
     The narrow proof gets a search of its own only if the wide one has a false lemma, is refused, or is abstracted.
@@ -87,7 +160,7 @@ def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: 
     clock = Stopwatch()
     with observer.stage("checking", options.total), suppress(SpecError):
         if translation.with_configured_sets().is_evidently_inductive(options, observer):
-            return ProofRepair(_prove_widest(translation, options, NO_DIAGNOSIS, observer), text, seconds=clock.seconds)
+            return ProofRepair(_prove_sizes(translation, options, NO_DIAGNOSIS, observer), text, seconds=clock.seconds)
     try:
         wide = search.run(translation, options)
     except SpecError:

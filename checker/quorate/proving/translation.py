@@ -23,6 +23,7 @@ from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.proofs.config_match import require_matching_config
 from quorate.tla.proofs.fixed_constants import is_only_configured_instance
+from quorate.tla.proofs.free_constants import find_freeable_values, name_fixed_settings
 from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import WRONG_GUESS, ModuleVerdicts
 from quorate.tla.reporting.watching import ModuleWatcher
@@ -56,8 +57,8 @@ class ModuleTranslation:
 
     def __init__(self, request: Request, watches: Sequence[str] = (), *, has_liveness: bool | None = None) -> None:
         self.has_liveness = not request.is_saved if has_liveness is None else has_liveness
-        keeps_sets = isinstance(request.purpose, ForProof) and request.purpose.keeps_sets
-        self.request = replace(request, purpose=ForProof(keeps_sets=keeps_sets))
+        purpose = replace(request.purpose, keeps_limits=False) if isinstance(request.purpose, ForProof) else ForProof()
+        self.request = replace(request, purpose=purpose)
         self._watches = watches
         self._notes: tuple[str, ...] = ()
         self._signed_variables: set[str] = set()
@@ -68,7 +69,7 @@ class ModuleTranslation:
         except (Unsupported, UnsupportedProperty) as error:
             at = f" at {error.span.place}" if error.span else ""
             self._notes = (f"this is about the finite sets of the configuration, because{at} {error.message}",)
-            self.request = replace(request, purpose=ForProof(keeps_limits=True, keeps_sets=keeps_sets))
+            self.request = replace(request, purpose=replace(purpose, keeps_limits=True))
             try:
                 self._import = Import(self.request)
             except SpecError:
@@ -130,6 +131,22 @@ class ModuleTranslation:
         """Return the translation that is only about the configured value of each set of strings or numbers."""
         request = replace(self.request, purpose=ForProof(keeps_sets=True))
         return ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
+
+    def with_free_constants(self, assumptions: Sequence[str] = ()) -> ModuleTranslation | None:
+        """Return a translation that fixes fewer sets, functions and operators, and nothing else. None if none does."""
+        with self.errors_in_module():
+            free = find_freeable_values(self.runs.translation)
+        while free:
+            request = replace(
+                self.request, purpose=ForProof(free=free), assumptions=(*self.request.assumptions, *assumptions)
+            )
+            wider = ModuleTranslation(request, has_liveness=self.has_liveness)
+            fixed = name_fixed_settings(wider.runs.translation)
+            if fixed.isdisjoint(free):
+                is_wider = fixed < name_fixed_settings(self.runs.translation)
+                return wider if is_wider and wider._notes == self._notes else None
+            free = {name: value for name, value in free.items() if name not in fixed}
+        return None
 
     def prove(
         self,

@@ -31,10 +31,12 @@ class CounterexampleInstance:
         self._order = runs.translation.model.order
         of_sorts = {name: dict(self._name_elements(name, origin.sizes[name])) for name in written.sorts}
         written = replace(written, elements={name: x for members in of_sorts.values() for name, x in members.items()})
-        decoder = Decoder(written, runs.translation)
+        sorts = {written.sorts[name]: frozenset(members.values()) for name, members in of_sorts.items()}
+        decoder = Decoder(replace(written, settings=sorts), runs.translation)
+        types = written.constant_types
         self._settings: dict[Constant, Value] = {
-            **{written.sorts[name]: frozenset(members.values()) for name, members in of_sorts.items()},
-            **{constant: decoder.value(origin.constants[name], ()) for name, constant in written.constants.items()},
+            **sorts,
+            **{x: decoder.value(origin.constants[name], types[name]) for name, x in written.constants.items()},
         }
         self.runs = runs.for_instance(replace(written, settings=self._settings))
 

@@ -77,10 +77,11 @@ class Notations:
             return all(isinstance(atom, ModelValue) for atom in self.atoms(type_))
         return isinstance(type_, ty.Sort)
 
-    def _variable_notation(self, name: str) -> Notation:
-        """Return the notation of a variable of the spec. A constant is plain."""
+    def notation_of_name(self, name: str) -> Notation:
+        """Return the notation of a variable or a constant of the spec."""
         variables = self._written.variables
-        return self._type_notation(self._ty.variable_type(variables[name])) if name in variables else PLAIN
+        own_type = self._ty.variable_type(variables[name]) if name in variables else None
+        return self._type_notation(own_type or self._written.constant_types.get(name, ()))
 
     def field_notation(self, record: ty.Type, field: str) -> Notation:
         product = self._written.types.products[ty.show(record)]
@@ -104,7 +105,7 @@ class Notations:
         """Return the notation in which the expression needs no conversion."""
         match expr:
             case ir.Read(name):
-                return self._variable_notation(name)
+                return self.notation_of_name(name)
             case ir.Local(uid=uid):
                 return self.bound.get(uid, PLAIN)
             case ir.Lift(part) | ir.Unwrap(part):

@@ -74,6 +74,11 @@ class ModulePrinter(TlaExpressions):
 
     # --- types --------------------------------------------------------------------------------------
 
+    def constant_set(self, name: str) -> Tla:
+        """Return the set of all values of a constant."""
+        declared = next(constant for constant in self.spec.constants if constant.name == name)
+        return self.type_set(declared.type, self._notations.notation_of_name(name))
+
     def type_set(self, type_: ty.Type, notation: Notation = PLAIN) -> Tla:
         """Return the set of all values of a type."""
         match type_:

@@ -40,6 +40,7 @@ from quorate.tla.resolve.scopes import (
     is_of_library,
     name_of,
 )
+from quorate.tla.resolve.tables import assume_entries, define_by_value
 from quorate.tla.values.forms import ModelValue, Order, Value, is_same
 
 type _Declare = Callable[[Node, Scope, bool], Meaning]
@@ -71,10 +72,21 @@ class Model(Reader):
 
     `library_overrides` has the places of definitions that replace an operator of the library, and grows as expressions
     are read. `originals` has each setting with what it replaces. If it `is_open`, constants need no values.
+    The `free` constants get these values in place of their settings, and `free_settings` has the meaning of each.
     """
 
-    def __init__(self, modules: Modules, config: Configuration, order: Order, *, is_open: bool = False) -> None:
+    def __init__(
+        self,
+        modules: Modules,
+        config: Configuration,
+        order: Order,
+        *,
+        is_open: bool = False,
+        free: Mapping[str, Value] | None = None,
+    ) -> None:
         self.modules, self.config, self.order = modules, config, order
+        self._free = free or {}
+        self.free_settings: dict[Definition, Definition] = {}
         self.variables: dict[str, Span] = {}
         self.assumptions: list[Definition] = []
         self.settings: list[Definition] = []
@@ -96,6 +108,8 @@ class Model(Reader):
             if constant.span not in self._replaced and not is_open:
                 hint = f"add `CONSTANT {name} = …` to `{config.source.name}`"
                 raise BadConfiguration(f"the constant `{name}` has no value", constant.span, hint)
+        for table, operator in self.free_settings.items():
+            self.assumptions[:0] = assume_entries(table, operator, self.assumptions) if operator.parameters else []
 
     def check_constants(self) -> None:
         """Raise BadConfiguration if the setting of a constant reads a variable.
@@ -299,10 +313,13 @@ class Model(Reader):
                 return self.read_use(body.data.name, body.args, self.root, span)
             return body
 
-        definition = Definition(name, parameters, read, span, setting=True)
+        definition = meaning = Definition(name, parameters, read, span, setting=True)
+        if name in self._free:
+            definition, meaning = define_by_value(definition, self._free[name])
+            self.free_settings[definition] = meaning
         if self._replaced.get(key := definition_key(old, name)) not in self._module_settings:  # that one reaches copies
-            self._replaced[key] = definition
-        self._module_settings |= {definition} if setting.module else set()
+            self._replaced[key] = meaning
+        self._module_settings |= {meaning} if setting.module else set()
         self.settings.append(definition)
         self.originals[definition] = setting, old
 

@@ -1,6 +1,6 @@
 """The whole model as typed terms and statements."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -31,8 +31,8 @@ from quorate.tla.translate.expressions.parameters import Parameters, named_assum
 from quorate.tla.translate.operations.numbers import InfiniteSetChecker
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.statements import Statement, Verb, variables_written, walk_statements
-from quorate.tla.translate.typed.terms import TRUE, Term
-from quorate.tla.translate.typed.types import Type, Types
+from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Term, subterms
+from quorate.tla.translate.typed.types import INT, SetOf, Type, Types
 from quorate.tla.values.forms import Value
 
 _MAX_PASSES = 60
@@ -121,6 +121,7 @@ def translate(model: Model, choices: TranslationOptions) -> Translation:
     candidates = identifiers.find_candidates(model) if choices.has_identifiers else []
     while True:
         ty = Types(model.order, cautious=choices.cautious, for_proof=choices.for_proof)
+        ty.asserts_keys = bool(model.free_settings) and not choices.cautious
         parameters = Parameters(model, ty, choices.symmetric, choices.for_proof, candidates)
         try:
             result = translate_until_stable(Translation(model, ty, parameters), choices)
@@ -238,6 +239,8 @@ class _Pass:
         assumptions = (term for term, _ in proved.assumptions)
         lemmas = find_membership_lemmas(proved.ty, variables, proved.start, proved.actions, assumptions)
         self._add_lemmas("stays_in_its_sets", lemmas if proved.properties else {})
+        described = _find_number_sets(term for term, span in proved.assumptions if span)
+        proved.start.signed.update(name for name, clauses in lemmas.items() if _find_number_sets(clauses) - described)
 
     def _temporal_property(self, name: str, formula: Closure) -> list[Property]:
         """Translate a `PROPERTY`. A proof gets only its safety parts, and the rest is recorded as unproved."""
@@ -322,6 +325,7 @@ class _Pass:
                 self._result.assumptions.append((term, span))
             else:
                 self._result.unused_assumptions.append(span)
+        self._result.assumptions += ((term, None) for term in parameters.inhabited_sets())
         outside = self._model.unsubscripted_variables()
         self._result.assumptions += ((named_assumption(f"{name}_changes_only_in_steps"), None) for name in outside)
         if any(
@@ -369,6 +373,12 @@ class _Pass:
             with _suggest_leaving_out(claim.origin, claim.span):
                 for goal in claim.goals:
                     uses.check_claim(goal.literal.formula, goal.span)
+
+
+def _find_number_sets(terms: Iterable[Term]) -> set[Constant]:
+    """Return the free sets of numbers in some terms. Without an assumption, their elements can be negative."""
+    parts = (part for term in terms for part in subterms(term))
+    return {part.data for part in parts if part.form is Form.CONSTANT and part.type == (SetOf(INT),)}
 
 
 def _abstract_unsupported_terms(exact: Translation) -> Translation | None:

@@ -71,6 +71,12 @@ class Ranges:
         for slot, number in self._numbers_in_states(states):
             self._record_number(slot, number)
 
+    def cover_constant(self, slot: Hashable, value: Value, type_: Type) -> None:
+        """Widen the ranges for the value of a constant. Its numbers can be negative, or a proof would cover fewer."""
+        self._signed.add(slot)
+        for part, number in self._numbers_in_values([value], type_, slot):
+            self._record_number(part, number)
+
     def tighten(self, states: Iterable[State]) -> None:
         """Remove the margins of the slots in these parts of initial states."""
         self._tight.update(slot for slot, _ in self._numbers_in_states(states))

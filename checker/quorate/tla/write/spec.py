@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import combinations
+from typing import Any
 
 from quorate.language.element_names import element_prefixes
 from quorate.source import Span
@@ -19,8 +20,8 @@ from quorate.tla.translate.typed.sharing import share_costly_terms
 from quorate.tla.translate.typed.statements import Statement, Verb, variables_written
 from quorate.tla.translate.typed.substitution import Substitution
 from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Term, is_same_term, subterms
-from quorate.tla.translate.typed.types import BOOL, INT
-from quorate.tla.values.forms import ModelValue, Value
+from quorate.tla.translate.typed.types import BOOL, INT, Map, Seq, SetOf, Sort, Type
+from quorate.tla.values.forms import ModelValue, Value, entries
 from quorate.tla.write.comments import Comments
 from quorate.tla.write.declarations import Declarations
 from quorate.tla.write.expressions import OLD, ExpressionWriter, Style
@@ -53,6 +54,7 @@ class WrittenSpec:
     properties: Mapping[str, Property]
     constants: Mapping[str, Constant]
     sorts: Mapping[str, Constant]
+    constant_types: Mapping[str, Type]
     settings: Mapping[Constant, Value] = field(default_factory=dict)
 
 
@@ -64,6 +66,8 @@ class _Writer:
     def __init__(self, translation: Translation, ranges: Ranges, style: Style) -> None:
         self._translation = translation
         self._model = translation.model
+        for constant, type_ in translation.parameters.used_constants().items():
+            ranges.cover_constant(constant, constant.value, type_)
         texts = [
             *{
                 module.text.code: module.text
@@ -98,11 +102,12 @@ class _Writer:
         body = self._collect_lines(lambda: self._write_behaviour([*actions], properties))
         assumptions = self._collect_lines(self._write_assumptions)
         self._expressions.constants |= translation.parameters.used_constants()
+        for constant in self._expressions.constants:  # the instance needs the limits of their types
+            self._constant_type_text(constant)
         instance = self._collect_lines(lambda: self._write_instance(sorts))
         assumptions += self._collect_lines(self._write_order_assumption)
-        constants = self._collect_lines(lambda: self._write_constants(sorts)) + self._collect_lines(
-            self._write_distinctness
-        )
+        constants = self._collect_lines(lambda: self._write_constants(sorts))
+        constants += self._collect_lines(self._write_distinctness)
         parts = [
             self._collect_lines(self._write_header),
             constants + assumptions,
@@ -118,7 +123,8 @@ class _Writer:
         by_name = {name: item for item, name in self._elements.items()}
         named = {self._names.value(constant, constant.word): constant for constant in self._expressions.constants}
         origins = [span for _, span in all_lines]
-        return WrittenSpec(text, origins, self._types, variables, by_name, actions, properties, named, sorts)
+        typed = {name: self._expressions.constants[constant] for name, constant in named.items()}
+        return WrittenSpec(text, origins, self._types, variables, by_name, actions, properties, named, sorts, typed)
 
     def _property_name(self, part: Property) -> str:
         """Return the name for a property. A part of a property does not take the name of another one."""
@@ -156,10 +162,13 @@ class _Writer:
     def _write_constants(self, sorts: Mapping[str, Constant]) -> None:
         for name, sort in sorts.items():
             self._add(f"sort {name}", sort.span)
-        for constant, type_ in self._expressions.constants.items():
-            self._add(
-                f"constant {self._names.value(constant, constant.word)}: {self._types.text(type_)}", constant.span
-            )
+        for constant in self._expressions.constants:
+            name = self._names.value(constant, constant.word)
+            self._add(f"constant {name}: {self._constant_type_text(constant)}", constant.span)
+
+    def _constant_type_text(self, constant: Constant) -> str:
+        type_ = self._expressions.constants[constant]
+        return self._types.text(type_, None if type_ == INT else constant)
 
     def _write_assumptions(self) -> None:
         for term, span in self._translation.assumptions:
@@ -216,18 +225,31 @@ class _Writer:
             rows.append(Group("view ", comma_list(expressions.standalone_code(part).doc for part in translation.view)))
         sizes = [f"{name} = {len(sort_elements(sort))}" for name, sort in sorts.items()]
         values = [
-            Group(f"{self._names.value(constant, constant.word)} = ", self._value_text(constant.value))
-            for constant in expressions.constants
+            Group(f"{self._names.value(constant, constant.word)} = ", self._value_text(constant.value, type_))
+            for constant, type_ in expressions.constants.items()
         ]
         limits = [f"{name} <= {limit}" for name, limit in self._types.limits.items()]
         self._add(f"instance {self._names.declared_name('instance', 'model')}")
         for row in (*sizes, *values, *limits, *rows, *["allow deadlock"] * (not self._model.config.check_deadlock)):
             self._add(row, None, 1)
 
-    def _value_text(self, value: Value) -> Doc:
-        if isinstance(value, frozenset):
-            return comma_list(map(self._value_text, self._model.order.sorted(value)), "{", "}")
-        return self._elements[value] if isinstance(value, ModelValue) else str(value).lower()
+    def _value_text(self, value: Any, type_: Type) -> Doc:
+        ordered = self._model.order.sorted
+        match type_[0]:
+            case Sort():
+                return self._elements[value]
+            case SetOf(item):
+                return comma_list((self._value_text(element, item) for element in ordered(value)), "{", "}")
+            case Seq(item):
+                return comma_list((self._value_text(element, item) for element in value), "[", "]")
+            case Map(key, item) as member:
+                table = {k: self._value_text(entries(value)[k], item) for k in ordered(entries(value))}
+                if member.domain:
+                    return comma_list((Group(self._value_text(k, key), " -> ", x) for k, x in table.items()), "[", "]")
+                name = self._names.value("key of a constant", "key")
+                cases = (Group(f"if {name} == {k} then ", x, " else ") for k, x in table.items())
+                return Group(f"[{name} in {self._types.key_type_text(member)} -> ", *cases, "none]")
+        return str(value).lower()
 
     # --- steps --------------------------------------------------------------------------------------
 

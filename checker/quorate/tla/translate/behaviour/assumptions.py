@@ -51,7 +51,8 @@ def _translate_conjunct(part: Closure, formulas: Formulas, numbers: InfiniteSetC
     ty, parameters = formulas.ty, formulas.parameters
     fixed, helpers, refusals = parameters.fixed.copy(), ty.helpers.copy(), ty.refusals.copy()
     with suppress(Refusal):
-        has_parameter = any(parameters.term(setting) for setting in part.settings)
+        settings = sorted(part.settings, key=lambda x: (-len(x.facts.settings), x.name))  # `{n1}` before its `n1`
+        has_parameter = any(map(parameters.term, settings))
         term = formulas.formula(part) if has_parameter else TRUE
         numbers.value(term, part.expr.span)
         is_exact = not (part.expr.facts.recursions and term.can_fail)  # a fold can fail where its recursion does not

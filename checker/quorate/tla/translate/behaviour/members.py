@@ -78,9 +78,10 @@ def find_membership_lemmas(
     bounds = dict(bound for condition in conditions for bound in _bounds_in(condition, {}))
     sources: dict[_Place, list[_Source]] = {x: [among] for x, among in bounds.items() if x.owner not in variables}
     places = [_Place(name, path) for name in variables for path in _paths_to_numbers(ty, ty.variable_type(name))]
-    for name, path in places:
-        found = (source for value, tracer in values.get(str(name), ()) for source in tracer.sources(value, path))
-        sources[_Place(name, path)] = [*([] if name in start.values else [bounds.get(_Place(name, path))]), *found]
+    for place in places:
+        given = values.get(str(place.owner), ())
+        sources[place] = [source for value, tracer in given for source in tracer.sources(value, place.path)]
+        sources[place] += [] if place.owner in start.values else [bounds.get(place)]
     needed = set[_Place]()
     for place in (place for place in places if _Each.KEY not in place.path):  # the lemmas about domains cover keys
         passed, origins = _trace_back(place, sources)

@@ -11,7 +11,7 @@ from quorate.source import Span
 from quorate.tla.translate.typed.statements import Statement, Verb, variables_primed, variables_read, variables_written
 from quorate.tla.translate.typed.substitution import Substitution
 from quorate.tla.translate.typed.terms import Form, Local, Term, is_same_term, subterms
-from quorate.tla.translate.typed.types import Map, Types
+from quorate.tla.translate.typed.types import INT, Map, Types
 
 
 def schedule_statements(
@@ -113,6 +113,9 @@ class _Schedule:
             return []
         if not _is_update_of(place, value):
             return [replace(statement, terms=(place, value))]
+        if value.form is Form.IF and self._ty.asserts_keys and _is_test_of_number_key(*value.args[:2]):
+            has_key = Statement(Verb.ASSERT, statement.span, value.args[:1])  # each `if` would double a proof's paths
+            return [has_key, *self._store_clause(place, value.args[1], statement)]
         if value.form is Form.IF:
             blocks = (self._store_clause(place, value.args[1], statement), ())
             return [Statement(Verb.IF, statement.span, value.args[:1], blocks)]
@@ -123,6 +126,14 @@ class _Schedule:
         if isinstance(member, Map) and not self._ty.is_total(member):
             return [replace(statement, terms=(part, value.args[-1]))]
         return self._store_clauses(part, value.args[-1], statement)
+
+
+def _is_test_of_number_key(test: Term, update: Term) -> bool:
+    """Whether a condition says that a function has the number at which it is updated."""
+    if test.form is not Form.IN or update.form is not Form.UPDATED or test.args[1].form is not Form.KEYS:
+        return False
+    key, whole = test.args[0], test.args[1].args[0]
+    return key.type == INT and is_same_term(key, update.args[1]) and is_same_term(whole, update.args[0])
 
 
 def _is_update_of(place: Term, value: Term) -> bool:

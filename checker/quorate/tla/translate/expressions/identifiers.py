@@ -7,6 +7,8 @@ A proof about a sort covers sets of model values. It covers the configured set t
 * It is not tested for being in `Nat`, `Int` or `STRING`, and a function on such keys is not tested for being a record.
 * No string or field name of the translation is an element, and no number is ever compared or stored with one.
 * No expression that depends on the set is replaced by its value.
+
+A free constant may have the strings, since it has any value that is made of the sort.
 """
 
 from collections import Counter
@@ -25,11 +27,16 @@ _ALLOWED_OPERATORS = frozenset({
 
 
 def find_candidates(model: Model) -> list[Definition]:
-    """Return the constants that are sets of only strings or only numbers. No two of them share an element."""
+    """Return the constants that are sets of only strings or only numbers. No two of them share an element.
+
+    Of the free settings, only the largest sets of strings are among them. The others are their subsets, or numbers.
+    """
     values = ConstantEvaluator(model.order)
     names = Counter(setting.name for setting in model.settings)
     candidates, taken = list[Definition](), set[Value]()
-    for setting in model.settings:
+    free_sets = [x for x in model.free_settings if isinstance(x.body.data, frozenset) and str in map(type, x.body.data)]
+    others = (setting for setting in model.settings if setting not in model.free_settings)
+    for setting in (*others, *sorted(free_sets, key=lambda x: -len(x.body.data))):
         if (
             setting.parameters
             or setting in model.replaced_definitions

@@ -1,6 +1,6 @@
 """The constants of a model: which of them stay parameters of the spec, and which the translation fixes."""
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from functools import partial, reduce
 from typing import Any
 
@@ -12,8 +12,8 @@ from quorate.tla.resolve.model import Model
 from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Name, Term, boolean, number
-from quorate.tla.translate.typed.types import BOOL, INT, Interval, SetOf, Sort, Type, Types
-from quorate.tla.values.forms import Function, ModelValue, Value
+from quorate.tla.translate.typed.types import BOOL, INT, Elements, Integer, Interval, Map, Seq, SetOf, Sort, Type, Types
+from quorate.tla.values.forms import Function, ModelValue, Value, entries
 
 
 class Parameters:
@@ -22,7 +22,8 @@ class Parameters:
     A set of model values becomes a sort. A number, a Boolean or a value made of sorts becomes a constant. With
     `symmetric`, only these sets become sorts. `fixed` has all other settings, and the parameters on whose values the
     spec depends in other ways. `inhabited` has the ranges that must not be empty. The settings that are `identifiers`
-    become sorts too, but their elements do not become constants.
+    become sorts too, but their elements do not become constants. The model's free settings can also be sets of numbers,
+    values made of identifiers, and functions.
     """
 
     def __init__(
@@ -117,6 +118,8 @@ class Parameters:
         if sort := next((candidate for candidate in self._model_value_sorts if candidate.value == value), None):
             return _whole_sort(sort)
         type_ = BOOL if isinstance(value, bool) else INT if isinstance(value, int) else self._type_from_sorts(value)
+        if definition in self._model.free_settings:
+            type_ = self._type_of_free_values([value])
         if value is None or not type_ or not definition.setting:
             return None
         if type_ == BOOL and definition in self._model.replaced_definitions:
@@ -134,6 +137,42 @@ class Parameters:
         types = {self._type_from_sorts(item) for item in value if item != frozenset()}
         is_regular = len(types) == 1 and all(types) and len({isinstance(item, frozenset) for item in value}) == 1
         return (SetOf(types.pop()),) if is_regular else ()
+
+    def _type_of_free_values(self, values: Collection[Any]) -> Type:
+        """Return the type of some parts of a free setting. It is empty unless they have one kind that a constant can.
+
+        A number never counts as an element of a sort, so a sort that meets it is no longer one.
+        """
+        kinds = {*map(type, values)}
+        if kinds in ({bool}, {int}):
+            return BOOL if bool in kinds else INT
+        if kinds in ({str}, {ModelValue}):
+            return tuple(Sort(name) for name, elements in self._ty.sorts.items() if elements.issuperset(values))
+        if kinds == {frozenset}:
+            item = self._type_of_free_values([element for value in values for element in value])
+            return (SetOf(item),) if item and not isinstance(item[0], Seq | Map) else ()
+        return self._type_of_free_functions([*map(entries, values)]) if kinds and kinds <= {tuple, Function} else ()
+
+    def _type_of_free_functions(self, tables: Collection[Mapping[Value, Value]]) -> Type:
+        """Return the type of functions on one whole sort or on numbers.
+
+        They are sequences if they have such keys, and these are not the elements of a constant.
+        """
+        keys = [key for table in tables for key in table]
+        value = self._type_of_free_values([entry for table in tables for entry in table.values()])
+        match self._type_of_free_values(keys) if value else ():
+            case (Sort(name),) as key if all(table.keys() == self._ty.sorts[name] for table in tables):
+                return (self._ty.make_map(key, value, Elements(sorts=frozenset([name]))),)
+            case (Integer(),):
+                are_positions = all(table.keys() == {*range(1, len(table) + 1)} for table in tables)
+                is_sequence = are_positions and frozenset(keys) not in self._settings.values()
+                return (Seq(value) if is_sequence else self._ty.make_map(INT, value, None),)
+        return ()
+
+    def inhabited_sets(self) -> list[Term]:
+        """Return the assumption that each free set of numbers has an element, as each sort has."""
+        number_sets = (Term(Form.CONSTANT, x, data=c) for c, x in self.used_constants().items() if x == (SetOf(INT),))
+        return [logic.negation(logic.equality(self._ty, among, sets.NO_ELEMENTS)) for among in number_sets]
 
     def fix(self, settings: Iterable[Definition]) -> None:
         """Record that the translation is valid only for the configured values of these settings."""

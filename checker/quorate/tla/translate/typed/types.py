@@ -178,6 +178,8 @@ class Types:
         self.order = order
         self.cautious = cautious
         self.for_proof = for_proof
+        self.asserts_keys = False
+        """Whether a step fails at an `EXCEPT` outside the domain of any function on numbers, as it does for a range."""
         self.changed = False
         self.sorts: dict[str, frozenset[Value]] = {}
         self.helpers: dict[Hashable, Any] = {}

@@ -1,0 +1,217 @@
+"""Sets of numbers, functions, operators and values made of strings are free in a proof, or else stay as configured."""
+
+from dataclasses import replace
+
+import pytest
+import quorate as api
+from quorate.cli import run
+from quorate.prove.options import ProofOptions
+from quorate.proving.scopes import prove_with_algorithm
+from quorate.proving.translation import ModuleTranslation
+from quorate.search.options import Options
+from quorate.support.budget import Stopped
+from quorate.tla.request import Request
+from quorate.verdict import Assurance, Status
+
+from tests.catalogue import THOROUGH
+from tests.edits import replaced
+from tests.tla.importing import direct_verdict_of, written
+from tests.tla.random_proofs import FREE_SETTINGS, random_module_with_free_constants
+
+pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+
+OPTIONS = ProofOptions(jobs=1, explore=0.0, cache=False)
+NUMBERS = r"""CONSTANT Node
+ASSUME \A n \in Node : n > 0
+VARIABLE best
+Init == best = [n \in Node |-> n]
+Next == \E n, m \in Node : best[m] > best[n] /\ best' = [best EXCEPT ![n] = best[m]]
+Inv == \A n \in Node : best[n] >= n /\ best[n] > 0
+-- CONSTANT Node = {1, 2, 5} INVARIANT Inv"""
+VOTES = r"""CONSTANTS Voter, Quorum, Value
+ASSUME \A P, Q \in Quorum : P \cap Q # {}
+VARIABLE votes
+Init == votes = {}
+Next == \E a \in Voter, v \in Value : (\A m \in votes : m.by # a) /\ votes' = votes \cup {[by |-> a, for |-> v]}
+Chosen(v) == \E Q \in Quorum : \A a \in Q : [by |-> a, for |-> v] \in votes
+Inv == /\ \A m, n \in votes : m.by = n.by => m = n
+       /\ \A v, w \in Value : Chosen(v) /\ Chosen(w) => v = w
+Voters == {"a", "b", "c"}
+Quorums == {{"a", "b"}, {"a", "c"}, {"b", "c"}}
+-- CONSTANTS Voter <- Voters Quorum <- Quorums Value = {x, y} INVARIANT Inv"""
+HOMES = r"""CONSTANTS Node, Key, Home, n1, n2, k1, k2
+ASSUME Home \in [Key -> Node] /\ \A j, k \in Key : Home[j] = Home[k] => j = k
+VARIABLE held
+Init == held = [n \in Node |-> {}]
+Next == \E k \in Key : held' = [held EXCEPT ![Home[k]] = @ \cup {k}]
+Inv == \A n \in Node : \A j, k \in held[n] : Home[k] = n /\ j = k
+Homes == k1 :> n1 @@ k2 :> n2
+-- CONSTANTS Node = {n1, n2} Key = {k1, k2} n1 = n1 n2 = n2 k1 = k1 k2 = k2 Home <- Homes INVARIANT Inv"""
+COSTS = r"""CONSTANTS Job, Cost(_, _)
+ASSUME \A j \in Job, k \in Job : Cost(j, k) \in Nat
+VARIABLE spent
+Init == spent = 0
+Next == \E j, k \in Job : spent' = spent + Cost(j, k)
+Inv == spent >= 0
+Costs(j, k) == IF j = k THEN 0 ELSE IF j = "up" THEN 2 ELSE 1
+-- CONSTANTS Job = {"up", "down"} Cost <- Costs INVARIANT Inv"""
+ALLOWED = r"""CONSTANTS Node, Good(_), a
+ASSUME \A n \in Node : Good(n) \in BOOLEAN /\ Good(n)
+VARIABLE at
+Init == at \in Node
+Next == at' \in Node
+Inv == Good(at)
+Always(n) == n = a \/ n # a
+-- CONSTANTS Node = {a, b} a = a Good <- Always INVARIANT Inv"""
+WEIGHTS = r"""CONSTANTS Node, Weight
+ASSUME Weight \in [Node -> Nat]
+VARIABLE sum
+Init == sum = 0
+Next == \E n \in Node : sum' = sum + Weight[n]
+Inv == sum >= 0
+Weights == [n \in Node |-> 2 * n]
+-- CONSTANTS Node = {1, 2, 4} Weight <- Weights INVARIANT Inv"""
+RING = r"""CONSTANTS Node, Ring, Boss
+ASSUME \A i \in DOMAIN Ring : Ring[i] # Boss
+VARIABLE seen
+Init == seen = {}
+Next == \E i \in DOMAIN Ring : seen' = seen \cup {Ring[i]}
+Inv == Boss \notin seen
+Order == <<"b", "c", "b">>
+-- CONSTANTS Node = {"a", "b", "c"} Ring <- Order Boss = "a" INVARIANT Inv"""
+FAULTY = r"""CONSTANTS Faulty, Node, Leader
+ASSUME Faulty \subseteq Node /\ Leader \notin Faulty
+VARIABLE down
+Init == down = {}
+Next == \E n \in Node : n \in Faulty /\ down' = down \cup {n}
+Inv == Leader \notin down
+-- CONSTANTS Faulty = {"b"} Node = {"a", "b"} Leader = "a" INVARIANT Inv"""
+BY_NUMBER = replaced(
+    WEIGHTS,
+    ("Node, Weight\n", "Node, Weight(_)\n"),
+    (r"Weight \in [Node -> Nat]", r"\A n \in Node : Weight(n) \in Nat"),
+    ("Weight[n]", "Weight(n)"),
+    (r"Weights == [n \in Node |-> 2 * n]", "Weights(n) == 2 * n"),
+)
+KINDS = {
+    "numbers": (NUMBERS, r"Node \in SUBSET Int", ("best[n] > 0", "best[n] # 3")),
+    "quorums of strings": (VOTES, r"Quorum \in SUBSET (SUBSET Voter)", (r"P \cap Q # {}", "P # {}")),
+    "quorums of numbers": (
+        VOTES.replace('"a"', "1").replace('"b"', "2").replace('"c"', "3"),
+        r"Quorum \in SUBSET (SUBSET Int)",
+        (r"P \cap Q # {}", "P # {}"),
+    ),
+    "function": (HOMES, r"Home \in [Key -> Node]", ("=> j = k\nV", "=> TRUE\nV")),
+    "function on numbers": (WEIGHTS, r"Weight \in UNION", ("-> Nat", "-> Int")),
+    "operator": (COSTS, r"Cost(_, _) \in [Job -> [Job -> Int]]", (r"\in Nat", r"\in Int")),
+    "predicate": (ALLOWED, r"Good(_) \in [Node -> BOOLEAN]", (r" /\ Good(n)", "")),
+    "operator on numbers": (BY_NUMBER, r"Weight(_) \in UNION", (r"\in Nat", r"\in Int")),
+    "sequence": (
+        RING,
+        r"Ring \in Seq(Node)",
+        (r"\in DOMAIN Ring : Ring[i] #", r"\in DOMAIN Ring : i = 1 => Ring[i] #"),
+    ),
+    "subset of strings": (FAULTY, r"Faulty \in SUBSET Node", (r" /\ Leader \notin Faulty", "")),
+}
+
+
+def prove(directory, text):
+    return prove_with_algorithm(ModuleTranslation(Request(written(directory, text))), OPTIONS)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_constant_is_free_as_its_assumption_describes_it(kind, tmp_path):
+    text, covered, _ = KINDS[kind]
+    verdict = prove(tmp_path, text)
+    assert verdict.assurance is Assurance.PROVED and not verdict.size_limit
+    assert covered in " ".join(verdict.scope.sizes)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_what_is_false_for_another_allowed_value_is_proved_only_as_configured(kind, tmp_path):
+    text, covered, weaker = KINDS[kind]
+    verdict = prove(tmp_path, replaced(text, weaker))
+    if kind == "function on numbers":  # the configured function has no proof
+        assert verdict.assurance is not Assurance.PROVED or verdict.size_limit
+        return
+    assert verdict.assurance is Assurance.PROVED and f"{covered.split()[0].split('(')[0]}_is_" in verdict.size_limit
+    assert covered not in " ".join(verdict.scope.sizes)
+    assert any("for other values of" in note for note in verdict.notes)
+
+
+@pytest.mark.parametrize(
+    ("text", "fixed"),
+    [
+        (replaced(COSTS, ("spent + Cost(j, k)", 'spent + Cost(j, k) + Cost(j, "else")')), "Cost_is_Costs"),
+        (replaced(BY_NUMBER, ("Weight(n)\n", "Weight(n) + Weight(7)\n")), "Weight_is_Weights"),
+        (replaced(FAULTY, (r"Inv == Leader \notin", r'Inv == "a" \notin')), "Faulty_is_as_configured"),
+        (replaced(NUMBERS, ("best[n] > 0", r"2 \in Node")), "Node_is_as_configured"),
+        (replaced(NUMBERS, ("best[n] > 0", "Cardinality(Node) = 3")), "Node_is_as_configured"),
+        (replaced(NUMBERS, ("best[n] > 0", r'ToString(Cardinality(Node)) = "3"')), "Node_is_as_configured"),
+        (replaced(RING, (r"Boss \notin seen", "Len(Ring) = 3")), "Ring_is_Order"),
+        (replaced(BY_NUMBER, ("sum >= 0", r"\A n \in Node : Weight(n) > n")), "Weight_is_Weights"),
+    ],
+    ids=["other string", "other number", "literal", "element", "size", "evaluated", "length", "definition"],
+)
+def test_a_proof_that_needs_the_configured_value_says_so(text, fixed, tmp_path):
+    verdict = prove(tmp_path, text)
+    assert verdict.assurance is Assurance.PROVED and fixed in verdict.size_limit
+
+
+@pytest.mark.parametrize("weaker", ["n >= 0", "n # 0", "TRUE"])
+def test_a_proof_that_needs_the_configured_signs_says_so(weaker, tmp_path):
+    verdict = prove(tmp_path, replaced(NUMBERS, ("n > 0\n", f"{weaker}\n")))
+    assert verdict.assurance is Assurance.PROVED and verdict.size_limit == r"it assumes Node \subseteq Nat \ {0}"
+
+
+@pytest.mark.compiler
+@pytest.mark.parametrize("first", range(0, 200 if THOROUGH else 10, 10))
+def test_no_search_with_other_constants_violates_what_is_proved_about_a_random_module(first, tmp_path):
+    statuses = set()
+    for seed in range(first, first + 10):
+        texts = [random_module_with_free_constants(seed, settings) for settings in FREE_SETTINGS]
+        free = ModuleTranslation(Request(written(tmp_path, texts[0]))).with_free_constants()
+        verdict = free.prove(replace(OPTIONS, timeout=2.0).without_explanations())
+        assert "_is_" not in verdict.size_limit, seed
+        statuses |= {result.status for result in verdict.properties if result.kind == "invariant"}
+        proved = {result.name for result in verdict.properties if result.status is Status.HOLDS}
+        for text in texts:
+            searched = direct_verdict_of(written(tmp_path, text), Options(threads=1, stop_at_first=False))
+            assert not proved & {result.name for result in searched.violations}, (seed, text)
+    assert Status.HOLDS in statuses and len(statuses) > 1
+
+
+def test_the_scope_says_that_a_set_of_numbers_is_finite_and_not_empty(tmp_path):
+    assert {"Node: finite", "Node # {}"} <= {*prove(tmp_path, NUMBERS).scope.assumptions}
+
+
+def test_a_stopped_attempt_keeps_the_configured_proof(tmp_path, monkeypatch):
+    def stop(*_):
+        raise Stopped("time")
+
+    monkeypatch.setattr(ModuleTranslation, "with_free_constants", stop)
+    verdict = prove(tmp_path, NUMBERS)
+    assert (verdict.assurance, verdict.cut) == (Assurance.PROVED, "time") and "Node_is_as" in verdict.size_limit
+
+
+@pytest.mark.compiler
+def test_the_lemmas_of_infer_are_tried_with_free_constants(tmp_path):
+    text = replaced(
+        COSTS,
+        ("VARIABLE spent\nInit ==", "VARIABLES spent, copy\nInit == copy = 0 /\\"),
+        ("Next ==", "Next == copy' = spent /\\"),
+        ("spent >= 0", "copy <= spent /\\ copy # -1"),
+    )
+    found = api.load(written(tmp_path, text)).infer(jobs=1)
+    assert found.proved and not (found.repaired or found.verdict).size_limit
+
+
+def test_a_setting_that_is_a_formula_of_other_constants_is_printed(tmp_path, capsys):
+    text = replaced(
+        NUMBERS,
+        ("CONSTANT Node\nASSUME \\A n \\in Node : n > 0", "CONSTANTS Node, N\nNodes == 1..N"),
+        ("Node = {1, 2, 5}", "Node <- Nodes N = 2"),
+    )
+    assert run(["prove", written(tmp_path, text), "--jobs", "1"]) == 0
+    shown = capsys.readouterr().out
+    assert "it assumes Node = 1..N" in shown and "Node_is_Nodes" not in shown
