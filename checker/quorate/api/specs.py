@@ -5,6 +5,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from quorate.files import text_of
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.load import LoadedSpec, reload_with_invariants
@@ -250,7 +251,8 @@ class Spec:
         from quorate.prove.options import ProofOptions
 
         known = (candidates,) if isinstance(candidates, str) else candidates
-        search = InferOptions(total, known, hunt, None if guesses is None else Source("guesses", guesses))
+        guessed = None if guesses is None else Source("guesses", text_of(guesses.encode(errors="replace")))
+        search = InferOptions(total, known, hunt, guessed)
         observer = NO_OBSERVER if progress is None else _SearchObserver(progress)
         return self._open_prover().infer(ProofOptions(timeout, seed=seed, jobs=jobs or cores()), search, observer)
 

@@ -134,7 +134,7 @@ class _FileSearch:
         self.store = Store(directory("repairs"))
         self.candidates_key = digest("candidates", os.path.realpath(self.path))
         self.observer = SearchObserver(
-            console, prover.spec.name, request.seconds, request.solver.memory, self._store_candidates
+            console, prover.name, request.seconds, request.solver.memory, self._store_candidates
         )
 
     def find_repair(self) -> ProofRepair:

@@ -5,11 +5,12 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from quorate.infer.guesses import GuessFile
+from quorate.infer.guesses import GuessFile, lemma_clauses
 from quorate.infer.liveness import prove_liveness
 from quorate.infer.repair import repair
 from quorate.infer.results import Repair, RepairOptions, RepairProgress
 from quorate.infer.text.formulas import INDENT, clause_texts
+from quorate.infer.text.patch import make_patch
 from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language import types as ty
@@ -37,15 +38,20 @@ def find_lemmas(
     *,
     hunt: bool = False,
     guesses: Source | None = None,
+    guessed_lemmas: Sequence[str] = (),
     on_checkpoint: Callable[[ProofRepair], None] = lambda _: None,
 ) -> ProofRepair:
     """Search for at most `total` seconds, starting from the `candidates` of an earlier search, and from `guesses`.
 
+    The `guessed_lemmas` of the spec are only candidates, so the result is about the spec without them.
     `on_checkpoint` gets the result so far, now and then. An interrupt ends the search with the last of these. For
     `hunt`, see `RepairOptions`. Raises SpecError like `prove`.
     """
     known, in_transit = _parse_candidates(spec, candidates)
     budget, left_out = Budget(total), Guesses()
+    if guessed_lemmas:
+        known = (*known, *lemma_clauses(spec_for_every_size(spec)[0], guessed_lemmas))
+        spec = make_patch(spec, (), removed=guessed_lemmas).spec
     if guesses is not None:
         file, tick = GuessFile(spec, guesses), partial(progress, RepairProgress("guessing"))
         whole, clauses = file.clauses(file.screen_guesses(options.seed, budget.sub_budget(_SCREENING_SECONDS), tick))

@@ -4,16 +4,17 @@ The file has formulas, or declarations with `lemma` and `define`. A guess is onl
 """
 
 import re
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import count
 from textwrap import dedent, indent
 
 from quorate.failed_proofs.growing import BRIEF_LISTING, ShortSearches
 from quorate.infer.text.formulas import INDENT
+from quorate.infer.text.patch import make_patch
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
-from quorate.language.load import reload
+from quorate.language.load import reload, reload_with_warnings
 from quorate.language.traverse import rewrite_bottom_up
 from quorate.prove.prove import build_full_plan, spec_for_every_size
 from quorate.source import Source, SpecError
@@ -95,8 +96,7 @@ class GuessFile:
                 else x
             )
 
-        own = (clause for p in whole.properties if p.name in self.names for clause in p.clauses)
-        return whole, tuple(rewrite_bottom_up(clause, unfolded) for clause in own)
+        return whole, tuple(rewrite_bottom_up(clause, unfolded) for clause in lemma_clauses(whole, self.names))
 
     def _load_with_entries(self, entries: Sequence[_Entry]) -> ir.Spec:
         return reload(self.spec, "declared", "\n".join([self.spec.source.text, *(each.text for each in entries), ""]))
@@ -151,6 +151,16 @@ class GuessFile:
 
     def _place(self, line: int) -> Place:
         return Place(self.file.name, line, 1, self.file.lines[line - 1])
+
+
+def lemma_clauses(spec: ir.Spec, names: Collection[str]) -> list[ir.Expr]:
+    return [clause for lemma in spec.properties if lemma.name in names for clause in lemma.clauses]
+
+
+def rewrite_as_found(spec: ir.Spec, lemma: str) -> list[ir.Expr]:
+    """Return the clauses of a lemma in the form that they have after a search has added them. Raises SpecError."""
+    patch = make_patch(spec, lemma_clauses(spec_for_every_size(spec)[0], [lemma]))
+    return lemma_clauses(reload_with_warnings(spec, "declared", patch.text).written, patch.names)
 
 
 def _mentions(entry: _Entry, name: str) -> bool:

@@ -16,7 +16,7 @@ def prove_without_false_lemmas(
     spec: ir.Spec, verdict: Verdict, options: ProofOptions, observer: Observer, hints: HintCache | None
 ) -> Verdict:
     """Return a verdict that has only false lemmas with the results of a proof without them. It stays violated."""
-    if not may_hide_proof(verdict) or options.only or options.effort.fail_fast:
+    if not _has_only_false_lemmas(verdict) or options.only or options.effort.fail_fast:
         return verdict
     from quorate.infer.text.patch import make_patch
 
@@ -28,16 +28,16 @@ def prove_without_false_lemmas(
         return verdict
     except STOPS as stop:
         return replace(verdict, cut=cause_of(stop))
-    return add_proved_properties(verdict, proof)
+    return _add_proved_properties(verdict, proof)
 
 
-def may_hide_proof(verdict: Verdict) -> bool:
+def _has_only_false_lemmas(verdict: Verdict) -> bool:
     """Whether runs violate only lemmas, and another property is undecided."""
     is_open = any(result.kind != "lemma" and result.status is Status.UNKNOWN for result in verdict.properties)
     return is_open and {result.kind for result in verdict.violations} == {"lemma"} and not verdict.cut
 
 
-def add_proved_properties(verdict: Verdict, proof: Verdict) -> Verdict:
+def _add_proved_properties(verdict: Verdict, proof: Verdict) -> Verdict:
     """Return a verdict with false lemmas, in which each undecided property has its result from another proof.
 
     The obligations of that proof are left out. So it counts only if it excludes undefined steps, which they would show.

@@ -1,6 +1,6 @@
 """Runs the searches for lemmas of one file within one time limit, and reports them to an observer."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -23,7 +23,13 @@ class LemmaSearch:
         """The time limit, which begins with the first search."""
         return Budget(self.options.seconds)
 
-    def run(self, spec: ir.Spec, proof: ProofOptions, on_checkpoint: Callable[[ProofRepair], None]) -> ProofRepair:
+    def run(
+        self,
+        spec: ir.Spec,
+        proof: ProofOptions,
+        on_checkpoint: Callable[[ProofRepair], None],
+        guessed_lemmas: Sequence[str] = (),
+    ) -> ProofRepair:
         """Search in a spec, or in the translation of a module. All results are in the words of that spec."""
 
         def report_progress(now: RepairProgress) -> None:
@@ -42,6 +48,7 @@ class LemmaSearch:
                 report_progress,
                 hunt=self.options.hunt,
                 guesses=self.options.guesses,
+                guessed_lemmas=guessed_lemmas,
                 on_checkpoint=report_checkpoint,
             )
         self._report_candidates(repair)

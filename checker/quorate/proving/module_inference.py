@@ -1,5 +1,6 @@
 """`infer` for a module. If its algorithm of PlusCal differs from its translation, the lemmas must prove both."""
 
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -18,12 +19,19 @@ from quorate.verdict.translations import UNCHECKED_ALGORITHM
 
 
 def infer_with_algorithm(
-    translation: ModuleTranslation, options: ProofOptions, infer_options: InferOptions, observer: Observer
+    translation: ModuleTranslation,
+    options: ProofOptions,
+    infer_options: InferOptions,
+    observer: Observer,
+    guesses: Sequence[str] = (),
 ) -> ProofRepair:
-    """Return the assumptions and the lemmas that the module lacks. Raises SpecError and Stopped."""
+    """Return the assumptions and the lemmas that the module lacks. Raises SpecError and Stopped.
+
+    `guesses` names definitions that the search may use as lemmas.
+    """
     is_stale = bool(translation.module.stale_translations)
     # An early answer would be about only the algorithm, or only its translation.
-    search = ModuleLemmaSearch(LemmaSearch(infer_options, observer), shows_checkpoints=not is_stale)
+    search = ModuleLemmaSearch(LemmaSearch(infer_options, observer), shows_checkpoints=not is_stale, guesses=guesses)
 
     def decide(subject: ModuleTranslation, total: Budget) -> ProofRepair:
         return infer_widest(subject, replace(options, total=total), search)

@@ -10,6 +10,7 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import count
 
+from quorate.infer.guesses import rewrite_as_found
 from quorate.language import ir
 from quorate.language.load import reload_with_warnings
 from quorate.prove.missing_intersections import missing_intersections
@@ -48,10 +49,12 @@ class ModuleLemmaSearch:
     """The search for the lemmas and assumptions of a module.
 
     `shows_checkpoints`: whether the observer gets what is proved so far, while the search runs.
+    `guesses`: the names of definitions that are candidates. A repair has those that it uses among its properties.
     """
 
     search: LemmaSearch
     shows_checkpoints: bool
+    guesses: Sequence[str] = ()
 
     @property
     def observer(self) -> Observer:
@@ -83,11 +86,11 @@ class ModuleLemmaSearch:
         """Search under all proposed assumptions, and prove the module with the lemmas and the needed assumptions."""
         observer = self.observer
         with observer.stage("checking", options.total):
-            assumed = proof.with_formulas(assumptions=[proposal.formula for proposal in proposals])
+            assumed = proof.with_formulas(assumptions=[x.formula for x in proposals], lemmas=self.guesses)
         repair = self._search_in_translation(assumed, options)
         with assumed.errors_in_module():
             unrepaired = translate_result(repair, assumed)
-            clauses = _new_clauses(repair, assumed)
+            used, clauses = self._find_used_guesses(_new_clauses(repair, assumed), assumed)
         false = [lemma.name for lemma in unrepaired.false_lemmas if lemma.name in proof.module.lemmas]
         if len(false) < len(repair.false_lemmas) or not (repair.repaired or repair.proved):
             return unrepaired
@@ -96,7 +99,7 @@ class ModuleLemmaSearch:
                 proof = proof.without_lemmas(false)
         lines = assumed.verdict_translator().printer.conjunction(clauses)
         of_lemmas = replace(options, effort=TRIAL) if repair.proved else options
-        prover = _LemmaProver(proof, lines, of_lemmas, observer, bool(repair.proofs))
+        prover = _LemmaProver(proof, lines, of_lemmas, observer, bool(repair.proofs), used)
         verdict, assumptions = None, assumed.request.assumptions
         if repair.repaired and repair.is_unfinished:
             with suppress(Stopped, SpecError), observer.stage("proving", options.total):
@@ -115,7 +118,7 @@ class ModuleLemmaSearch:
                     assumptions = weaker
                     break
         with observer.stage("proving", options.total):
-            if not (verdict or repair.repaired):
+            if not (verdict or repair.repaired or self.guesses):
                 verdict = assumed.convert_proof(repair.verdict, options, observer)
             try:
                 verdict = verdict or prover.prove(assumptions, prover.options)
@@ -126,7 +129,7 @@ class ModuleLemmaSearch:
                 return replace(unrepaired, candidates=texts, unreadable=error.diagnostics[0].message)
         if is_refuted(verdict):
             return replace(unrepaired, verdict=verdict)
-        if not (prover.lemmas or assumptions or false):
+        if not (prover.lemmas or assumptions or false or used):
             return replace(unrepaired, verdict=verdict, candidates=())
         return _with_repair(unrepaired, verdict, prover.lemmas, assumptions)
 
@@ -141,7 +144,30 @@ class ModuleLemmaSearch:
             with self.observer.stage("checking", options.total):
                 assumed.drop_range_guesses(options, self.observer)
             with suppress(TranslationCorrected):
-                return self.search.run(assumed.spec, options.without_stored_failures(), show_checkpoint)
+                guesses = [*self._guesses_in_spec(assumed)]
+                return self.search.run(assumed.spec, options.without_stored_failures(), show_checkpoint, guesses)
+
+    def _guesses_in_spec(self, assumed: ModuleTranslation) -> dict[str, str]:
+        """Return the module's name for each lemma of the translation that is a guess."""
+        names = {claim.name: assumed.runs.property_names.get(claim.name, claim.name) for claim in assumed.spec.claims}
+        return {in_spec: name for in_spec, name in names.items() if name in self.guesses}
+
+    def _find_used_guesses(self, clauses: list[ir.Expr], assumed: ModuleTranslation) -> tuple[list[str], list[ir.Expr]]:
+        """Return the guesses that are among the clauses of a search, and the other clauses.
+
+        A guess is recognised by the text that the search would give it. Any other is kept as the search has written it.
+        """
+        if not (clauses and (guesses := self._guesses_in_spec(assumed))):
+            return [], clauses
+        printer, used = assumed.verdict_translator().printer, list[str]()
+        rest = {printer.text(clause): clause for clause in clauses}
+        for in_spec, name in guesses.items():
+            with suppress(SpecError):
+                texts = {*map(printer.text, rewrite_as_found(assumed.spec, in_spec))}
+                if texts and texts <= rest.keys():
+                    used.append(name)
+                    rest = {text: clause for text, clause in rest.items() if text not in texts}
+        return used, [*rest.values()]
 
 
 def _first_proposals(proof: ModuleTranslation) -> Iterator[Proposal]:
@@ -206,15 +232,23 @@ class _LemmaProver:
 
     `lines`: the conjunction of the lemmas, in TLA+.
     `derives`: whether an invariant may follow from others, without an induction of its own.
+    `guesses`: the names of further lemmas.
     """
 
     def __init__(
-        self, proof: ModuleTranslation, lines: Sequence[str], options: ProofOptions, observer: Observer, derives: bool
+        self,
+        proof: ModuleTranslation,
+        lines: Sequence[str],
+        options: ProofOptions,
+        observer: Observer,
+        derives: bool,
+        guesses: Sequence[str],
     ) -> None:
         self.options = options
         self._proof = proof
         self._observer = observer
         self._derives = derives
+        self._guesses = guesses
         self._bodies = ["\n".join(f"    {line}" for line in lines)] if lines else []
         self.lemmas = tuple(define_lemmas(proof, self._bodies, ()))
         self.hints = HintCache(directory() if options.cache else None)
@@ -222,7 +256,7 @@ class _LemmaProver:
 
     def prove(self, assumptions: Sequence[str], options: ProofOptions) -> Verdict:
         """Return the verdict with the lemmas and these assumptions. It leaves out liveness unless both are empty."""
-        proof = self._proof.with_formulas(assumptions=assumptions, lemmas=self._bodies)
+        proof = self._proof.with_formulas(assumptions=assumptions, lemmas=[*self._guesses, *self._bodies])
         return proof.prove(options, observer=self._observer, hints=self.hints, derives=self._derives)
 
     def try_assumptions(self, assumptions: Sequence[str]) -> Verdict | None:

@@ -93,6 +93,8 @@ class ModuleProver:
             return first
         if first:
             observer.on_counterexample(first.obligations[0])
+        if first and first.violations:  # the solver may not find these runs, and its proofs may use a false lemma
+            options = replace(options, effort=replace(options.effort, finds_inductive_part=True))
         with observer.stage("translating", options.total):
             translation = self.translation
         if verdict := prove_by_search(translation, options, observer):
@@ -109,15 +111,20 @@ class ModuleProver:
         return find_first_answer(module, self._watches, options, observer)
 
     def infer(self, options: ProofOptions, search: InferOptions, observer: Observer = NO_OBSERVER) -> ProofRepair:
+        from quorate.proving.module_guesses import infer_with_guesses
         from quorate.proving.module_inference import infer_with_algorithm
 
-        with observer.stage("checking", options.total):
-            if verdict := prove_by_search(self.translation, options, observer):
-                return ProofRepair(verdict, self.sources[0].text, seconds=verdict.seconds)
-        repair = infer_with_algorithm(self.translation, options, search, observer)
+        if may_prove_by_search(self._module, options):
+            with observer.stage("checking", options.total):
+                if verdict := prove_by_search(self.translation, options, observer):
+                    return ProofRepair(verdict, self.sources[0].text, seconds=verdict.seconds)
+        if search.guesses is None:
+            repair = infer_with_algorithm(self.translation, options, search, observer)
+        else:
+            repair = infer_with_guesses(self._module, lambda: self.translation, options, search, observer)
         self._refuse_disabled_actions(repair.verdict, options)
         return repair
 
     def _refuse_disabled_actions(self, verdict: Verdict, options: ProofOptions) -> None:
         if not (verdict.violations or verdict.cut):
-            refuse_disabled_actions(self.translation.module, search_limits(options), never_enabled_actions(verdict))
+            refuse_disabled_actions(self._module, search_limits(options), never_enabled_actions(verdict))

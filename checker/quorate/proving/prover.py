@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from quorate.prove.options import ProofOptions
     from quorate.prove.prove import ProofProgress
 
-type Stage = Literal["testing", "translating", "solving", "checking", "searching", "weakening", "proving"]
+type Stage = Literal["testing", "translating", "solving", "guessing", "checking", "searching", "weakening", "proving"]
 """A proof has the first three stages. The search for lemmas has the others, and these can contain a proof."""
 
 

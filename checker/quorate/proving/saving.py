@@ -50,9 +50,9 @@ def additions_to_save(proof: ModuleTranslation, repair: ProofRepair, choice: Mod
     named = [lemma.strip() for lemma in given if model.has_definition(lemma.strip())]
     formulas = (lemma for lemma in given if lemma.strip() not in named)
     bodies = [re.sub(r"(?m)^", "    ", formula.rstrip()) for formula in formulas]
-    lemmas = [*define_lemmas(proof, bodies, [lemma.name for lemma in repair.lemmas]), *repair.lemmas]
+    lemmas = [*define_lemmas(proof, bodies, [x.name for x in (*repair.definitions, *repair.lemmas)]), *repair.lemmas]
     assumptions = "\n".join(f"ASSUME {formula}" for formula in repair.assumptions)
-    declarations = [*filter(None, [assumptions]), *(lemma.text for lemma in lemmas)]
+    declarations = [*filter(None, [assumptions]), *(each.text for each in (*repair.definitions, *lemmas))]
     libraries = _missing_libraries(proof, "\n".join(declarations))
     return Additions(libraries, declarations, replace(choice, lemmas=[*named, *(lemma.name for lemma in lemmas)]))
 

@@ -118,9 +118,7 @@ class ModuleTranslation:
 
     def without_lemmas(self, names: Collection[str]) -> ModuleTranslation:
         """Return the translation without the lemmas of these names. Like a saved proof, it leaves liveness out."""
-        removed = {self.module.lemma_texts[name].strip() for name in names}
-        lemmas = tuple(text for text in self.request.lemmas if text.strip() not in removed)
-        return ModuleTranslation(replace(self.request, lemmas=lemmas), self._watches, has_liveness=False)
+        return ModuleTranslation(self.module.request_without_lemmas(names), self._watches, has_liveness=False)
 
     @property
     def has_identifier_sorts(self) -> bool:

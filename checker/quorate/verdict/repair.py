@@ -5,6 +5,7 @@ from dataclasses import field
 from quorate.support.frozen import frozen
 from quorate.verdict.check import PropertyResult, Verdict, scope_of_holding
 from quorate.verdict.outcome import Assurance, Status
+from quorate.verdict.proof import ObligationResult
 from quorate.verdict.trace import Place
 
 
@@ -37,10 +38,14 @@ class UnusedGuess:
 
 @frozen
 class Guesses:
-    """The guessed lemmas that were left out. Each `false` one has a run that violates it."""
+    """The guessed lemmas that were left out. Each `false` one has a run that violates it.
+
+    If the proof of a module is not finished, `counterexamples` has those to induction that no other guess excludes.
+    """
 
     false: tuple[PropertyResult, ...] = ()
     unused: tuple[UnusedGuess, ...] = ()
+    counterexamples: tuple[ObligationResult, ...] = ()
 
 
 @frozen
@@ -96,6 +101,8 @@ class ProofRepair:
     """The formulas about the constants of a module that `repaired` also rests on."""
     unreadable: str = field(default="", repr=False)
     """If the `candidates` prove the translation of a module: the error that they cause in the module."""
+    definitions: tuple[NewLemma, ...] = field(default=(), repr=False)
+    """The definitions from the guesses about a module that the `lemmas` use, each after those that it uses."""
 
     @property
     def proved(self) -> bool:

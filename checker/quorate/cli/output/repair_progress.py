@@ -10,12 +10,17 @@ from quorate.cli.output.progress import FIRST_PLAIN_SECONDS, ProgressLine
 from quorate.cli.proof_limits import ProofLimits
 from quorate.proving.prover import Observer, Stage
 from quorate.report.stored_names import strip_branch
-from quorate.report.text.repair import first_counterexample, inductive_lemma_lines, proved_property_lines
+from quorate.report.text.repair import (
+    dropped_guess_lines,
+    first_open_counterexample,
+    inductive_lemma_lines,
+    proved_property_lines,
+)
 from quorate.report.text.style import format_seconds
 from quorate.support.budget import UNLIMITED, Budget, Stopwatch
 from quorate.support.plurals import count
 from quorate.support.resource_limits import ResourceGuard
-from quorate.verdict.repair import ProofRepair
+from quorate.verdict.repair import Guesses, ProofRepair
 
 if TYPE_CHECKING:
     from quorate.infer.results import RepairProgress
@@ -84,6 +89,7 @@ class SearchObserver(Observer):
 
     def _on_timer(self) -> None:
         self._limits.tick()
+        self._early_answers.print_postponed(self._line)
         if self._line.is_due(elapsed := self._line.clock.seconds):
             self._line.show(f"{format_seconds(elapsed)}, {self._text}", elapsed)
 
@@ -95,17 +101,29 @@ class EarlyAnswers:
         self._clock = Stopwatch()
         self._lines, self._names = set[str](), set[str]()
         self._has_counterexample = False
+        self._postponed: ProofRepair | None = None
+
+    def print_postponed(self, line: ProgressLine) -> None:
+        """Print what was found about guesses before the search counted as a long one."""
+        if self._postponed is not None:
+            self.print_news(self._postponed, line)
 
     def print_news(self, found: ProofRepair, line: ProgressLine) -> None:
         if self._clock.seconds < FIRST_PLAIN_SECONDS:
+            self._postponed = self._postponed if found.guesses == Guesses() else found
             return
-        for text in (*inductive_lemma_lines(found), *proved_property_lines(found, self._names)):
+        self._postponed = None
+        for text in (
+            *dropped_guess_lines(found),
+            *inductive_lemma_lines(found),
+            *proved_property_lines(found, self._names),
+        ):
             if text not in self._lines:
                 self._lines.add(text)
                 line.print_permanent(text)
         self._names.update(p.name for p in found.proved_properties)
         style = replace(line.console.style, color=False)
-        if not self._has_counterexample and (text := first_counterexample(found.repaired or found.verdict, style)):
+        if not self._has_counterexample and (text := first_open_counterexample(found, style)):
             self._has_counterexample = True
             line.print_permanent("an obligation that is still open:")
             line.console.note(f"\n{text}\n")

@@ -97,7 +97,8 @@ def _result_json(result: Result, witnesses: Collection[str], *, is_row: bool) ->
         return found
     if result.log is not None:
         return found | _conformance_json(result.log, verdict)
-    has_lemmas = result.repair is not None and result.repair.repaired is not None
+    found_repair = result.repair
+    is_outdated = found_repair and (found_repair.repaired is not None or found_repair.guesses.counterexamples)
     return found | _nonempty_members(
         scope=_scope_json(verdict),
         not_covered=verdict.not_covered,
@@ -109,7 +110,7 @@ def _result_json(result: Result, witnesses: Collection[str], *, is_row: bool) ->
         repair=result.repair and _repair_json(result.repair, result),
         notes=verdict.notes,
         runs=not (is_row and result.outcome in (Outcome.PASSED, Outcome.KNOWN))
-        and [*_runs_json(verdict, witnesses), *(() if has_lemmas else _failed_proof_runs(verdict))],
+        and [*_runs_json(verdict, witnesses), *(() if is_outdated else _failed_proof_runs(verdict))],
         look=_look_json(verdict),
     )
 
@@ -166,10 +167,21 @@ def _repair_json(found: ProofRepair, result: Result) -> JsonObject:
         "written": is_written,
         **_nonempty_members(
             assumptions=found.assumptions,
+            definitions=[definition.text for definition in found.definitions],
             lemmas=[lemma.text for lemma in found.lemmas],
             proofs=found.proofs,
             dropped=found.dropped,
             false_lemmas=[lemma.name for lemma in found.false_lemmas],
+            false_guesses=[
+                {"at": exploration.location(guess.place), **_shared_run_json(SharedRun(trace, (guess,)), trace)}
+                for guess in found.guesses.false
+                if (trace := guess.trace)
+            ],
+            unused_guesses=[
+                {"at": exploration.location(guess.place), "reason": guess.reason} for guess in found.guesses.unused
+            ],
+            open_counterexamples=[_failure_json(o, o.failure) for o in repair.open_counterexamples(found) if o.failure],
+            proved=not found.proved and [p.name for p in found.proved_properties],
         ),
     }
 

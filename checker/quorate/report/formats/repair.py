@@ -5,6 +5,7 @@ from quorate.verdict.repair import ProofRepair
 
 _COPIED_FIELDS = (
     "assumptions",
+    "definitions",
     "lemmas",
     "proofs",
     "dropped",
@@ -28,6 +29,7 @@ def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
         "false_lemmas": [lemma.name for lemma in found.false_lemmas],
         "false_guesses": encode(found.guesses.false),
         "unused_guesses": encode(found.guesses.unused),
+        "open_counterexamples": encode(found.guesses.counterexamples),
         "open_ranges": [*verdict.open_ranges],
         "undecided": [*found.undecided],
         **{name: encode(getattr(found, name)) for name in _COPIED_FIELDS},

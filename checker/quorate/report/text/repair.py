@@ -9,12 +9,12 @@ from quorate.report.text.style import Cell, Style, format_seconds, paint_answer,
 from quorate.report.text.trace import DEFAULT_VIEW, View
 from quorate.report.text.translations import name_stale_translations
 from quorate.support.plurals import count
-from quorate.verdict import Status, Verdict
-from quorate.verdict.repair import Blocker, ProofRepair
+from quorate.verdict import ObligationResult, Status, Verdict
+from quorate.verdict.repair import Blocker, ProofRepair, UnusedGuess
 from quorate.verdict.translations import UNCHECKED_ALGORITHM
 from quorate.verdict.words import Word, word_of_verdict
 
-_MAX_CANDIDATES = 12  # in a short report
+_MAX_CANDIDATES, _MAX_COUNTEREXAMPLES = 12, 3  # in a short report
 
 
 def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written: str = "") -> str:
@@ -22,7 +22,10 @@ def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written:
     blocks = [*_guess_blocks(found, style, view)]
     if found.repaired is not None:
         blocks += [*_false_lemma_blocks(found, style, view), *_declaration_blocks(found, style)]
-    if not (found.undecided or found.unreadable) and (view.full or found.repaired is None or not found.proved):
+    if shown := open_counterexamples(found, view):
+        blocks += (proof.render_failure(o, style, view) for o in shown)
+        blocks.append(proof.report(found.repaired or found.verdict, style, view, names_only=True))
+    elif not (found.undecided or found.unreadable) and (view.full or found.repaired is None or not found.proved):
         blocks.append(_proof_report(found.repaired or found.verdict, style, view))
     blocks += _failed_search_blocks(found, style, view) if found.is_unfinished else ()
     blocks.append(paint_answer(answer(found, written), style))
@@ -32,6 +35,17 @@ def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written:
     return "\n\n".join(block for block in blocks if block)
 
 
+def open_counterexamples(found: ProofRepair, view: View = DEFAULT_VIEW) -> list[ObligationResult]:
+    """The smallest counterexamples to induction that the guesses leave, except those of properties proved since."""
+
+    def size(o: ObligationResult) -> tuple[int, int]:
+        return (len(o.failure.trace.steps), sum(map(len, o.failure.relevant))) if o.failure else (0, 0)
+
+    proved = {p.name for p in found.proved_properties}
+    failures = sorted((o for o in found.guesses.counterexamples if o.property not in proved), key=size)
+    return failures if view.full else proof.distinct_failures(failures)[:_MAX_COUNTEREXAMPLES]
+
+
 def _proof_report(verdict: Verdict, style: Style, view: View) -> str:
     """A search that is cut short has worked out the state of at most one counterexample."""
     lacks_state = any(o.failure and not o.failure.relevant for o in verdict.obligations)
@@ -39,6 +53,12 @@ def _proof_report(verdict: Verdict, style: Style, view: View) -> str:
         return proof.report(verdict, style, view)
     blocks = first_counterexample(verdict, style, view), proof.report(verdict, style, view, names_only=True)
     return "\n\n".join(filter(None, blocks))
+
+
+def first_open_counterexample(found: ProofRepair, style: Style) -> str:
+    """The smallest counterexample to induction that the guesses leave, or else the first of the proof, if any."""
+    shown = (proof.render_failure(o, style) for o in open_counterexamples(found))
+    return next(shown, "") or first_counterexample(found.repaired or found.verdict, style)
 
 
 def first_counterexample(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW) -> str:
@@ -187,9 +207,17 @@ def _guess_blocks(found: ProofRepair, style: Style, view: View) -> Iterator[str]
     for guess in found.guesses.false:
         yield style.paragraph(printable(headline(guess, found.verdict, "guess")), "warn")
         yield from run_paragraphs(SharedRun(guess.trace, (guess,)), style, view)
-    for each in found.guesses.unused:
-        where = f"{each.place.file}:{each.place.line}"
-        yield style.paragraph(printable(f"The guess at {where} is not used: {each.reason}"), "warn")
+    yield from (style.paragraph(printable(_unused_sentence(guess)), "warn") for guess in found.guesses.unused)
+
+
+def dropped_guess_lines(found: ProofRepair) -> Iterator[str]:
+    """A line for each guess that is left out."""
+    yield from (headline(guess, found.verdict, "guess") for guess in found.guesses.false)
+    yield from map(_unused_sentence, found.guesses.unused)
+
+
+def _unused_sentence(guess: UnusedGuess) -> str:
+    return f"The guess at {guess.place.file}:{guess.place.line} is not used: {guess.reason}"
 
 
 def _false_lemma_blocks(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
@@ -202,7 +230,7 @@ def _false_lemma_blocks(found: ProofRepair, style: Style, view: View) -> Iterato
 def _declaration_blocks(found: ProofRepair, style: Style) -> Iterator[str]:
     """The new text. It is neither wrapped nor indented, so that it can be pasted."""
     yield "\n".join(style.paint(printable(f"ASSUME {each}"), "strong") for each in found.assumptions)
-    for text in (*(lemma.text for lemma in found.lemmas), *found.proofs):
+    for text in (*(each.text for each in (*found.definitions, *found.lemmas)), *found.proofs):
         head, *lines = map(printable, text.expandtabs(4).split("\n"))
         yield "\n".join([style.paint(head, "strong"), *lines])
     yield "\n".join(printable(f"# Delete `proof {head}`.") for head in found.dropped)

@@ -212,17 +212,16 @@ class Modules:
         end = module.byte_offset(span.end_line, span.end_column)
         return on_one_line(module.text.code.encode(), module.node, start, end)
 
-    def add_definition(self, name: str, expression: Source) -> Module:
-        """Add and return a module that only defines a name as an expression. Raises a Refusal."""
-        text = separate_comments(expression)
+    def add_definition(self, name: str, text: Text, head: str) -> Module:
+        """Add and return a module that only defines a name: in the line `head`, and then the text. Raises a Refusal."""
         check_nesting(text)
-        text = replace(text, code=f"---- MODULE {name} ----\n{name} ==\n{text.code}\n====")
+        text = replace(text, code=f"---- MODULE {name} ----\n{head}\n{text.code}\n====")
         _check_syntax_tree(whole := Module(name, text, parse_code(text.code), False, 2))
         module, *others = (replace(whole, node=node) for node in whole.node.named_children)
         units = [node.type for node in module.node.named_children[3:]]
         if (
             others
-            or units != ["operator_definition", "double_line"]
+            or units not in (["operator_definition", "double_line"], ["function_definition", "double_line"])
             or any(_nodes_outside_proofs(module.node, "instance"))
         ):
             raise BadModule("this is not a plain expression of TLA+", whole.span(whole.node), "define it in the module")
