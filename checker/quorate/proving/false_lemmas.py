@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from quorate.language import ir
-from quorate.prove.options import EXPLAINING, ProofOptions
+from quorate.prove.options import PARTIAL, ProofOptions
 from quorate.prove.prove import prove
 from quorate.prove.solver.cache import HintCache
 from quorate.proving.prover import Observer
@@ -20,7 +20,7 @@ def prove_without_false_lemmas(
         return verdict
     from quorate.infer.text.patch import make_patch
 
-    options = replace(options, explore=0.0, effort=EXPLAINING).without_explanations().without_stored_failures()
+    options = replace(options, explore=0.0, effort=PARTIAL).without_explanations().without_stored_failures()
     try:
         rest = make_patch(spec, (), removed=[lemma.name for lemma in verdict.violations]).spec
         proof = prove(rest, options, lambda now: observer.on_obligation(replace(now, latest=None, refused=())), hints)
