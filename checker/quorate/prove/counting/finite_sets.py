@@ -2,6 +2,7 @@
 
 * A sequence without repetitions is as long as its set of items. So it is no longer than the type of the items is large.
 * A set with an element has one with the least key, and one with the greatest.
+* If a position satisfies a condition, there is a first one that does, and a last one (`positions`).
 
 The forms that call for them only choose among true facts.
 """
@@ -13,6 +14,7 @@ from functools import cache, partial, reduce
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.traverse import walk_parts
+from quorate.prove.counting.positions import PositionLaws
 from quorate.prove.counting.regions import finite_sort, sort_size_term
 from quorate.prove.counting.thresholds import free_variables
 from quorate.prove.logic import terms as t
@@ -25,17 +27,19 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan
 
 
 def add_finiteness_facts(plan: ProofPlan) -> ProofPlan:
-    """The plan with the facts about its sequences as axioms, and with those about the keys in each goal."""
+    """The plan with the facts about its sequences as axioms, and with those about keys and positions as givens."""
     sequences = _SequenceLaws(plan)
     laws = ((v.name, sequences.length_laws(v.type, plan.state[v.name])) for v in plan.spec.variables)
     axioms = tuple(Assumption(f"length of {name}", law) for name, law in laws if law is not t.TRUE)
     extremes = cache(partial(_extreme_key_facts, vocabulary=plan.vocabulary))
+    positions = PositionLaws(plan.vocabulary)
 
     def helped(o: Obligation) -> Obligation:
         if o.decided:
             return o
         own = extremes(with_axioms(o.goal) if o.kind in ("defined", "range") else o.goal)
         facts = (*axioms, *(Assumption(f"extreme key {i + 1}", law) for i, law in enumerate(own)))
+        facts += positions.laws_for([*(fact.formula for fact in o.facts), t.not_(o.goal)])
         return replace(o, givens=(*o.givens, *facts)) if facts else o
 
     return replace(plan, axioms=(*plan.axioms, *axioms), obligations=tuple(map(helped, plan.obligations)))

@@ -10,7 +10,7 @@ The graph of a `reach` is a function of the terms in its edges in the same way. 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
-from functools import lru_cache, partial
+from functools import cache, lru_cache, partial
 from itertools import combinations_with_replacement
 
 from quorate.language import types as ty
@@ -31,6 +31,9 @@ from quorate.support.frozen import frozen
 
 CHOOSE_RANK = Rank("choose", t.FALSE, t.integer(0))
 """The rank of a `choose`."""
+
+_WITNESS_RANK = Rank("min", t.FALSE, t.integer(0))
+"""The rank of a choice of any member. Unlike a `choose`, it can differ for equal sets."""
 
 
 @frozen
@@ -87,15 +90,84 @@ def may_be_unbounded(s: Selection) -> bool:
     is_infinite = any(isinstance(v.sort, ty.Int | CollectionSort) for v in s.variables)
     if s.rank is None or s.rank == CHOOSE_RANK or s.rank.key.sort != t.INT or not is_infinite:
         return False
-    return not _key_bounds(s, s.rank.kind)
+    return not _has_limit(s.member, s.rank.key, s.rank.kind, frozenset(v.name for v in s.variables))
+
+
+def _has_limit(formula: Term, key: Term, side: str, unlimited: frozenset[Name]) -> bool:
+    """Whether the form of a formula shows that the key has an upper limit, for `max`, or a lower one.
+
+    All variables but the `unlimited` ones have finitely many values where the formula is true. So has a term over them,
+    and so have the limits of finitely many cases together.
+    """
+    match formula.op:
+        case "and" | "or":
+            return (any if formula.op == "and" else all)(_has_limit(x, key, side, unlimited) for x in formula.args)
+        case "le" | "eq":
+            pair = formula.args if side == "max" else formula.args[::-1]
+            pairs = (pair, pair[::-1]) if formula.op == "eq" else (pair,)
+            return any(x == key and limit.free.isdisjoint(unlimited) for x, limit in pairs)
+        case "not" if formula.args[0].op == "le":
+            return _has_limit(t.le(*formula.args[0].args[::-1]), key, side, unlimited)
+        case "exists":
+            body, inner = formula.args[0], unlimited | {v.name for v in formula.bound}
+            finite = {
+                v.name
+                for v in formula.bound
+                if isinstance(v.sort, ty.Sort | ty.Enum | ty.Bool)
+                or (v.sort == t.INT and _has_limit(body, v, "min", inner) and _has_limit(body, v, "max", inner))
+            }
+            return _has_limit(body, key, side, inner - finite)
+        case _:
+            return False
 
 
 def _key_bounds(s: Selection, side: str) -> list[Term]:
     """The terms that the keys of the members do not exceed, for `max`, or do not fall below."""
     assert s.rank is not None
     own, step = {v.name for v in s.variables}, 1 if side == "max" else -1
-    comparisons = (x.args[::step] for x in (s.member.args if s.member.op == "and" else (s.member,)) if x.op == "le")
+    comparisons = (x.args[::step] for x in t.conjuncts(s.member) if x.op == "le")
     return [limit for key, limit in comparisons if key == s.rank.key and limit.free.isdisjoint(own)]
+
+
+# --- conditions -------------------------------------------------------------------------------------
+
+
+def name_conditions(formula: Term, *, with_variables: bool) -> Term:
+    """The formula with a relation in place of each quantifier inside a term, as in `if exists x: p(x) then a else b`.
+
+    The relation says that the choice of such an `x` has a member. By its axiom, which `condition_axioms` returns, it is
+    equivalent to the quantifier. Copies of a condition get one relation and one witness, in all formulas. Otherwise
+    a solver must prove that the copies agree, and a normal form cannot reach their quantifiers. Conditions with free
+    variables are replaced only `with_variables`. The formula must have no sums or sizes.
+    """
+
+    @cache
+    def rewrite(x: Term, is_in_term: bool) -> Term:
+        if not x.quantified:
+            return x
+        if not x.bound:
+            is_connective = x.op in ("not", "and", "or", "iff")
+            return t.rebuild(x, tuple(rewrite(a, is_in_term or not is_connective) for a in x.args))
+        body = rewrite(x.args[0], False)
+        if not is_in_term or (x.free and not with_variables):
+            return t.rebuild(x, (body,))
+        member = body if x.op == "exists" else t.not_(body)
+        has_member = _lambda_lift(Selection((), x.bound, member, _WITNESS_RANK), lambda _: True).exists
+        return has_member if x.op == "exists" else t.not_(has_member)
+
+    return rewrite(formula, False)
+
+
+def condition_axioms(formulas: Iterable[Term]) -> list[Axiom]:
+    """The axioms of the relations that `name_conditions` has put into the formulas."""
+    found: dict[AppliedChoice, Axiom] = {}
+    todo = [*formulas]
+    while todo:
+        for chosen in _choices_in(todo.pop()):
+            if chosen.selection.rank == _WITNESS_RANK and chosen not in found:
+                found[chosen] = _choice_axiom(chosen)
+                todo.append(found[chosen].body)
+    return [*found.values()]
 
 
 # --- graphs -----------------------------------------------------------------------------------------
@@ -364,7 +436,7 @@ def _choice_axiom(chosen: AppliedChoice) -> Axiom:
         if may_be_unbounded(s):
             extreme = t.implies(_is_bounded_formula(s, s.rank), extreme)
         any_member = t.forall(s.variables, t.implies(s.member, exists))
-        if s.variables == (s.rank.key,) and s.rank.key.sort == t.INT and not may_be_unbounded(s):
+        if s.variables == (s.rank.key,) and s.rank.key.sort == t.INT and _key_bounds(s, s.rank.kind):
             # Instances for which a solver has no term: the neighbour of the choice, and the ends of the range.
             neighbour = t.arithmetic("add" if s.rank.kind == "max" else "sub", values[0], t.integer(1))
             extreme = t.and_(extreme, _is_extreme_formula(_substitute_variables(s, [neighbour]), best.rank))

@@ -4,7 +4,9 @@ A solver can choose triggers that cover all variables of a flat clause, but not 
 """
 
 import itertools
+from collections import Counter
 from collections.abc import Callable
+from functools import cache
 
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import Origin, Skolem, Sort
@@ -44,6 +46,37 @@ def skolemize(term: Term, constant: Callable[[Sort], Term]) -> Term:
             return term
 
 
+def _skolemize_sharing(formula: Term, constant: Callable[[Sort], Term]) -> Term:
+    """Like `skolemize`, but the cases of a disjunction use the same constants, so there are fewer terms to try.
+
+    This is right because `(exists x: p(x)) or (exists y: q(y))` is equivalent to `exists x: p(x) or q(x)`. The parts
+    of a conjunction, and nested quantifiers, get different constants.
+    """
+    numbered = cache(lambda sort, _number: constant(sort))
+
+    def rewrite(f: Term, taken: Counter[Sort]) -> Term:
+        """`taken` counts the constants that the formula must not use. It then counts those of the formula too."""
+        match f.op:
+            case "and" if f.quantified:
+                return t.and_(*[rewrite(a, taken) for a in f.args])
+            case "or" if f.quantified:
+                own = [taken.copy() for _ in f.args]
+                found = t.or_(*map(rewrite, f.args, own))
+                for each in own:
+                    taken |= each
+                return found
+            case "exists":
+                values = {}
+                for v in f.bound:
+                    values[v.name] = numbered(v.sort, taken[v.sort])
+                    taken[v.sort] += 1
+                return rewrite(t.substitute(f.args[0], values), taken)
+            case _:
+                return f
+
+    return rewrite(formula, Counter())
+
+
 def drop_existential_disjuncts(goal: Term) -> Term:
     """A disjunction without its existential parts, which implies the whole.
 
@@ -52,10 +85,11 @@ def drop_existential_disjuncts(goal: Term) -> Term:
     return t.or_(*(part for part in goal.args if part.op != "exists")) if goal.op == "or" else goal
 
 
-def to_clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
+def to_clauses(formula: Term, origin: Origin, *, compact: bool = False) -> tuple[Term, ...]:
     """Formulas whose conjunction is equisatisfiable with `formula`, as flat universal clauses where possible.
 
     The new constants belong to `origin`, so they differ from those of other formulas.
+    `compact` gives fewer constants, and fewer clauses without quantifiers.
     """
     numbers = itertools.count(1)
 
@@ -65,8 +99,10 @@ def to_clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
     apart = t.renumber_bound_variables(
         formula, "u"
     )  # siblings may share variables, which would collide in one flat clause
-    named = _label_quantified_disjuncts(skolemize(negation_normal_form(apart), constant), lambda: constant(t.BOOL))
-    return tuple(t.forall(bound, body) for part in named for bound, body in _flatten_clauses(part))
+    opened = (_skolemize_sharing if compact else skolemize)(negation_normal_form(apart), constant)
+    named = _label_quantified_disjuncts(opened, lambda: constant(t.BOOL))
+    flatten = _compact_clauses if compact else _flatten_clauses
+    return tuple(t.forall(bound, body) for part in named for bound, body in flatten(part))
 
 
 def to_skolem_clauses(formula: Term, origin: Origin) -> tuple[Term, ...]:
@@ -136,6 +172,26 @@ def _flatten_clauses(f: Term, lazily: bool = False) -> list[_Clause]:
             return []
         case _:
             return [((), f)]
+
+
+def _compact_clauses(f: Term) -> list[_Clause]:
+    """Like `_flatten_clauses`, but parts without quantifiers stay whole, and the others are always split.
+
+    An equality of records would otherwise use up the limit of clauses, and leave the quantifiers around it nested.
+    """
+    if f.op == "forall":
+        return [(f.bound + bound, body) for bound, body in _compact_clauses(f.args[0])]
+    if not f.quantified or f.op not in ("and", "or"):
+        return [((), f)] * (f is not t.TRUE)
+    if f.op == "and":
+        whole = t.and_(*(a for a in f.args if not a.quantified))
+        return [clause for a in (whole, *(a for a in f.args if a.quantified)) for clause in _compact_clauses(a)]
+    found: list[_Clause] = [((), t.FALSE)]
+    for a in f.args:
+        parts = _compact_clauses(a)
+        parts = [((), a)] if len(found) > 1 and len(found) * len(parts) > _MAX_CLAUSES else parts
+        found = [(b + c, t.or_(x, y)) for b, x in found for c, y in parts]
+    return found
 
 
 def _has_skolem_function(f: Term) -> bool:

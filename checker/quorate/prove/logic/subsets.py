@@ -48,6 +48,33 @@ def eliminate_subset(formula: ir.Quantified, analysis: Analysis) -> ir.Expr | No
     return None
 
 
+def split_conjuncts(formula: ir.Expr, binder: ir.Binder, analysis: Analysis) -> Iterator[ir.Expr]:
+    """Yields formulas whose conjunction is the formula. Only those that mention the binder are split."""
+    parts: list[ir.Expr]
+    match formula:
+        case _ if binder.uid not in free_uids(formula):
+            parts = []
+        case ir.And(items):
+            parts = [*items]
+        case ir.Call():
+            parts = [analysis.unfold_call(formula)]
+        case ir.Not(ir.Call() as call):
+            parts = [build.not_(analysis.unfold_call(call))]
+        case ir.Not(ir.Not(operand)):
+            parts = [operand]
+        case ir.Not(ir.Or(items)):
+            parts = [*map(build.not_, items)]
+        case ir.Not(ir.Binary("=>", premise, conclusion)):
+            parts = [premise, build.not_(conclusion)]
+        case ir.Not(ir.Binary("!=") as unequal):
+            parts = [replace(unequal, operator="==")]
+        case ir.Not(ir.Quantified("exists") as some):
+            parts = [replace(some, kind="forall", body=build.not_(some.body))]
+        case _:
+            parts = []
+    yield from (each for part in parts for each in split_conjuncts(part, binder, analysis)) if parts else [formula]
+
+
 class _SubsetEliminator:
     def __init__(self, binder: ir.Binder, analysis: Analysis) -> None:
         self._binder, self._analysis = binder, analysis
@@ -65,7 +92,7 @@ class _SubsetEliminator:
             case _:
                 return None
         limits, others = list[ir.Expr](), list[ir.Expr]()
-        for conjunct in (part for each in conditions for part in self._conjuncts(each)):
+        for conjunct in (part for each in conditions for part in split_conjuncts(each, self._binder, self._analysis)):
             if test := self._as_element_test(conjunct):
                 limits.append(test(build.use(element)))
             elif _Monotonicity.NEVER_FALLS in self._monotonicity(conjunct):
@@ -85,31 +112,6 @@ class _SubsetEliminator:
 
     def _is_independent_of_subset(self, expr: ir.Expr) -> bool:
         return self._binder.uid not in free_uids(expr)
-
-    def _conjuncts(self, formula: ir.Expr) -> Iterator[ir.Expr]:
-        parts: list[ir.Expr]
-        match formula:
-            case _ if self._is_independent_of_subset(formula):
-                parts = []
-            case ir.And(items):
-                parts = [*items]
-            case ir.Call():
-                parts = [self._analysis.unfold_call(formula)]
-            case ir.Not(ir.Call() as call):
-                parts = [build.not_(self._analysis.unfold_call(call))]
-            case ir.Not(ir.Not(operand)):
-                parts = [operand]
-            case ir.Not(ir.Or(items)):
-                parts = [*map(build.not_, items)]
-            case ir.Not(ir.Binary("=>", premise, conclusion)):
-                parts = [premise, build.not_(conclusion)]
-            case ir.Not(ir.Binary("!=") as unequal):
-                parts = [replace(unequal, operator="==")]
-            case ir.Not(ir.Quantified("exists") as some):
-                parts = [replace(some, kind="forall", body=build.not_(some.body))]
-            case _:
-                parts = []
-        yield from (each for part in parts for each in self._conjuncts(part)) if parts else [formula]
 
     def _as_element_test(self, formula: ir.Expr) -> _Test | None:
         """The test, if the formula says that each element of the subset passes one that does not mention the subset."""

@@ -4,7 +4,7 @@ The constructors apply simple simplifications, so later stages need not. The mod
 """
 
 import threading
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal
@@ -229,6 +229,8 @@ def ite(c: Term, a: Term, b: Term) -> Term:
         return b
     if isinstance(a.sort, ty.Bool):
         return and_(implies(c, a), or_(c, b))
+    if b.op == "ite" and b.args[0] == c:
+        return ite(c, a, b.args[2])
     return _intern_term("ite", a.sort, args=(c, a, b))
 
 
@@ -295,18 +297,50 @@ def exists(variables: Iterable[Term], body: Term) -> Term:
 
 
 def eliminate_equated_variables(formula: Term) -> Term:
-    """`exists x: x == e and p(x)` becomes `p(e)`, also in a disjunction."""
+    """`exists x: x == e and p(x)` becomes `p(e)`, also in a disjunction, and if the equation is conditional."""
     if formula.op == "or":
         return or_(*map(eliminate_equated_variables, formula.args))
     if formula.op != "exists":
         return formula
     variables, body = formula.bound, eliminate_equated_variables(formula.args[0])
-    for sides in (x.args for x in (body.args if body.op == "and" else (body,)) if x.op == "eq"):
-        for variable, value in (sides, sides[::-1]):
-            if variable in variables and variable.name not in value.free:
-                others = (each for each in variables if each != variable)
-                return eliminate_equated_variables(exists(others, substitute(body, {variable.name: value})))
+    for same in (body, _resolve_conjuncts(body)):
+        for variable, value in _defining_equations(variables, same):
+            others = (each for each in variables if each != variable)
+            return eliminate_equated_variables(exists(others, substitute(same, {variable.name: value})))
     return exists(variables, body)
+
+
+def eliminate_conditionally_equated_integers(formula: Term) -> Term:
+    """`exists n: c and (not c or n == e) and p(n)` becomes `c and p(e)`, also in a disjunction.
+
+    An equality of options, or of enums with fields, has this form. A solver sees only equations without a condition.
+    """
+    if formula.op == "or":
+        return or_(*map(eliminate_conditionally_equated_integers, formula.args))
+    if formula.op != "exists" or not (integers := [v for v in formula.bound if v.sort == INT]):
+        return formula
+    body = formula.args[0]
+    is_hidden = {*_defining_equations(integers, _resolve_conjuncts(body))} - {*_defining_equations(integers, body)}
+    return eliminate_equated_variables(formula) if is_hidden else formula
+
+
+def conjuncts(formula: Term) -> tuple[Term, ...]:
+    return formula.args if formula.op == "and" else (formula,)
+
+
+def _defining_equations(variables: Sequence[Term], body: Term) -> Iterator[tuple[Term, Term]]:
+    """Each of the variables that a conjunct equates with a term without it, and that term."""
+    for sides in (x.args for x in conjuncts(body) if x.op == "eq"):
+        yield from ((v, value) for v, value in (sides, sides[::-1]) if v in variables and v.name not in value.free)
+
+
+def _resolve_conjuncts(formula: Term) -> Term:
+    """An equivalent conjunction in which no disjunction has a case that another conjunct denies."""
+    if formula.op != "and":
+        return formula
+    known = {*formula.args}
+    found = and_(*(or_(*(a for a in x.args if not_(a) not in known)) if x.op == "or" else x for x in formula.args))
+    return formula if found is formula else _resolve_conjuncts(found)
 
 
 def count(variables: tuple[Term, ...], member: Term) -> Term:

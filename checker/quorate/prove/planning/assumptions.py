@@ -27,8 +27,8 @@ class Basis(Enum):
     """The goal itself, for lesser elements of an order."""
 
 
-class ReachLawKind(Enum):
-    """A kind of law of `reach`. These are true in every structure, so they say nothing about a counterexample."""
+class LawKind(Enum):
+    """A kind of law of `reach` or of positions. These are always true, so they say nothing of a counterexample."""
 
     BASIC = auto()
     PROLIFIC = auto()
@@ -49,4 +49,4 @@ class Assumption:
     basis: Basis = Basis.GIVEN
     clause: int = 0
     is_guard: bool = False
-    law: ReachLawKind | None = None
+    law: LawKind | None = None

@@ -24,7 +24,7 @@ from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import Graph, graphs_in, with_axioms
 from quorate.prove.logic.symbols import LogicVariable, Sort
 from quorate.prove.logic.terms import Term
-from quorate.prove.planning.assumptions import Assumption, ReachLawKind
+from quorate.prove.planning.assumptions import Assumption, LawKind
 from quorate.prove.planning.obligations import Obligation, ProofPlan
 
 # The number of the first variable for the arguments of a graph; `_element_variables` has the lower ones.
@@ -64,7 +64,7 @@ def add_reach_laws(plan: ProofPlan) -> ProofPlan:
             else []
         )
         prolific = (law for g in mentioned_graphs for law in (*of_ends(g), *_goal_set_laws(g, sets)))
-        laws = dict.fromkeys(basic, ReachLawKind.BASIC) | dict.fromkeys(prolific, ReachLawKind.PROLIFIC)
+        laws = dict.fromkeys(basic, LawKind.BASIC) | dict.fromkeys(prolific, LawKind.PROLIFIC)
         laws.pop(t.TRUE, None)
         facts = (Assumption(f"law of reach {i}", law, law=kind) for i, (law, kind) in enumerate(laws.items(), 1))
         return replace(o, givens=(*o.givens, *facts))
