@@ -1,8 +1,8 @@
 ---- MODULE FPaxosProof ----
 \* Flexible Paxos: after a value is agreed, no later ballot proposes another.
 EXTENDS FPaxos
-CONSTANT Top
-AllBallots == 0..Top
+
+ASSUME Ballot \subseteq Nat
 
 Voted(a, b, v) == [acc |-> a, bal |-> b, val |-> v] \in 2bMsgs
 Silent(a, b) == \A m \in 2bMsgs : ~(m.acc = a /\ m.bal = b)

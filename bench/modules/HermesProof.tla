@@ -1,9 +1,6 @@
 ---- MODULE HermesProof ----
 \* Hermes: all live replicas that serve reads have the same version.
 EXTENDS Hermes
-CONSTANT N
-ASSUME N >= 1
-Nodes == 1..N
 
 Has(n, t) == ~greaterTS(t.version, t.tieBreaker, nodeTS[n].version, nodeTS[n].tieBreaker)
 

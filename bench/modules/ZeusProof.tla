@@ -1,9 +1,6 @@
 ---- MODULE ZeusProof ----
 \* The reliable commit of Zeus: all live replicas that serve reads have the same version, and one owner has the latest.
 EXTENDS ZeusReliableCommit
-CONSTANT N
-ASSUME N >= 1
-Nodes == 1..N
 
 Everywhere(version) == \A k \in rAliveNodes : version <= rKeyVersion[k]
 
