@@ -60,8 +60,4 @@ Durable == \A r \in Replicas : Hw(r) > 0 => \E c \in 0..Ep(r) :
     /\ \A m \in Reqs : m.leaderEpoch > c => \A x \in m.isr : Keeps(x, r, c)
     /\ \A m \in Reqs : Pending(m) => m.leaderEpoch # c
     /\ \A l \in Replicas : Leads(l) /\ Ep(l) >= c => \A x \in Isr(l) : Keeps(x, r, c)
-
-Lemmas ==
-    /\ Shapes /\ Entries /\ Requests /\ Roles /\ Started /\ Matching /\ Following
-    /\ Fences /\ Current /\ OwnEpoch /\ Durable
 ====
