@@ -255,6 +255,7 @@ class _Planner:
         self.e = steps.evaluator
         self.wanted = wanted
         self.left_out = {refusal.form for refusal in refusals}
+        self.actions_left_out = {refusal.part.action for refusal in refusals if isinstance(refusal.part, Path)}
         self.forms = steps.forms
         self.refused = find_unprovable_subjects(self.e.analysis, refusals)
         self.initial_only = {
@@ -326,6 +327,8 @@ class _Planner:
 
     def includes(self, part: SpecPart) -> bool:
         """Whether the part is in the plan, and not left out because of a refusal."""
+        if isinstance(part, Path) and part.action not in self.actions_left_out:
+            return True
         if self.left_out and id(part) not in self.forms:
             self.forms[id(part)] = part, canonical_form(part)
         return not self.left_out or self.forms[id(part)][1] not in self.left_out

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import cached_property
 from typing import assert_never
 
 from quorate.language import ir
@@ -25,7 +26,7 @@ class Refusal:
     part: SpecPart
     why: Diagnostic
 
-    @property
+    @cached_property
     def form(self) -> object:
         """The identity of the part. Each plan makes its own paths, with new uids."""
         return canonical_form(self.part)
