@@ -37,6 +37,7 @@ _CHEAP_SCOPE_INSTANCES = 300_000  # instances of subformulas that take about as 
 # Seconds for an obligation that fails in a finite scope, but only in structures that are not states.
 _SUSPECTED_FAILURE_SECONDS = 5.0
 _BAD_HINTS_SECONDS = 0.3  # seconds for one that fails there only with its hints; the scope may lack an integer
+_CORE_SECONDS = 0.05  # for a query with only the facts that an earlier proof has used
 _UNFINISHED_REASONS = {"time": "out of time for the whole proof", "": "no easy query decided it"}
 
 
@@ -159,7 +160,7 @@ class Discharger:
             self.on_suspected_failure()
             return failed
         if proof is not None and not is_same:
-            proof = session.prove_from_facts(work, proof.facts, proof.query, seconds_to_steps(proof.query.seconds))
+            proof = _repeat_proof(proof, work, session)
         return self.record_proof(work, proof, recalled=True)
 
     def record_failure(self, found: DischargeResult) -> DischargeResult:
@@ -313,6 +314,19 @@ class _PhaseScheduler:
                     abandoned.add(work.obligation.about)
         finally:
             self.idle.put(session.child)
+
+
+def _repeat_proof(earlier: Proof, work: ObligationWork, session: QuerySession) -> Proof | None:
+    """Try the query of an earlier version of the obligation.
+
+    The facts that it used come first. A proof from only these stays valid when another lemma is edited.
+    """
+    used, query = [fact for fact in earlier.facts if fact.name in earlier.used], earlier.query
+    if len(used) < len(earlier.facts) and (
+        proof := session.prove_from_facts(work, used, query, seconds_to_steps(_CORE_SECONDS))
+    ):
+        return proof
+    return session.prove_from_facts(work, earlier.facts, query, seconds_to_steps(query.seconds))
 
 
 def _batch_by_property(works: list[ObligationWork]) -> list[list[ObligationWork]]:
