@@ -1,15 +1,30 @@
 """A proof does little work before its first obligation, and still compares the translation with the module."""
 
+from dataclasses import replace
 from itertools import islice
 from random import Random
 
 import pytest
+from quorate.interpret.initial.states import InitialPredicate
+from quorate.language.load import load_source
+from quorate.prove.options import ProofOptions, Recall
+from quorate.prove.planning import obligations
+from quorate.prove.preview import ProofPreview
+from quorate.prove.prove import build_full_plan, prepare_spec, prove
+from quorate.prove.solver.cache import HintCache
+from quorate.prove.solver.discharge import Discharger
+from quorate.prove.solver.queries import QuerySession
+from quorate.prove.witness.start import InitialStateSearch
+from quorate.proving.translation import ModuleTranslation
+from quorate.source import Source
 from quorate.tla.errors import Difference
 from quorate.tla.importing import samples
 from quorate.tla.importing.comparison import Comparison
 from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForProof, Request
+from quorate.verdict import Assurance
 
+from tests.edits import replaced
 from tests.tla.evaluating import evaluator
 from tests.tla.importing import written
 
@@ -79,3 +94,101 @@ def test_a_costly_state_is_compared_in_the_end(tmp_path, monkeypatch):
     monkeypatch.setattr(Comparison, "_spec_successors", lambda *given: {*islice(successors(*given), 1, None)})
     with pytest.raises(Difference, match="only the module has a step"):
         imported.finish_comparison()
+
+
+LEDGER = r"""VARIABLES low, high
+Init == low = 0 /\ high = 0
+Up == high' = high + 1 /\ UNCHANGED low
+Follow == low < high /\ low' = low + 1 /\ UNCHANGED high
+Next == Up \/ Follow
+Apart == low <= high
+Near == low < high + 2
+-- INVARIANTS Apart Near"""
+OPTIONS = ProofOptions(explore=0.0, cache=False, jobs=1)
+
+
+@pytest.mark.slow
+def test_a_proof_translates_each_step_once(tmp_path, monkeypatch):
+    translated, translate = [], obligations.translate_transition
+
+    def record(e, path, *rest):
+        translated.append(path.action)
+        return translate(e, path, *rest)
+
+    monkeypatch.setattr(obligations, "translate_transition", record)
+    verdict = ModuleTranslation(Request(written(tmp_path, LEDGER))).prove(OPTIONS)
+    assert verdict.assurance is Assurance.PROVED and "Near from Apart" in [o.name for o in verdict.obligations]
+    assert translated == ["Up", "Follow"]
+
+
+@pytest.mark.slow
+@pytest.mark.every_commit
+def test_the_steps_of_another_spec_prove_nothing(tmp_path):
+    right = ModuleTranslation(Request(written(tmp_path, LEDGER))).spec
+    wrong = ModuleTranslation(Request(written(tmp_path, replaced(LEDGER, ("low < high /\\", "low <= high /\\"))))).spec
+    options = replace(OPTIONS, recall=Recall(prepared=prepare_spec(right)))
+    assert prove(right, options).assurance is Assurance.PROVED
+    assert "Apart by Follow" in [o.name for o in prove(wrong, options).obligations if o.failure]
+
+
+@pytest.mark.slow
+def test_a_range_gets_no_queries_after_its_first_failure(tmp_path, monkeypatch):
+    steps = r" \/ ".join(rf"(y > {n} /\ x' = x - y + {n} * 9 /\ y' = y)" for n in range(3, 9))
+    text = f"VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == {steps}\nInv == y = y\n-- INVARIANT Inv"
+    tried, decide = [], Discharger.decide_in_phase
+
+    def record(self, phase, session, work, model):
+        tried.append(work.obligation.about)
+        return decide(self, phase, session, work, model)
+
+    monkeypatch.setattr(Discharger, "decide_in_phase", record)
+    preview = ProofPreview(ModuleTranslation(Request(written(tmp_path, text))).spec, OPTIONS, lambda: None)
+    assert preview.find_unproved_ranges() == ["x"] and tried.count("range of x") <= 2  # the start, and one step
+
+
+@pytest.mark.slow
+def test_a_witness_needs_only_the_first_initial_state(tmp_path, monkeypatch):
+    text = r"""CONSTANT Last
+VARIABLE sent
+Init == sent \in [0..Last -> SUBSET (0..Last + 9)]
+Next == UNCHANGED sent
+Inv == \A r \in 0..Last : \A n \in sent[r] : n >= 0
+-- CONSTANT Last = 2 INVARIANT Inv"""
+    spec = ModuleTranslation(Request(written(tmp_path, text))).spec
+    search = InitialStateSearch(spec, build_full_plan(spec), HintCache(None))
+    monkeypatch.delattr(InitialPredicate, "solutions")
+    assert search.has_witness({}, briefly=True)
+
+
+@pytest.mark.slow
+@pytest.mark.every_commit
+@pytest.mark.parametrize(("assumption", "size"), [("TRUE", 2), ("Cardinality(Node) > 2", 3)])
+def test_costly_states_are_compared_with_smaller_sets_if_these_are_allowed(assumption, size, tmp_path, monkeypatch):
+    monkeypatch.setattr(samples, "_MAX_BRIEF_WORK", 100)
+    text = RELATION.replace("LAST", "3").replace("VARIABLE", f"ASSUME {assumption}\nVARIABLE")
+    imported, rows, compare = (
+        Import(Request(written(tmp_path, text), purpose=ForProof())),
+        [],
+        Comparison._compare_in_state,
+    )
+    monkeypatch.setattr(Comparison, "_compare_in_state", lambda self, row: rows.append(row) or compare(self, row))
+    imported.finish_comparison()
+    assert imported.is_compared and {len(count) for (count,) in rows} == {size} and len({*rows}) > 10
+
+
+@pytest.mark.slow
+def test_the_edit_of_a_lemma_needs_no_query_for_the_other_clauses(tmp_path, monkeypatch):
+    asked, hints, ask = [], HintCache(None), QuerySession.find_unsat_core
+    monkeypatch.setattr(
+        QuerySession,
+        "find_unsat_core",
+        lambda self, work, *rest: asked.append(work.obligation.name) or ask(self, work, *rest),
+    )
+    for least in (0, 1, 2):
+        text = "spec S\nstate on: Bool = false\nstate n: 0..9 = 5\naction go\n    on := not on\n    n := 7\n"
+        text += (
+            f"state m: 0..9 = 0\naction up\n    require m < 5\n    m := m + 1\nlemma L\n    m <= 5\n    n > {least}\n"
+        )
+        asked.clear()
+        assert prove(load_source(Source("s.spec", text)).spec, OPTIONS, hints=hints).assurance is Assurance.PROVED
+        assert ("L.1 by up" in asked) is (least < 2)

@@ -8,8 +8,8 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, replace
 
 from quorate.language import ir
-from quorate.language.load import reload
 from quorate.prove.options import SHORT_QUERIES, ProofOptions
+from quorate.prove.planning.prepared import PreparedSpec
 from quorate.prove.preview import ProofPreview
 from quorate.prove.prove import ProofProgress, prove
 from quorate.prove.solver.cache import HintCache
@@ -62,6 +62,7 @@ class ModuleTranslation:
         self._watches = watches
         self._notes: tuple[str, ...] = ()
         self._signed_variables: set[str] = set()
+        self._prepared: PreparedSpec | None = None
         if request.is_saved:
             require_matching_config(request)
         try:
@@ -202,7 +203,8 @@ class ModuleTranslation:
         """Return whether short queries prove all obligations. This only chooses what to try, and is not a proof."""
         brief = replace(options, only=("*",), effort=SHORT_QUERIES).without_stored_failures()
         with suppress(SpecError), self.errors_in_module():
-            self.drop_range_guesses(options, observer)
+            prepared = self.drop_range_guesses(options, observer).prepared
+            brief = replace(brief, recall=replace(brief.recall, prepared=prepared))
             if (verdict := prove(self.spec, brief, lambda _: observer.tick())).cut == "interrupted":
                 raise KeyboardInterrupt
             return verdict.assurance is Assurance.SELECTED
@@ -214,10 +216,8 @@ class ModuleTranslation:
         """Return the translation, in which a property that follows from others has a `proof` that says so."""
         with observer.stage("translating", options.total), self.errors_in_module():
             preview = self.drop_range_guesses(options, observer)
-            if not (derives and (derivations := preview.find_derivable_invariants())):
-                return self.spec
-            lines = (f"proof {name} from {', '.join(premises)}\n" for name, premises in derivations.items())
-            return reload(self.spec, "declared", "\n".join([self.spec.source.text, *lines]))
+            self._prepared = preview.prepared.with_derivations(preview.find_derivable_invariants() if derives else {})
+            return self._prepared.declared
 
     def _run_prover(
         self,
@@ -234,8 +234,8 @@ class ModuleTranslation:
         """
         explore = 0.0 if self._import.runs.translation.numbers.has_cut_quantifier else options.explore
         with self.errors_in_module():
-            # A stored run lacks its instance.
-            verdict = prover(prepared, replace(options, explore=explore).without_stored_failures())
+            recall = replace(options.recall, failures=None, prepared=self._prepared)  # a stored run lacks its instance
+            verdict = prover(prepared, replace(options, explore=explore, recall=recall))
         if any(result.status is Status.HOLDS for result in verdict.properties) and not self.confirm_translation():
             return self._run_prover(self._prepare_spec(options), options, prover, has_liveness=has_liveness)
         with self.errors_in_module():
