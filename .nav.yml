@@ -31,6 +31,7 @@ nav:
       - docs/finding-bugs.md
       - docs/scaling.md
       - docs/proofs.md
+      - docs/proving-a-protocol.md
       - docs/proof-hints.md
       - docs/refinement.md
       - docs/ci.md
