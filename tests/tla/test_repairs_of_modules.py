@@ -101,7 +101,7 @@ def test_a_module_that_needs_no_assumption_gets_none(quorate):
     ("text", "setting"), [(SEATS, r"Capacity = -\d+( and Price = \S+)?"), (LOCK, "Checked = FALSE")]
 )
 def test_prove_names_the_constants_that_the_configuration_lacks(text, setting, quorate):
-    code, said = quorate("prove Main.tla", text)
+    code, said = quorate("prove Main.tla --full", text)
     assert code == 1 and re.search(f"initial state with {setting}, which the configuration does not have", said)
     assert said.endswith("like the configured ones: quorate infer Main.tla")
 

@@ -142,7 +142,7 @@ def _load_proofs(
 
     def tick() -> None:
         if line.is_due(elapsed := line.clock.seconds):
-            line.show(f"translating the module, {format_seconds(elapsed)}", elapsed)
+            line.show(f"{'reading' if is_lazy else 'translating'} the module, {format_seconds(elapsed)}", elapsed)
 
     with line.start_early(), ResourceGuard(tick=tick):
         return [ModuleProver(each, watches, is_lazy=is_lazy) for each in requests]

@@ -9,6 +9,7 @@ from quorate.proving.prover import Observer
 from quorate.support.budget import Budget, Stopwatch
 from quorate.support.plurals import count
 from quorate.tla.direct.near.answers import Counterexamples, find_counterexamples, load_for_search
+from quorate.tla.direct.near.confirming import describe_sizes
 from quorate.tla.direct.near.model import find_liveness_properties
 from quorate.tla.loading import LoadedModule
 from quorate.tla.reporting.watching import ModuleWatcher
@@ -66,13 +67,13 @@ def _build_verdict(module: LoadedModule, found: Counterexamples) -> Verdict:
         "prover",
         Assurance.VIOLATED if found.false else Assurance.INCONCLUSIVE,
         results,
-        model.sizes() if found.false else (),
+        describe_sizes(model) if found.false else (),
         reason=f"{open_} {has} a counterexample to induction; {_NOT_ASKED}" if found.open else _NOT_ASKED,
         obligations=(*found.false, *found.open),
         graph=ProofGraph(),
         notes=(*module.describe_copies(), _NOTE),
         agenda=(*(Item(Topic.PROPERTY, each.name, each.place) for each in found.properties), WHOLE_PROOF),
-        left_out=tuple(Item(Topic.PROPERTY, name, span and span_place(span)) for name, span in liveness),
+        left_out=tuple(Item(Topic.PROPERTY, name, span_place(span) if span else None) for name, span in liveness),
         stale_translations=module.stale_translations,
     )
 
@@ -107,10 +108,16 @@ def add_first_answer(solved: Verdict, first: Verdict) -> Verdict:
         for o in first.obligations
         if o.failure and o.property in open_ and (o.failure.run or (o.property, o.action) not in answered)
     ]
-    names = {o.name for o in missed}
+    replaced = {*map(_identify, missed)}
+    kept = (o for o in solved.obligations if o.status is not Status.UNKNOWN or _identify(o) not in replaced)
     return replace(
         solved,
         assurance=Assurance.VIOLATED if runs else solved.assurance,
         properties=tuple(runs.get(result.name, result) for result in solved.properties),
-        obligations=(*(o for o in solved.obligations if o.name not in names or o.status is Status.HOLDS), *missed),
+        obligations=(*kept, *missed),
     )
+
+
+def _identify(o: ObligationResult) -> object:
+    """Return a key for an obligation that does not depend on how the conjuncts are numbered."""
+    return o.property, o.action, o.place and o.place.location

@@ -212,19 +212,22 @@ class Evaluator:
         """Yield the successors of a state. Constraints are ignored, and a state can occur several times."""
         return self._generate_states(self._specification.next, dict(state))
 
-    def is_step(self, before: State, after: State) -> bool:
-        """Return whether an action is known to allow a step. Only its arguments may come from a part of `Nat`."""
+    def is_step(self, before: State, after: State, work: int) -> bool:
+        """Return whether an action is known to allow a step, with this work for each of its branches.
+
+        Only the arguments of the action may come from a part of `Nat`.
+        """
         t, frame = self._specification.next[0]
         with self._machine_in_state(t, dict(before)) as m:
             branches = [*split_actions(m, t, frame, Choice("Next"))]
         with self.without_last_number():
             for _, action, inner in branches:
-                with suppress(Refusal), self._machine_in_state(action, dict(before)) as m:
+                with suppress(Refusal), self.work_limit(work), self._machine_in_state(action, dict(before)) as m:
                     m.after = dict(after)
                     if m.compile_test(action)(inner):
                         return True
             for _, action, inner in branches:  # `x' = 1 \/ x' = "a"` compares what TLC only assigns
-                with suppress(Refusal):
+                with suppress(Refusal), self.work_limit(work):
                     if after in self._generate_states([(action, inner)], dict(before)):
                         return True
         return False

@@ -5,7 +5,7 @@ from contextlib import contextmanager, suppress
 from typing import NamedTuple
 
 from quorate.source import Span
-from quorate.tla.errors import Refusal
+from quorate.tla.errors import Refusal, Undefined
 from quorate.tla.reference.calls import TRANSPARENT, compile_entry, evaluate_primed, unfold
 from quorate.tla.reference.machine import Machine
 from quorate.tla.reference.sets import binder_frames
@@ -62,14 +62,13 @@ def reason_for(m: Machine, t: Term, frame: Frame, witnesses: Witnesses) -> Reaso
 
 
 class FalseConjunct(NamedTuple):
-    """A false part of a formula that is not a conjunction. `within` has the places of the conjuncts around it.
+    """A part of a formula that is not true, and not a conjunction. `within` has the places of the conjuncts around it.
 
-    It `is_certain` unless it may be false only because `Nat` is listed up to a last number.
+    It has no `reason` if it is undefined, or may be false only because `Nat` is listed up to a last number.
     """
 
     within: tuple[Span, ...]
-    reason: Reason
-    is_certain: bool
+    reason: Reason | None
 
 
 @contextmanager
@@ -85,7 +84,18 @@ def without_last_number(m: Machine) -> Iterator[None]:
 def find_false_conjuncts(
     m: Machine, t: Term, frame: Frame, witnesses: Witnesses = (), within: tuple[Span, ...] = ()
 ) -> Iterator[FalseConjunct]:
-    """Yield the false conjuncts of a state formula, also behind definitions, `\\A` and `=>`."""
+    """Yield the conjuncts of a state formula that are not true, also behind definitions, `\\A` and `=>`."""
+    whole = unfold(m, t, frame)[0]
+    clause = t.span if whole.scope.module.in_library else whole.span
+    try:
+        yield from _find_false_parts(m, t, frame, witnesses, within, clause)
+    except Undefined:  # it may rely on an earlier conjunct
+        yield FalseConjunct(within, None)
+
+
+def _find_false_parts(
+    m: Machine, t: Term, frame: Frame, witnesses: Witnesses, within: tuple[Span, ...], clause: Span
+) -> Iterator[FalseConjunct]:
     whole, inner = unfold(m, t, frame)
     if whole.kind == "\\land":
         for part in whole.parts:
@@ -93,15 +103,16 @@ def find_false_conjuncts(
     elif whole.kind == "forall":
         body = whole.parts[-1]
         for each in binder_frames(m, whole)(inner):
-            yield from find_false_conjuncts(m, body, each, witnesses + bound_values(body, each), within)
+            yield from _find_false_parts(m, body, each, witnesses + bound_values(body, each), within, clause)
     elif whole.kind == "\\implies":
         is_true, is_certain = _test_with_certainty(m, whole.parts[0], inner)
-        for part in find_false_conjuncts(m, whole.parts[1], inner, witnesses, within) if is_true else ():
-            yield part._replace(is_certain=part.is_certain and is_certain)
+        for false in _find_false_parts(m, whole.parts[1], inner, witnesses, within, clause) if is_true else ():
+            yield false if is_certain else false._replace(reason=None)
     else:
         is_true, is_certain = _test_with_certainty(m, t, frame)
         if not is_true:
-            yield FalseConjunct(within, reason_for(m, t, frame, witnesses), is_certain)
+            reason = reason_for(m, t, frame, witnesses)._replace(clause=clause) if is_certain else None
+            yield FalseConjunct(within, reason)
 
 
 def _test_with_certainty(m: Machine, t: Term, frame: Frame) -> tuple[bool, bool]:

@@ -17,12 +17,13 @@ from quorate.tla.direct.near.confirming import Confirmer, Finding
 from quorate.tla.direct.near.edits import Editor
 from quorate.tla.direct.near.model import SearchedModel
 from quorate.tla.direct.near.search import ERROR, Failure, NearSearch
-from quorate.tla.direct.near.stepper import Stepper
+from quorate.tla.direct.near.stepper import CountingStepper
 from quorate.tla.direct.results.traces import TraceBuilder
 from quorate.tla.effects.printing import on_print
 from quorate.tla.errors import Refusal
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.request import ForProof, Request
+from quorate.tla.values.forms import State
 from quorate.verdict import ObligationResult, PropertyResult, Status
 
 _LAST_NUMBER = 6  # of `Nat` in a replay: more than most configurations have
@@ -55,14 +56,14 @@ def find_counterexamples(
 ) -> Counterexamples:
     """Search a module from `load_for_search`. Its size bounds the work, and the same `seed` gives the same result.
 
-    It finds nothing in a module that the evaluator cannot search, or whose assumptions cannot be checked. It calls
-    `tick` several times a second, and raises Stopped.
+    It finds nothing in a module that the evaluator cannot search. It calls `tick` several times a second, and raises
+    Stopped.
     """
     with suppress(Refusal, Unavailable, NoValue), _without_printing(), allow_deep_calls(module.request.path):
         if module.unchecked:
             check_long_assumptions(module, FlaggedPlaces(), budget)
         model = SearchedModel(module)
-        if model.conjuncts and not module.unchecked and (starts := _draw_starts(model, Random(seed))):
+        if model.conjuncts and (starts := _draw_starts(model, Random(seed))):
             lowering, order = model.system.lowering, model.system.model.order
             with open_runtime(Kernel.PLAIN, lowering, order, budget, FlaggedPlaces()) as runtime:
                 return _Search(module, model, runtime, starts).run(Random(seed), budget, tick)
@@ -80,7 +81,7 @@ def _without_printing() -> Iterator[None]:
 
 def _draw_starts(model: SearchedModel, rng: Random) -> list[Row]:
     """Return all initial states if they are few, and otherwise random ones."""
-    reference, states = model.reference, []
+    reference, states = model.reference, list[State]()
     with suppress(Refusal), reference.work_limit(_MAX_WORK_FOR_STARTS // 4):
         states += islice(reference.initial_states(), _MAX_STARTS + 1)
     if not 0 < len(states) <= _MAX_STARTS:
@@ -91,7 +92,7 @@ def _draw_starts(model: SearchedModel, rng: Random) -> list[Row]:
 class _Search:
     def __init__(self, module: LoadedModule, model: SearchedModel, runtime: Runtime, starts: Sequence[Row]) -> None:
         self._module, self._model, self._runtime, self._starts = module, model, runtime, starts
-        self._stepper = Stepper(model, runtime)
+        self._stepper = CountingStepper(model, runtime)
         self._effort = min(_MAX_MICROSECONDS, _MIN_MICROSECONDS + len(runtime.nodes) ** 3 // 60)  # as for the solver
         self._confirmer = Confirmer(module, model.conjuncts, TraceBuilder(model.system, runtime))
 
@@ -117,8 +118,13 @@ class _Search:
         if not self._model.has_other_premises:
             sets = (each.value for each in model.config.settings if isinstance(each.value, frozenset))
             search.try_edits(Editor(runtime.codec, reachable, len(model.variables), frozenset().union(*sets), rng))
-        runs = {number: self._read(search, failure) for number, failure in search.runs.items()}
-        near = [self._read(search, failure) for failure in sorted(search.near.values(), key=search.size)]
+        runs = {
+            number: self._read(search, failure) for number, failure in search.runs.items() if search.is_clear(failure)
+        }
+        near = [
+            self._read(search, failure)
+            for failure in sorted(filter(search.is_clear, search.near.values()), key=search.size)
+        ]
         return runs, near, self._stepper.affordable_states(self._effort // 8)
 
     def _read(self, search: NearSearch, failure: Failure) -> Finding:
@@ -147,7 +153,7 @@ class _Search:
         self, claim: Claim, false: Sequence[ObligationResult], open_: Sequence[ObligationResult]
     ) -> PropertyResult:
         kind = "lemma" if claim.name in self._module.lemmas else claim.level.kind
-        result = PropertyResult(claim.name, kind, Status.UNKNOWN, claim.span and span_place(claim.span))
+        result = PropertyResult(claim.name, kind, Status.UNKNOWN, span_place(claim.span) if claim.span else None)
         for o in (o for o in (*false, *open_) if o.property == claim.name):
             if o.failure and o.failure.run:
                 return replace(result, status=Status.VIOLATED, trace=o.failure.run, clauses=o.failure.run_clauses)

@@ -18,11 +18,12 @@ from quorate.tla.reference.reasons import FalseConjunct, Reason
 from quorate.tla.reference.temporal import Form
 from quorate.tla.reporting.clauses import path_text, reason_to_clause
 from quorate.tla.reporting.slicing import add_slice
+from quorate.tla.resolve.model import Model
 from quorate.tla.values.forms import Function, Order, State, Value, entries, is_same
 from quorate.verdict import Clause, InductionFailure, ObligationResult, PropertyResult, Status, Trace
 from quorate.verdict.proof import WITHOUT_SOLVER
 
-_MAX_WORK, _MAX_WORK_TO_EXPLAIN = 2_000_000, 50_000
+_MAX_WORK, _MAX_WORK_OF_STEP = 2_000_000, 100_000
 
 
 class Finding(NamedTuple):
@@ -43,6 +44,8 @@ class Confirmer:
     def __init__(self, module: LoadedModule, conjuncts: Sequence[Conjunct], traces: TraceBuilder) -> None:
         self._model, self._reference, self._traces = module.model, module.reference, traces
         self._claims = {each.claim.name: each.claim for each in conjuncts}
+        self._has_true_assumptions = not module.unchecked
+        self._sizes = describe_sizes(module.model)
         self._refuted: list[Conjunct] = []
 
     def is_refuted(self, conjunct: Conjunct | None) -> bool:
@@ -62,10 +65,10 @@ class Confirmer:
         """Whether the steps are those of the module, from an initial state or through states with all premises."""
         if finding.reachable is None:
             with self._reference.without_last_number():
-                is_allowed = self._reference.is_initial(states[0])
+                is_allowed = self._has_true_assumptions and self._reference.is_initial(states[0])
         else:
             is_allowed = all(map(self._has_all_premises, states[:-1] if finding.conjunct else states))
-        return is_allowed and all(self._reference.is_step(*pair) for pair in pairwise(states))
+        return is_allowed and all(self._reference.is_step(*pair, _MAX_WORK_OF_STEP) for pair in pairwise(states))
 
     def _has_all_premises(self, state: State) -> bool:
         for claim in (claim for claim in self._claims.values() if claim.level is ClaimLevel.IN_STATES):
@@ -92,10 +95,8 @@ class Confirmer:
     def _reason_against(self, conjunct: Conjunct, states: Sequence[State]) -> Reason | None:
         reference, claim = self._reference, conjunct.claim
         if self._is_invariant(claim):
-            false = (x for x in reference.false_conjuncts(claim.name, states[-1]) if _is_part(x, conjunct))
-            return next(
-                (x.reason._replace(clause=conjunct.span or x.reason.clause) for x in false if x.is_certain), None
-            )
+            false = reference.false_conjuncts(claim.name, states[-1])
+            return next((each.reason for each in false if each.reason and _is_part(each, conjunct)), None)
         with reference.without_last_number():
             if claim.level is ClaimLevel.IN_STEPS:
                 return reference.explain_step_violation(claim.origin, *states[-2:])
@@ -108,7 +109,7 @@ class Confirmer:
                 for _ in self._reference.successors(state):
                     pass
         except FalseAssertion as error:
-            return error.span and Clause(error.message, place=span_place(error.span))
+            return Clause(error.message, place=span_place(error.span)) if error.span else None
         return None
 
     # --- results ------------------------------------------------------------------------------------
@@ -138,7 +139,7 @@ class Confirmer:
             Status.VIOLATED,
             WITHOUT_SOLVER,
             place=clause.place,
-            action_place=last and last.place,
+            action_place=last.place if last else None,
             failure=failure,
         )
 
@@ -150,7 +151,7 @@ class Confirmer:
         count = min(len(trace.steps), 1 if conjunct else 0)
         end = replace(trace, states=trace.states[-1 - count :], steps=trace.steps[len(trace.steps) - count :])
         relevant = self._describe_state(states[-1 - count :], clause, ())
-        return InductionFailure(end, self._model.sizes(), relevant, clause, True, run, run_clauses=(clause,))
+        return InductionFailure(end, self._sizes, relevant, clause, True, run, run_clauses=(clause,))
 
     def _describe_edits(
         self, reachable: Row, states: Sequence[State], trace: Trace, clause: Clause
@@ -161,18 +162,24 @@ class Confirmer:
         }
         relevant = self._describe_state(states, clause, (name for name in edits if edits[name]))
         facts = tuple(fact for each in edits.values() for fact in each)
-        return InductionFailure(trace, self._model.sizes(), relevant, clause, edits=facts)
+        return InductionFailure(trace, self._sizes, relevant, clause, edits=facts)
 
     def _describe_state(self, states: Sequence[State], clause: Clause, edited: Iterable[str]) -> tuple[str, ...]:
         """Return the variables of the first state that are edited, or that the steps or the clause read."""
         names = {*edited, *(part.variable for part in clause.reads)}
         try:
-            with self._reference.work_limit(_MAX_WORK_TO_EXPLAIN):
+            with self._reference.work_limit(_MAX_WORK_OF_STEP):
                 names.update(name for pair in pairwise(states) for name, _ in self._reference.deciding_parts(*pair))
         except Refusal:
             names.clear()
         shown = (name for name in self._model.variables if name in names or not (names and clause.reads))
         return tuple(f"{name} = {self._model.order.text(states[0][name])}" for name in shown)
+
+
+def describe_sizes(model: Model) -> tuple[tuple[str, str], ...]:
+    """Return the settings that are sets, numbers or Booleans. A large configuration has dozens of others."""
+    settings = ((each.name.written, each.value) for each in model.config.settings)
+    return tuple((name, model.order.text(value)) for name, value in settings if isinstance(value, frozenset | int))
 
 
 def _is_part(false: FalseConjunct, conjunct: Conjunct) -> bool:
@@ -211,4 +218,6 @@ def _describe_difference(name: str, keys: tuple[Value, ...], old: Value, new: Va
 
 def _is_alike(old: tuple[Value, ...] | Function, new: tuple[Value, ...] | Function) -> bool:
     """Whether a function is best described by its entries that differ."""
-    return len(entries(old).keys() ^ entries(new).keys()) <= (0 if isinstance(new, tuple) else 1)
+    if isinstance(old, tuple) and isinstance(new, tuple) and len(old) != len(new):
+        return old in (new[:-1], new[:-2]) or new == old[:-1]
+    return len(entries(old).keys() ^ entries(new).keys()) <= 1

@@ -151,6 +151,8 @@ class Editor:
                 key = rng.choice([*table])
                 is_fixed = place.is_tag(table[key])
                 return None if is_fixed else self._draw_within(place.entry(table, key), table[key], (*path, key))
+            if place.is_collection and not place.has_sequences:  # another bag as a whole is not a small edit
+                return None
         return Edit(path, Change.PUT, rng.choice(place.values))
 
     def _draw_new_size(self, place: _Place, table: dict[int, int], path: Words, *, grows: bool) -> Edit | None:

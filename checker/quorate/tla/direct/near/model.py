@@ -19,21 +19,20 @@ from quorate.tla.resolve.model import Model, conjuncts
 
 
 class Conjunct(NamedTuple):
-    """A part of a claim, with the name that the prover gives it, such as `Safe.2`.
+    """A part of a claim, with a name such as `Safe.2`.
 
-    `span` is the place of its formula, and `written` that of the conjunct which names it, if the claim has several.
+    The prover numbers them alike, but skips those that follow from the types of its translation.
+    `written` is the place of the innermost conjunct that leads to it, if the claim has several.
     """
 
     name: str
     claim: Claim
     formula: Node
-    span: Span | None
     written: Span | None = None
 
 
 class _Part(NamedTuple):
     formula: Node
-    span: Span | None
     written: Span | None
 
 
@@ -110,7 +109,7 @@ def _split_claim(system: System, claim: Claim) -> list[Conjunct]:
     words = [word for word in system.model.config.invariants if word.text == claim.name]
     parts = [*_split(system.lowering, system.model.formula_named(words[0]).expr, {})] if words else []
     if len(parts) < 2:
-        return [Conjunct(claim.name, claim, claim.formula, parts[0].span if parts else claim.span)]
+        return [Conjunct(claim.name, claim, claim.formula)]
     assert claim.level is ClaimLevel.IN_STATES
     return [Conjunct(f"{claim.name}.{number}", claim, *part) for number, part in enumerate(parts, 1)]
 
@@ -136,7 +135,7 @@ def _split(lowering: Lowering, whole: Expr, outer: Env) -> Iterator[_Part]:
             _split(lowering, e.args[1], {**env, binder: name}),
         )
         parts = [part._replace(formula=g.node(Code.FORALL, name, among, part.formula)) for part in bodies]
-    yield from parts if len(parts) > 1 else [_Part(lowering.lower(whole, outer), e.span or whole.span, None)]
+    yield from parts if len(parts) > 1 else [_Part(lowering.lower(whole, outer), None)]
 
 
 def _is_about_states(call: Expr) -> bool:

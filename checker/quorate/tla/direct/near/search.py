@@ -7,7 +7,7 @@ from typing import NamedTuple
 from quorate.tla.direct.evaluator.interface import Words, WordStep
 from quorate.tla.direct.near.edits import Edit, Editor
 from quorate.tla.direct.near.landmarks import Landmarks
-from quorate.tla.direct.near.stepper import Stepper
+from quorate.tla.direct.near.stepper import CountingStepper
 
 ERROR = -1
 """In place of a conjunct: an action is undefined in the last state."""
@@ -39,10 +39,10 @@ class _Arrival(NamedTuple):
 class NearSearch:
     """Finds the `runs` to false conjuncts, and the `near` failures of each other conjunct and action.
 
-    `effort` is its budget; see `Stepper.effort`. It looks for an `ERROR` only if the model `has_assertions`.
+    `effort` is its budget; see `CountingStepper.effort`. It looks for an `ERROR` only if the model `has_assertions`.
     """
 
-    def __init__(self, stepper: Stepper, effort: int, rng: Random, *, has_assertions: bool) -> None:
+    def __init__(self, stepper: CountingStepper, effort: int, rng: Random, *, has_assertions: bool) -> None:
         self._stepper, self._effort, self._rng, self._has_assertions = stepper, effort, rng, has_assertions
         self._arrivals: dict[Words, _Arrival] = {}
         self._landmarks = Landmarks(rng)
@@ -54,6 +54,17 @@ class NearSearch:
 
     def size(self, failure: Failure) -> tuple[int, int, int]:
         return len(failure.edits), len(failure.steps), self._arrivals[failure.base].depth
+
+    def is_clear(self, failure: Failure) -> bool:
+        """Whether it is not an `ERROR` of several actions. The reference would not say whose assertion is false."""
+        if failure.conjunct != ERROR:
+            return True
+        action, _, state = failure.steps[-1]
+        return not any(self._fails(state, other) for other in self._stepper.actions if other != action)
+
+    def _fails(self, state: Words, action: int) -> bool:
+        self._stepper.steps(state, action)
+        return self._has_error()
 
     def first_state(self, failure: Failure) -> Words | None:
         return self._editor.apply(failure.base, failure.edits) if self._editor else failure.base

@@ -25,7 +25,7 @@ class Broken(NamedTuple):
     is_undefined: bool
 
 
-class Stepper:
+class CountingStepper:
     """Evaluates a model, which it loads into a `runtime`. Its methods raise NoValue and Stopped."""
 
     def __init__(self, model: SearchedModel, runtime: Runtime) -> None:
