@@ -215,3 +215,29 @@ def test_a_setting_that_is_a_formula_of_other_constants_is_printed(tmp_path, cap
     assert run(["prove", written(tmp_path, text), "--jobs", "1"]) == 0
     shown = capsys.readouterr().out
     assert "it assumes Node = 1..N" in shown and "Node_is_Nodes" not in shown
+
+
+@pytest.mark.parametrize(
+    ("start", "claim"),
+    [
+        (r"x \in Node", "x >= 0"),
+        (r"\E n \in Node : x = n", "x >= 0"),
+        (r"x \in SUBSET Node", r"\A n \in x : n >= 0"),
+        (r"x \in [Node -> Node]", r"\A n \in Node : x[n] >= 0"),
+        (r"x \in [at : Node]", "x.at >= 0"),
+        (r"x \in {Ring[i] : i \in DOMAIN Ring}", "x >= 0"),
+        (r"x \in {Ring}", "Len(x) <= 2"),
+    ],
+)
+def test_the_initial_states_have_the_numbers_that_only_another_value_has(start, claim, tmp_path):
+    text = f"""CONSTANTS Node, Ring
+ASSUME \\A n \\in Node : n < 9
+VARIABLE x
+Init == {start}
+Next == x' = x
+Inv == {claim}
+Pair == <<4, 5>>
+-- CONSTANTS Node = {{1, 3}} Ring <- Pair INVARIANT Inv"""
+    free = ModuleTranslation(Request(written(tmp_path, text))).with_free_constants()
+    statuses = {result.name: result.status for result in free.prove(OPTIONS).properties}
+    assert statuses["Inv"] is not Status.HOLDS
