@@ -60,6 +60,15 @@ def test_a_module_is_proved_without_its_false_lemma(tmp_path, lemmas, status):
     assert statuses(verdict)["Mutex"] is status
 
 
+@pytest.mark.compiler
+@pytest.mark.parametrize(("needed", "answer"), [("Single", "proved for every size"), ("Begun", "unknown")])
+def test_the_first_answer_hides_no_proof(tmp_path, capfd, needed, answer):
+    lemmas = (f"--lemma={name}" for name in ("Idle", "First", "Begun", needed))
+    assert run(["prove", write_lease(tmp_path), *lemmas, "--jobs=1"]) == 1
+    out = " ".join(capfd.readouterr().out.split())
+    assert f"Mutex invariant {answer}" in out and "First lemma violated" in out
+
+
 def test_a_false_lemma_proves_no_false_invariant(tmp_path):
     text = replaced(LEASE, ("Grant(n) == free /\\ ", "Grant(n) == "))
     module = quorate.load(write_lease(tmp_path, text)).with_lemmas("Idle", "Single")

@@ -122,6 +122,13 @@ def test_a_guess_that_holds_only_in_the_configuration_proves_nothing(tmp_path):
     assert not quorate.load(path).infer(jobs=1, guesses="epoch <= 4", hunt=False, total=20).proved
 
 
+def test_a_guess_without_a_translation_spoils_no_other(tmp_path):
+    guesses = "Idle\nRandomElement({1, 2}) > 0\nepoch ^ epoch > 0 \\/ epoch = 0\n6 \\div (1 - epoch) # 77\nSingle"
+    found = quorate.load(write_lease(tmp_path)).infer(jobs=1, guesses=guesses)
+    assert found.proved and [each.text for each in found.lemmas] == ["Lemmas ==\n    /\\ Idle\n    /\\ Single"]
+    assert [each.place.line for each in found.guesses.unused] == [2, 3, 4]
+
+
 def test_a_false_lemma_beside_the_guesses_is_still_violated(tmp_path):
     found = quorate.load(write_lease(tmp_path)).with_lemmas("First").infer(jobs=1, guesses="\ufeffIdle\r\nSingle\r\n")
     assert found.proved and [each.name for each in found.false_lemmas] == ["First"] and not found.guesses.unused

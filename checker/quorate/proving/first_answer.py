@@ -87,10 +87,15 @@ def _add_watched_values(verdict: Verdict, watcher: ModuleWatcher) -> Verdict:
     return replace(watcher.add_to_verdict(verdict), obligations=tuple(map(add_values, verdict.obligations)))
 
 
-def may_hide_proof(first: Verdict) -> bool:
-    """Whether a first answer has only lemmas that are false as a whole, so that the proof may succeed without them."""
-    lemmas = {result.name for result in first.violations if result.kind == "lemma"}
-    return all(o.failure and o.failure.run and o.name.split()[0] in lemmas for o in first.obligations)
+def may_hide_proof(first: Verdict, module: LoadedModule, options: ProofOptions, observer: Observer) -> bool:
+    """Whether a first answer has a false lemma, and the proof may succeed without the lemmas that fail."""
+    failed = {o.property for o in first.obligations}
+    if not (first.violations and failed <= module.lemmas):
+        return False
+    if all(o.failure and o.failure.run and o.name.split()[0] == o.property for o in first.obligations):
+        return True  # the search has assumed no part of these lemmas
+    rest = find_first_answer(load_for_search(module.request_without_lemmas(failed)), (), options, observer)
+    return rest is None or {o.property for o in rest.obligations} <= module.lemmas
 
 
 def add_first_answer(solved: Verdict, first: Verdict) -> Verdict:

@@ -150,6 +150,9 @@ class _Session:
                 module = load_for_search(self._request_with_guesses(tested))
                 found = find_counterexamples(module, self._options.seed, budget, self._observer.tick)
                 self._drop_violated(found.properties)
+                for name, error in found.undefined:
+                    for guess in self._guesses.guesses_named(name):
+                        self._guesses.drop_undefined(guess, error.diagnostics[0])
                 if not self._open:  # a guess that is set aside would exclude later ones
                     self._counterexamples = found.open
                 messages = {result.name: result.message for result in found.properties}

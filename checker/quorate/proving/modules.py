@@ -89,7 +89,7 @@ class ModuleProver:
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER
     ) -> Verdict:
         first = None if diagnosis.search == "none" else self._find_first_answer(options, observer)
-        if first and diagnosis.search == "or solver" and not may_hide_proof(first):
+        if first and diagnosis.search == "or solver" and not may_hide_proof(first, self._module, options, observer):
             return first
         if first:
             observer.on_counterexample(first.obligations[0])

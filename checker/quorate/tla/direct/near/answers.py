@@ -20,7 +20,7 @@ from quorate.tla.direct.near.search import ERROR, Failure, NearSearch
 from quorate.tla.direct.near.stepper import CountingStepper
 from quorate.tla.direct.results.traces import TraceBuilder
 from quorate.tla.effects.printing import on_print
-from quorate.tla.errors import Refusal
+from quorate.tla.errors import PerhapsUndefined, Refusal, Undefined
 from quorate.tla.loading import LoadedModule, allow_deep_calls
 from quorate.tla.request import ForProof, Request
 from quorate.tla.values.forms import State
@@ -37,12 +37,13 @@ class Counterexamples(NamedTuple):
     """The failed obligations: those of `false` conjuncts have runs, and the smallest `open` ones come first.
 
     The states of the open ones satisfy all conjuncts but the false ones. `properties` has a result for each claim of
-    safety, which is violated or unknown.
+    safety, which is violated or unknown. `undefined` has lemmas with their error in a state that seems reachable.
     """
 
     false: tuple[ObligationResult, ...] = ()
     open: tuple[ObligationResult, ...] = ()
     properties: tuple[PropertyResult, ...] = ()
+    undefined: tuple[tuple[str, Undefined], ...] = ()
 
 
 def load_for_search(request: Request) -> LoadedModule:
@@ -93,13 +94,15 @@ class _Search:
     def __init__(self, module: LoadedModule, model: SearchedModel, runtime: Runtime, starts: Sequence[Row]) -> None:
         self._module, self._model, self._runtime, self._starts = module, model, runtime, starts
         self._stepper = CountingStepper(model, runtime)
+        self._undefined: dict[str, Row] = {}
         self._effort = min(_MAX_MICROSECONDS, _MIN_MICROSECONDS + len(runtime.nodes) ** 3 // 60)  # as for the solver
         self._confirmer = Confirmer(module, model.conjuncts, TraceBuilder(model.system, runtime))
 
     def run(self, rng: Random, budget: Budget, tick: Callable[[], None]) -> Counterexamples:
         runs, near, states = self._runtime.run_queries(lambda: self._explore(rng), tick)
+        undefined = (*self._confirm_undefined(),)
         if not (runs or near):
-            return Counterexamples()
+            return Counterexamples(undefined=undefined)
         shortest = self._stepper.find_shortest_runs(self._starts, states, budget, lambda _: tick())
         for number, rows in shortest.items():
             if number not in runs or len(rows) <= len(runs[number].steps):
@@ -108,13 +111,26 @@ class _Search:
         unrefuted = [finding for finding in near if not self._confirmer.is_refuted(finding.conjunct)]
         open_ = [*islice(self._confirm_each(_with_variety(unrefuted), tick, _MAX_REJECTED), _MAX_EDITED)]
         results = (self._result_of(claim, false, open_) for claim in self._model.system.safety_claims)
-        return Counterexamples((*false,), (*open_,), (*results,))
+        return Counterexamples((*false,), (*open_,), (*results,), undefined)
+
+    def _confirm_undefined(self) -> Iterator[tuple[str, Undefined]]:
+        reference = self._module.reference
+        for name, row in self._undefined.items():
+            try:
+                with reference.work_limit(_MAX_WORK_FOR_STARTS):
+                    reference.value(name, dict(zip(self._module.model.variables, row, strict=False)))
+            except Refusal as error:
+                if isinstance(error, Undefined) and not isinstance(error, PerhapsUndefined):
+                    yield name, error
 
     def _explore(self, rng: Random) -> tuple[dict[int, Finding], list[Finding], int]:
         """Return the runs, the other failures by their size, and the number of states for a hunt."""
         model, runtime = self._module.model, self._runtime
         search = NearSearch(self._stepper, self._effort, rng, has_assertions=model.behaviour().next.asserts)
         reachable = search.walk_from([*map(runtime.words_of, self._starts)])
+        for number, state in search.undefined.items():
+            if (name := self._model.conjuncts[number].claim.name) in self._module.lemmas:
+                self._undefined[name] = (*map(runtime.value_of, state),)
         if not self._model.has_other_premises:
             sets = (each.value for each in model.config.settings if isinstance(each.value, frozenset))
             search.try_edits(Editor(runtime.codec, reachable, len(model.variables), frozenset().union(*sets), rng))

@@ -50,6 +50,8 @@ class NearSearch:
         self._last_find = 0
         self._taken = [0 for _ in stepper.actions]
         self.runs: dict[int, Failure] = {}
+        self.undefined: dict[int, Words] = {}
+        """For some conjuncts, a reachable state in which they have no value."""
         self.near: dict[tuple[int, int], Failure] = {}
 
     def size(self, failure: Failure) -> tuple[int, int, int]:
@@ -80,7 +82,10 @@ class NearSearch:
             false = [*stepper.false_initial_claims(start)]
             while broken := stepper.broken_in(start):
                 stepper.stop_testing(broken.conjunct)
-                false += [broken.conjunct] * (not broken.is_undefined)
+                if broken.is_undefined:
+                    self.undefined[broken.conjunct] = start
+                else:
+                    false.append(broken.conjunct)
             self.runs = {conjunct: Failure(conjunct, start, (), ()) for conjunct in false} | self.runs
         while stepper.effort < self._effort // 3 and stale < _STALE_RUNS:
             known = len(self._arrivals)
@@ -121,7 +126,9 @@ class NearSearch:
         stepper, after = self._stepper, step[2]
         while broken := stepper.broken_by(state, after):
             stepper.stop_testing(broken.conjunct)
-            if not broken.is_undefined:
+            if broken.is_undefined:
+                self.undefined[broken.conjunct] = after
+            else:
                 self._record_run(broken.conjunct, state, [step])
         if not stepper.is_within_constraints(state, after):
             return None
