@@ -105,6 +105,23 @@ def test_only_a_limited_set_of_integers_gets_the_law(side, limit, count):
     assert not laws.laws_for([t.not_(premise)])
 
 
+def voted(position):
+    return t.app(Uninterpreted(SpecVariable("voted")), (position, Z), t.BOOL)
+
+
+@pytest.mark.parametrize(
+    ("condition", "count"),
+    [
+        (t.exists([Z], voted(Y)), 0),
+        (t.forall([Z], t.not_(voted(Y))), 0),
+        (t.forall([Z], t.iff(voted(Y), voted(X))), 1),  # two positions have the same set
+    ],
+)
+def test_a_law_that_would_need_further_witnesses_is_left_out(condition, count):
+    premise = t.forall([X], t.exists([Y], t.and_(t.le(ZERO, Y), t.lt(Y, X), condition)))
+    assert len(positions.PositionLaws(Vocabulary({}, {}, frozenset(), frozenset())).laws_for([premise])) == count
+
+
 @pytest.mark.parametrize(
     ("member", "has_greatest"),
     [

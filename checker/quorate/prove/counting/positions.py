@@ -7,6 +7,9 @@ first-order logic does not imply that there is one. So the premise gets the law 
 The law is true for every condition, and for all values of its other variables, if each non-empty set of solutions has
 a least one. This holds in a finite order, and for integers that `c` itself limits from below. Other conditions get no
 law. The last position needs an upper limit in the same way. The form of a premise only chooses among true laws.
+
+There is no law if `c(i)` has a quantifier, as in "a member of the quorum has voted in ballot `i`". Such a law has
+witnesses whose instances give further witnesses, and these crowd out the instances that a proof needs.
 """
 
 from collections.abc import Iterable, Iterator
@@ -59,9 +62,11 @@ class PositionLaws:
         sides = {comparison: (i, side) for i in positions for comparison, side in _strict_comparisons(j, i)}
         for comparison in (x for x in parts if x in sides):
             (i, side), condition = sides[comparison], t.and_(*(x for x in parts if x is not comparison))
+            if (start := t.substitute(condition, {j.name: i})).quantified:
+                continue
             extreme = make_choice((j,), condition, Rank(side, t.TRUE, j))
             if not may_be_unbounded(extreme.selection):
-                law = t.implies(*(t.substitute(condition, {j.name: x}) for x in (i, *extreme.values)))
+                law = t.implies(start, t.substitute(condition, {j.name: extreme.values[0]}))
                 yield from [t.renumber_bound_variables(t.forall(free_variables(law), law))] * (law is not t.TRUE)
 
 
