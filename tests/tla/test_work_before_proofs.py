@@ -13,6 +13,7 @@ from quorate.prove.preview import ProofPreview
 from quorate.prove.prove import build_full_plan, prepare_spec, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger
+from quorate.prove.solver.finite_scope import FiniteCheck
 from quorate.prove.solver.queries import QuerySession
 from quorate.prove.witness.start import InitialStateSearch
 from quorate.proving.translation import ModuleTranslation
@@ -144,6 +145,27 @@ def test_a_range_gets_no_queries_after_its_first_failure(tmp_path, monkeypatch):
     monkeypatch.setattr(Discharger, "decide_in_phase", record)
     preview = ProofPreview(ModuleTranslation(Request(written(tmp_path, text))).spec, OPTIONS, lambda: None)
     assert preview.find_unproved_ranges() == ["x"] and tried.count("range of x") <= 2  # the start, and one step
+
+
+@pytest.mark.slow
+def test_agreement_follows_from_quorums_without_a_finite_scope(tmp_path, monkeypatch):
+    text = r"""CONSTANTS Node, Value, Majority
+ASSUME \A p, q \in Majority : p \subseteq Node /\ p \cap q # {}
+VARIABLES round, cast
+Init == round = [n \in Node |-> 0] /\ cast = {}
+Next == \E n \in Node, v \in Value :
+    round' = [round EXCEPT ![n] = @ + 1] /\ cast' = cast \cup {[by |-> n, in |-> round[n], for |-> v]}
+Cast(n, r, v) == [by |-> n, in |-> r, for |-> v] \in cast
+Passed(n, r) == round[n] > r /\ \A v \in Value : ~Cast(n, r, v)
+Won(v) == \E r \in Nat, q \in Majority : \A n \in q : Cast(n, r, v)
+Careful == \A n \in Node, r \in Nat, v \in Value : Cast(n, r, v) =>
+    \A s \in 0..r - 1 : \E q \in Majority : \A m \in q : Cast(m, s, v) \/ Passed(m, s)
+Single == \A m, n \in Node, r \in Nat, v, w \in Value : Cast(m, r, v) /\ Cast(n, r, w) => v = w
+Agreed == \A v, w \in Value : Won(v) /\ Won(w) => v = w
+-- CONSTANTS Node = {a, b} Value = {x, y} Majority = {{a, b}} INVARIANTS Careful Single Agreed"""
+    monkeypatch.setattr(FiniteCheck, "is_quick_to_ground", lambda *_: False)
+    preview = ProofPreview(ModuleTranslation(Request(written(tmp_path, text))).spec, OPTIONS, lambda: None)
+    assert preview.find_derivable_invariants() == {"Agreed": ["Careful", "Single"]}
 
 
 @pytest.mark.slow

@@ -33,6 +33,8 @@ class Effort:
     """Whether a proof that rests on a failed property is tried again without it."""
     ends_at_failure: bool = False
     """Whether a property gets no more queries after one of its obligations stays open. It is for short queries."""
+    searches_instances: bool = False
+    """Whether the short queries of `ends_at_failure` are followed by one search for instances."""
 
 
 FULL = Effort()
@@ -46,6 +48,8 @@ SHORT_QUERIES = Effort(portfolio=False, uses_scopes=False)
 """For finding out which obligations are easy."""
 FIRST_FAILURE = replace(SHORT_QUERIES, ends_at_failure=True)
 """For finding out which properties have only easy obligations."""
+DERIVING = replace(FIRST_FAILURE, searches_instances=True)
+"""For finding out which properties follow from others, if finite scopes are expensive."""
 
 
 @frozen

@@ -8,7 +8,7 @@ from typing import cast
 
 from quorate.language import ir
 from quorate.prove.logic.terms import FALSE
-from quorate.prove.options import FIRST_FAILURE, ProofOptions
+from quorate.prove.options import DERIVING, FIRST_FAILURE, ProofOptions
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.transitions import range_subject
@@ -88,7 +88,7 @@ class ProofPreview:
         plan = self._plan
         with closing(Discharger(plan, self._options, HintCache(None))) as discharger:
             is_small = discharger.checks[2].is_quick_to_ground((*plan.axioms, *plan.ranges, *plan.invariants), FALSE)
-        return self._options if is_small else replace(self._options, effort=FIRST_FAILURE)
+        return self._options if is_small else replace(self._options, effort=DERIVING)
 
     def _discharge(
         self, obligations: Iterable[Obligation], options: ProofOptions, hints: HintCache | None = None

@@ -222,7 +222,8 @@ class _PhaseScheduler:
         works = [ObligationWork(o, seconds_to_steps(self.options.timeout)) for o in obligations if not o.decided]
         if self.options.effort.ends_at_failure:
             steps = (*phases.DIRECT.steps, *phases.CORE_REUSE.steps, *phases.ALL_PREMISES.steps)
-            self.run_phase(Phase(steps, batched=True), works)
+            search = (phases.INSTANCE_SEARCH,) if self.options.effort.searches_instances else ()
+            self.run_phase(Phase((*steps, *search), batched=True), works)
             return
         works = self.run_phase(phases.DIRECT, works)
         self.options.total.check_time()
