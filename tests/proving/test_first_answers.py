@@ -62,6 +62,7 @@ def names(obligations):
 @pytest.fixture
 def prove(tmp_path, monkeypatch, capfd):
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("COLUMNS", "160")
     write_lease(tmp_path)
 
     def command(line=""):
