@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 import quorate
 from quorate.failed_proofs import growing, suspects
+from quorate.hunt.growing import second_element_advice
 from quorate.infer.hunting import seconds_at_end, seconds_due
 from quorate.prove.options import ProofOptions
 from quorate.prove.prove import prove
@@ -45,7 +46,7 @@ instance small
     Client = 2
     Ticket = 3
 """
-ONE = "assume forall a in Counter, b in Counter: a == b"
+ONE = "assume forall x in Counter, y in Counter: x == y"
 
 
 @cache
@@ -64,6 +65,12 @@ def test_a_run_with_one_more_element_is_found_without_a_compiler(monkeypatch):
     assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("Different", 2)]
     assert dict(verdict.sizes) == {"Counter": "2", "Client": "2", "Ticket": "3"}
     assert "-i small --set=Counter=2" in verdict.notes[0] and ONE in verdict.notes[1]
+
+
+def test_the_advice_binds_no_name_of_the_spec():
+    spec = quorate.loads("spec S\nsort K\nenum Tag = a, b, x\nstate tag: Tag = a\n").typed
+    (note,) = second_element_advice(spec, [("K", 2)])
+    assert "assume forall y in K, z in K: y == z" in note
 
 
 @pytest.mark.every_commit

@@ -3,11 +3,13 @@
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from itertools import islice
 
 from quorate.interpret.instance import instantiate
 from quorate.interpret.metered import instantiate_metered
 from quorate.language import ir
 from quorate.language.analyses.sizes import all_sizes, with_sizes
+from quorate.language.syntax.idioms import unused_names
 from quorate.source import SpecError
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.verdict.notes import Note, NoteKind, note_text
@@ -53,7 +55,8 @@ class AllowedSizes:
 def second_element_advice(spec: ir.Spec, grown: Sequence[tuple[str, int]]) -> Iterator[str]:
     """Yield a note if all that has `grown` is a sort with one element, of which the real system may have only one."""
     for name in (sort.name for sort in spec.sorts if [*grown] == [(sort.name, 2)]):
-        formula = f"forall a in {name}, b in {name}: a == b"
+        a, b = islice(unused_names(spec.source), 2)
+        formula = f"forall {a} in {name}, {b} in {name}: {a} == {b}"
         assumption = f"assume {formula}"
         if any(role.name == name for role in spec.roles):
             assumption = f"single role {name}"

@@ -13,7 +13,7 @@ from typing import Literal
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.expressions import has_assertions
+from quorate.language.analyses.expressions import Analysis, has_assertions
 from quorate.language.analyses.ghost_start import ghost_start
 from quorate.language.analyses.transit import sent_sets_covering
 from quorate.language.canonical import canonical_form
@@ -257,7 +257,7 @@ class _Planner:
         self.left_out = {refusal.form for refusal in refusals}
         self.actions_left_out = {refusal.part.action for refusal in refusals if isinstance(refusal.part, Path)}
         self.forms = steps.forms
-        self.refused = find_unprovable_subjects(self.e.analysis, refusals)
+        self.refused = find_unprovable_subjects(Analysis(spec) if refusals else self.e.analysis, refusals)
         self.initial_only = {
             initial_property_name(r.name) for r in spec.refinements
         }  # they only have to be true initially
