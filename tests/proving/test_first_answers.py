@@ -153,6 +153,31 @@ def test_a_module_that_changes_before_its_translation_is_refused(tmp_path):
         prover.prove(OPTIONS)
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        r"""CONSTANTS Node, Value, Nil
+VARIABLES reg, owner
+Init == reg = <<Nil, Nil, Nil>> /\ owner = Nil
+Write == \E n \in Node, v \in Value : reg' = <<n, v, reg[2]>> /\ UNCHANGED owner
+Next == Write \/ (owner' = reg[1] /\ UNCHANGED reg)
+Inv == owner \in Node \cup {Nil}
+-- CONSTANTS Node = {n1, n2} Value = {v1, v2} Nil = Nil INVARIANT Inv""",
+        r"""CONSTANT N
+ASSUME N \in Nat /\ N >= 10
+VARIABLES x, y
+Init == x = 10 /\ y = 10
+Next == x < N /\ x' = x + 1 /\ y' = y + 1
+Inv == y <= N
+Behind == y >= 0 /\ x >= 0 /\ \A k \in Nat : k < y => k < x
+-- CONSTANT N = 13 INVARIANTS Inv Behind""",
+    ],
+    ids=["items of a tuple", "large numbers"],
+)
+def test_no_edit_leaves_the_types_or_the_premises_of_a_proof(text, tmp_path):
+    assert not search(tmp_path, text).open
+
+
 def test_a_module_without_constants_is_still_proved_by_its_search(tmp_path):
     text = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' = 1 - x /\\ y' = 1 - y\nInv == x = 1 => y = 1\n"
     request = request_for(tmp_path, text + "-- INVARIANT Inv")

@@ -158,6 +158,71 @@ def test_a_proof_that_needs_the_configured_value_says_so(text, fixed, tmp_path):
     assert verdict.assurance is Assurance.PROVED and fixed in verdict.size_limit
 
 
+BETWEEN = r"""CONSTANTS Lo, Hi, W
+ASSUME Lo \in Nat /\ Hi \in Nat /\ W \in [Lo..Hi -> Nat]
+VARIABLES last, sum
+Init == last = 1 /\ sum = 0
+Next == \E j \in Lo..Hi : last' = j /\ sum' = W[j]
+Inv == last > 0
+Twos == [j \in Lo..Hi |-> 2]
+-- CONSTANTS Lo = 1 Hi = 3 W <- Twos INVARIANT Inv"""
+VOTERS = r"""CONSTANTS Voter, Node, W
+ASSUME Voter \subseteq Node /\ W \in [Voter -> Nat]
+VARIABLES voted, sum
+Init == voted = {} /\ sum = 0
+Next == \E n \in Node, v \in Voter : voted' = voted \cup {n} /\ sum' = W[v]
+Inv == voted \subseteq Voter
+Ones == [n \in Voter |-> 1]
+-- CONSTANTS Voter = {"a", "b"} Node = {"a", "b"} W <- Ones INVARIANT Inv"""
+FEW = r"""CONSTANTS N, Faulty
+ASSUME N \in Nat /\ N > 0 /\ Faulty \subseteq 1..N /\ 3 * Cardinality(Faulty) < N
+VARIABLE up
+Init == up = N
+Next == \E f \in Faulty : up = N /\ up' = up - 1
+Inv == up >= 2
+-- CONSTANTS N = 4 Faulty = {4} INVARIANT Inv"""
+OPTIONAL = r"""CONSTANTS Node, Key, Nil, Home
+ASSUME Home \in [Key -> Node \cup {Nil}]
+VARIABLE at
+Init == at \in Node
+Next == \E k \in Key : at' = Home[k]
+Inv == at # Nil
+Homes == [k \in Key |-> CHOOSE n \in Node : TRUE]
+-- CONSTANTS Node = {n1} Key = {k1} Nil = Nil Home <- Homes INVARIANT Inv"""
+NARROW_TYPES = {
+    "function on a range": BETWEEN,
+    "operator on a range": replaced(
+        BETWEEN,
+        ("Hi, W\n", "Hi, W(_)\n"),
+        (r"W \in [Lo..Hi -> Nat]", r"\A j \in Lo..Hi : W(j) \in Nat"),
+        ("W[j]", "W(j)"),
+        (r"Twos == [j \in Lo..Hi |-> 2]", "Twos(j) == 2"),
+    ),
+    "equal sets": VOTERS,
+    "keys of a union": replaced(
+        VOTERS,
+        ("Voter, Node, W\n", "Old, New, Node, W\nVoter == Old \\cup New\n"),
+        ('Voter = {"a", "b"} Node = {"a", "b"}', "Old = {a, b} New = {b, c} Node = {a, b, c}"),
+    ),
+    "empty set": FEW,
+    "union of kinds": OPTIONAL,
+    "condition on the kind": replaced(
+        OPTIONAL, (r"Home \in [Key -> Node \cup {Nil}]", r"\A k \in Key : Home[k] # Nil => Home[k] \in Node")
+    ),
+}
+
+
+@pytest.mark.parametrize("kind", NARROW_TYPES)
+def test_the_type_of_the_configured_value_excludes_no_allowed_violation(kind, tmp_path):
+    verdict = prove(tmp_path, NARROW_TYPES[kind])
+    assert verdict.assurance is not Assurance.PROVED or verdict.size_limit
+
+
+def test_a_function_on_any_range_is_free(tmp_path):
+    verdict = prove(tmp_path, replaced(BETWEEN, ("last > 0", r"last >= 0 /\ sum >= 0")))
+    assert verdict.assurance is Assurance.PROVED and not verdict.size_limit
+
+
 @pytest.mark.parametrize("weaker", ["n >= 0", "n # 0", "TRUE"])
 def test_a_proof_that_needs_the_configured_signs_says_so(weaker, tmp_path):
     verdict = prove(tmp_path, replaced(NUMBERS, ("n > 0\n", f"{weaker}\n")))

@@ -174,7 +174,7 @@ class Import:
             for sort in self.runs.written.sorts.values()
             if sort.word in configured and len(sort_elements(sort)) > _FEW_ELEMENTS
         }
-        if overrides:
+        if overrides and not self._model.free_settings:  # their values would keep the configured elements
             with suppress(SpecError):  # for example, an assumption needs more elements
                 smaller = Import(replace(self._request, overrides={**self._request.overrides, **overrides}))
                 if self._signed_variables:

@@ -5,6 +5,9 @@ more of it than of `N = 3`, and each use of the value is recorded in the same wa
 type. The proof covers all finite values of that type that the assumptions allow. The configured value is among them,
 because it is that of the spec's instance, in which the assumptions are tested and the spec is compared with the module.
 
+A type that is narrower than an assumption would leave out values, or limit other constants. So a setting stays fixed
+if its assumption has a choice between kinds, and `Parameters` takes no keys from the configuration alone.
+
 An operator `F(_)` becomes a function on the set over which an assumption quantifies its argument. A proof shows that
 each call whose result matters is within that set, so it covers every operator that extends one of these functions. An
 abstraction gives a default to a call outside of it, so no operator is free beside one.
@@ -17,7 +20,7 @@ from typing import cast
 
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.constants import ConstantEvaluator
-from quorate.tla.resolve.expressions import Definition, Expr, walk_reachable
+from quorate.tla.resolve.expressions import Definition, Expr, Op, walk_reachable
 from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.tables import find_argument_sets
 from quorate.tla.translate.translation import Translation
@@ -40,12 +43,27 @@ def find_freeable_values(translation: Translation) -> dict[str, Value]:
     for setting in (setting for setting in model.settings if setting in translation.parameters.fixed):
         if setting in model.replaced_definitions or setting.facts.level or names.count(setting.name) > 1:
             continue
+        if _may_have_other_kinds(setting, model):
+            continue
         if setting.parameters:
             domains = _argument_values(setting, model, values)
             found[setting.name] = _tabulate(setting, domains, (), values) if domains else None
         elif any(part.data is setting for part in assumed) or not is_formula_of_constants(setting):
             found[setting.name] = values.value(Closure(setting.body, {}))
     return {name: value for name, value in found.items() if isinstance(value, str | frozenset | tuple | Function)}
+
+
+def _may_have_other_kinds(setting: Definition, model: Model) -> bool:
+    """Whether an assumption about it has a union, a disjunction or a value like `Nil`, as `Node \\cup {Nil}` has."""
+    values = ConstantEvaluator(model.order)
+    configured = {x: values.value(Closure(x.body, {})) for x in model.settings if not (x.parameters or x.facts.level)}
+    elements = {element for value in configured.values() if isinstance(value, frozenset) for element in value}
+    lone = {x for x, value in configured.items() if isinstance(value, ModelValue) and value not in elements}
+    of_settings = {*walk_reachable([*model.settings])} - {*model.settings}
+    bodies = (assumption.body for assumption in model.assumptions)
+    conjuncts = (x for body in bodies for x in (body.args if body.op is Op.AND else [body]))
+    parts = {*walk_reachable([x for x in conjuncts if setting in x.facts.settings])}
+    return bool(parts & lone) or any(isinstance(x, Expr) and x.op in (Op.UNION, Op.OR) for x in parts - of_settings)
 
 
 def name_fixed_settings(translation: Translation) -> set[str]:

@@ -26,12 +26,13 @@ from quorate.tla.reference.machine import Machine, with_place
 from quorate.tla.reference.named_steps import NamedSteps
 from quorate.tla.reference.obstacles import Choice, DisabledChoice, find_disabled_choices, split_actions
 from quorate.tla.reference.premises import InitialPremises
-from quorate.tla.reference.reasons import FalseConjunct, Reason, find_false_conjuncts, reason_for, without_last_number
+from quorate.tla.reference.reasons import FalseConjunct, Reason, find_false_conjuncts, reason_for, with_last_number
 from quorate.tla.reference.scopes import Constant, Definition, Names, Scope, Variable
 from quorate.tla.reference.temporal import Form
 from quorate.tla.reference.terms import Frame, Term, read_term, resolve_name
 from quorate.tla.values.forms import ModelValue, Order, State, Value
 
+_MAX_LAST_NUMBER = 100
 _RULES = calls.RULES | expressions.RULES | operators.RULES | sets.RULES | steps.RULES | temporal.RULES
 _RULES |= effects.RULES
 
@@ -233,7 +234,12 @@ class Evaluator:
         return False
 
     def without_last_number(self) -> AbstractContextManager[None]:
-        return without_last_number(self._machine)
+        return with_last_number(self._machine, None)
+
+    def with_numbers_beyond(self, largest: int) -> AbstractContextManager[None]:
+        """Return a block that lists `Nat` and `Int` beyond a number, or not at all if that is too large."""
+        last = max(self._machine.last_number or 0, largest + 2)
+        return with_last_number(self._machine, last if last <= _MAX_LAST_NUMBER else None)
 
     def named_steps(self) -> NamedSteps:
         """Return the steps by the names and arguments of their actions. Constraints are ignored."""

@@ -72,9 +72,9 @@ class FalseConjunct(NamedTuple):
 
 
 @contextmanager
-def without_last_number(m: Machine) -> Iterator[None]:
-    """Make the machine refuse to list `Nat` and `Int` during a `with` block."""
-    last, m.last_number = m.last_number, None
+def with_last_number(m: Machine, number: int | None) -> Iterator[None]:
+    """Make the machine list `Nat` and `Int` up to a number during a `with` block. With None, it refuses to."""
+    last, m.last_number = m.last_number, number
     try:
         yield
     finally:
@@ -117,7 +117,7 @@ def _find_false_parts(
 
 def _test_with_certainty(m: Machine, t: Term, frame: Frame) -> tuple[bool, bool]:
     """Return the value of a formula, and whether it was found without listing an infinite set."""
-    with suppress(Refusal), without_last_number(m):
+    with suppress(Refusal), with_last_number(m, None):
         return bool(m.compile_test(t)(frame)), True
     return bool(m.compile_test(t)(frame)), False
 

@@ -67,7 +67,8 @@ class Confirmer:
             with self._reference.without_last_number():
                 is_allowed = self._has_true_assumptions and self._reference.is_initial(states[0])
         else:
-            is_allowed = all(map(self._has_all_premises, states[:-1] if finding.conjunct else states))
+            with self._reference.with_numbers_beyond(max(_largest_number((*x.values(),)) for x in states)):
+                is_allowed = all(map(self._has_all_premises, states[:-1] if finding.conjunct else states))
         return is_allowed and all(self._reference.is_step(*pair, _MAX_WORK_OF_STEP) for pair in pairwise(states))
 
     def _has_all_premises(self, state: State) -> bool:
@@ -180,6 +181,14 @@ def describe_sizes(model: Model) -> tuple[tuple[str, str], ...]:
     """Return the settings that are sets, numbers or Booleans. A large configuration has dozens of others."""
     settings = ((each.name.written, each.value) for each in model.config.settings)
     return tuple((name, model.order.text(value)) for name, value in settings if isinstance(value, frozenset | int))
+
+
+def _largest_number(value: Value) -> int:
+    if isinstance(value, tuple | Function):
+        return max(map(_largest_number, (*entries(value), *entries(value).values())), default=0)
+    if isinstance(value, frozenset):
+        return max(map(_largest_number, value), default=0)
+    return abs(value) if isinstance(value, int) else 0
 
 
 def _is_part(false: FalseConjunct, conjunct: Conjunct) -> bool:

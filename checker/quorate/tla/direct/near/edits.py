@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from quorate.tla.direct.encoding.codec import Codec
 from quorate.tla.direct.evaluator.interface import Words
-from quorate.tla.values.forms import Value
+from quorate.tla.values.forms import ModelValue, Value
 
 _MAX_VALUES = 400  # of one place
 
@@ -35,6 +35,15 @@ class _Reader:
         self.members, self.entries = cache(codec.members), cache(codec.entries)
         self.kind = cache(lambda word: type(codec.value_of(word)))
         self.is_label = cache(lambda word: isinstance(text := codec.value_of(word), str) and text not in identifiers)
+        self._value_of, self.atoms = codec.value_of, cache(self._find_atoms)
+
+    def _find_atoms(self, word: int) -> frozenset[object]:
+        """Return the strings and model values within a value, and the kinds of its other leaves."""
+        if (table := self.entries(word)) is not None:
+            return frozenset().union(*map(self.atoms, table.values()))
+        if (members := self.members(word)) is not None:
+            return frozenset().union(*map(self.atoms, members))
+        return frozenset({value if isinstance(value := self._value_of(word), str | ModelValue) else type(value)})
 
 
 class _Place:
@@ -89,7 +98,8 @@ class _Place:
         if not self.has_sequences:
             return True
         is_long = len(self.keys.values) > 2 and any(len({*table.values()}) == 1 for table in self._tables)
-        return self._is_fixed and is_long  # else it may be a tuple whose items have different meanings
+        atoms = {frozenset().union(*(self._reader.atoms(x[key]) for x in self._tables)) for key in self.keys.values}
+        return self._is_fixed and is_long and len(atoms) == 1  # else it may be a tuple whose items have different types
 
     @cached_property
     def _has_variants(self) -> bool:

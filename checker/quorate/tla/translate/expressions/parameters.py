@@ -1,17 +1,17 @@
 """The constants of a model: which of them stay parameters of the spec, and which the translation fixes."""
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import partial, reduce
 from typing import Any
 
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.constants import ConstantEvaluator
-from quorate.tla.resolve.expressions import Definition, Level, Op
+from quorate.tla.resolve.expressions import Definition, Expr, Level, Op, walk_reachable
 from quorate.tla.resolve.limits import is_fresh_value_setting
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
-from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Name, Term, boolean, number
+from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Name, Term, boolean, number, subterms
 from quorate.tla.translate.typed.types import BOOL, INT, Elements, Integer, Interval, Map, Seq, SetOf, Sort, Type, Types
 from quorate.tla.values.forms import Function, ModelValue, Value, entries
 
@@ -119,7 +119,8 @@ class Parameters:
             return _whole_sort(sort)
         type_ = BOOL if isinstance(value, bool) else INT if isinstance(value, int) else self._type_from_sorts(value)
         if definition in self._model.free_settings:
-            type_ = self._type_of_free_values([value])
+            is_like_sort = value in self._ty.sorts.values()  # either of two equal sets can be the larger one elsewhere
+            type_ = () if is_like_sort else self._type_of_free_values([value])
         if value is None or not type_ or not definition.setting:
             return None
         if type_ == BOOL and definition in self._model.replaced_definitions:
@@ -156,22 +157,40 @@ class Parameters:
     def _type_of_free_functions(self, tables: Collection[Mapping[Value, Value]]) -> Type:
         """Return the type of functions on one whole sort or on numbers.
 
-        They are sequences if they have such keys, and these are not the elements of a constant.
+        They are sequences if they have such keys, unless other constants can give them other keys.
         """
         keys = [key for table in tables for key in table]
         value = self._type_of_free_values([entry for table in tables for entry in table.values()])
         match self._type_of_free_values(keys) if value else ():
             case (Sort(name),) as key if all(table.keys() == self._ty.sorts[name] for table in tables):
+                if self._ty.sorts[name] in self._key_sets():
+                    return ()  # these keys are the whole sort only as configured
                 return (self._ty.make_map(key, value, Elements(sorts=frozenset([name]))),)
             case (Integer(),):
                 are_positions = all(table.keys() == {*range(1, len(table) + 1)} for table in tables)
-                is_sequence = are_positions and frozenset(keys) not in self._settings.values()
+                is_sequence = are_positions and frozenset(keys) not in (*self._settings.values(), *self._key_sets())
                 return (Seq(value) if is_sequence else self._ty.make_map(INT, value, None),)
         return ()
 
-    def inhabited_sets(self) -> list[Term]:
-        """Return the assumption that each free set of numbers has an element, as each sort has."""
-        number_sets = (Term(Form.CONSTANT, x, data=c) for c, x in self.used_constants().items() if x == (SetOf(INT),))
+    def _key_sets(self) -> Iterator[Value | None]:
+        """Yield the value of each set that an assumption may give as keys, except a sort and a range like `1..N`."""
+        for part in (x for x in walk_reachable([*self._model.assumptions]) if isinstance(x, Expr)):
+            of_domain = part.op in (Op.EQUAL, Op.SUBSET_EQ) and any(x.op is Op.DOMAIN for x in part.args)
+            for among in part.args if of_domain else part.args[:1] if part.op in (Op.FUNCTIONS, Op.FORALL) else ():
+                if not among.facts.free and (keys := Closure(among, {}).unfold(self._settings)).op is not Op.DOMAIN:
+                    starts_at_one = keys.op is Op.RANGE and keys.expr.args[0].op is Op.LITERAL
+                    is_sort = keys.op is Op.CALL and keys.expr.data in self._sort_named
+                    yield None if starts_at_one or is_sort else self.values.value(keys)
+
+    def inhabited_sets(self, assumptions: Iterable[Term]) -> list[Term]:
+        """Return the assumption that each free set of numbers has an element, as each sort has.
+
+        It would limit the other constants in `3 * Cardinality(Faulty) < N`, so the sets of such an assumption lack it.
+        """
+        groups = ({x.data for x in subterms(term) if x.form in (Form.CONSTANT, Form.WHOLE)} for term in assumptions)
+        related = {constant for group in groups if len(group) > 1 for constant in group}
+        alone = (c for c, type_ in self.used_constants().items() if type_ == (SetOf(INT),) and c not in related)
+        number_sets = (Term(Form.CONSTANT, (SetOf(INT),), data=constant) for constant in alone)
         return [logic.negation(logic.equality(self._ty, among, sets.NO_ELEMENTS)) for among in number_sets]
 
     def fix(self, settings: Iterable[Definition]) -> None:
