@@ -189,7 +189,31 @@ Next == \E k \in Key : at' = Home[k]
 Inv == at # Nil
 Homes == [k \in Key |-> CHOOSE n \in Node : TRUE]
 -- CONSTANTS Node = {n1} Key = {k1} Nil = Nil Home <- Homes INVARIANT Inv"""
+
+
+def idle_module(assumption, value, claim):
+    """A module with a constant `W` of this value, and a variable `x` that is any node."""
+    return f"""CONSTANTS Node, K, P, W
+ASSUME {assumption}
+VARIABLE x
+Init == x \\in Node
+Next == UNCHANGED x
+Inv == {claim}
+Mesh == [n \\in Node |-> Node]
+Given == {value}
+-- CONSTANTS Node = {{a, b}} K = 1 P <- Mesh W <- Given INVARIANT Inv"""
+
+
+ONES = r"[n \in Node |-> 1]"
 NARROW_TYPES = {
+    "keys of each entry": idle_module(
+        r"P \in [Node -> SUBSET Node] /\ \A n \in Node : W[n] \in [P[n] -> Nat]",
+        rf"[m \in Node |-> {ONES}]",
+        r"x \in P[x]",
+    ),
+    "some of the keys": idle_module(r"DOMAIN W \subseteq Node", ONES, r"x \in DOMAIN W"),
+    "one key": idle_module(r"K \in Nat /\ K \in DOMAIN W", "<<3, 4>>", "K >= 1"),
+    "enumeration of kinds": idle_module(r'W \in [Node -> {"off", "on", 1}]', ONES, "W[x] = 1"),
     "function on a range": BETWEEN,
     "operator on a range": replaced(
         BETWEEN,

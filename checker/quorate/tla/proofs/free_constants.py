@@ -6,7 +6,7 @@ type. The proof covers all finite values of that type that the assumptions allow
 because it is that of the spec's instance, in which the assumptions are tested and the spec is compared with the module.
 
 A type that is narrower than an assumption would leave out values, or limit other constants. So a setting stays fixed
-if its assumption has a choice between kinds, and `Parameters` takes no keys from the configuration alone.
+unless its assumptions have only plain forms, and `Parameters` takes no keys from the configuration alone.
 
 An operator `F(_)` becomes a function on the set over which an assumption quantifies its argument. A proof shows that
 each call whose result matters is within that set, so it covers every operator that extends one of these functions. An
@@ -16,6 +16,7 @@ abstraction gives a default to a call outside of it, so no operator is free besi
 import math
 import re
 from collections.abc import Iterator, Sequence
+from functools import cache
 from typing import cast
 
 from quorate.tla.resolve.closures import Closure, closure_of_value
@@ -29,6 +30,10 @@ from quorate.tla.values.forms import Function, ModelValue, Value, make_function
 from quorate.verdict import Status, Verdict
 
 _MAX_ENTRIES = 1000
+_PLAIN_OPERATORS = frozenset({
+    Op.BOUND, Op.AND, Op.IMPLIES, Op.EQUAL, Op.COMPARE, Op.ARITHMETIC, Op.NEGATIVE, Op.NAT, Op.INT, Op.RANGE,
+    Op.INTERSECTION, Op.DIFFERENCE, Op.CARDINALITY, Op.SUBSETS, Op.SEQUENCES, Op.APPLY, Op.LENGTH,
+})  # fmt: skip
 
 
 def find_freeable_values(translation: Translation) -> dict[str, Value]:
@@ -43,7 +48,7 @@ def find_freeable_values(translation: Translation) -> dict[str, Value]:
     for setting in (setting for setting in model.settings if setting in translation.parameters.fixed):
         if setting in model.replaced_definitions or setting.facts.level or names.count(setting.name) > 1:
             continue
-        if _may_have_other_kinds(setting, model):
+        if not _has_plain_assumptions(setting, translation):
             continue
         if setting.parameters:
             domains = _argument_values(setting, model, values)
@@ -53,17 +58,51 @@ def find_freeable_values(translation: Translation) -> dict[str, Value]:
     return {name: value for name, value in found.items() if isinstance(value, str | frozenset | tuple | Function)}
 
 
-def _may_have_other_kinds(setting: Definition, model: Model) -> bool:
-    """Whether an assumption about it has a union, a disjunction or a value like `Nil`, as `Node \\cup {Nil}` has."""
-    values = ConstantEvaluator(model.order)
+def _has_plain_assumptions(setting: Definition, translation: Translation) -> bool:
+    """Whether all that is assumed about it has forms that offer no other kinds or keys than the configured value's."""
+    model, values = translation.model, ConstantEvaluator(translation.model.order)
     configured = {x: values.value(Closure(x.body, {})) for x in model.settings if not (x.parameters or x.facts.level)}
-    elements = {element for value in configured.values() if isinstance(value, frozenset) for element in value}
-    lone = {x for x, value in configured.items() if isinstance(value, ModelValue) and value not in elements}
-    of_settings = {*walk_reachable([*model.settings])} - {*model.settings}
-    bodies = (assumption.body for assumption in model.assumptions)
-    conjuncts = (x for body in bodies for x in (body.args if body.op is Op.AND else [body]))
-    parts = {*walk_reachable([x for x in conjuncts if setting in x.facts.settings])}
-    return bool(parts & lone) or any(isinstance(x, Expr) and x.op in (Op.UNION, Op.OR) for x in parts - of_settings)
+    sets = [value for value in configured.values() if isinstance(value, frozenset)]
+    sort_of = {x: name for name, elements in translation.ty.sorts.items() for x in elements if type(x) is not int}
+
+    def has_one_kind(value: Value | None) -> bool:
+        if isinstance(value, frozenset):
+            return len({sort_of.get(element, type(element)) for element in value}) <= 1
+        return not isinstance(value, ModelValue) or any(value in among for among in sets)
+
+    @cache
+    def is_plain(part: Expr, *, is_asserted: bool = False) -> bool:
+        operands = [*part.args]
+        match part.op:
+            case Op.AND if is_asserted:
+                about_it = (x for x in operands if setting in x.facts.settings or x.facts.free)
+                return all(is_plain(x, is_asserted=True) for x in about_it)
+            case Op.FORALL | Op.EXISTS:
+                is_keys = operands[0].op is Op.DOMAIN and is_asserted and part.op is Op.FORALL
+                among = operands[0].args[0] if is_keys else operands[0]
+                return is_plain(among) and is_plain(operands[-1], is_asserted=is_asserted and part.op is Op.FORALL)
+            case Op.NOT:
+                return is_plain(operands[0], is_asserted=is_asserted and operands[0].op is Op.IN)
+            case Op.EQUAL if is_asserted and not any(x.facts.free for x in operands if x.op is not Op.DOMAIN):
+                operands = [x.args[0] if x.op is Op.DOMAIN else x for x in operands]
+                allowed = sum(x.op is Op.DOMAIN for x in part.args) < 2
+            case Op.IN | Op.SUBSET_EQ:
+                allowed = is_asserted or operands[1].op is Op.BOUND
+            case Op.FUNCTIONS:
+                allowed = not operands[0].facts.free
+            case Op.SET:
+                allowed = len(operands) <= 1 or {type(x.data) for x in operands} in ({int}, {bool})
+            case Op.LITERAL:
+                allowed = isinstance(part.data, int) or part.data in (frozenset(), frozenset([False, True]))
+            case Op.CALL if isinstance(part.data, Definition) and part.data.setting:
+                allowed = has_one_kind(configured.get(part.data))
+            case Op.CALL if isinstance(part.data, Definition):
+                allowed = not part.data.is_recursive and is_plain(part.data.body, is_asserted=is_asserted)
+            case _:
+                allowed = part.op in _PLAIN_OPERATORS
+        return allowed and all(map(is_plain, operands))
+
+    return all(is_plain(x.body, is_asserted=True) for x in model.assumptions if setting in x.body.facts.settings)
 
 
 def name_fixed_settings(translation: Translation) -> set[str]:
