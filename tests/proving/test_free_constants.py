@@ -72,7 +72,7 @@ Inv == sum >= 0
 Weights == [n \in Node |-> 2 * n]
 -- CONSTANTS Node = {1, 2, 4} Weight <- Weights INVARIANT Inv"""
 RING = r"""CONSTANTS Node, Ring, Boss
-ASSUME \A i \in DOMAIN Ring : Ring[i] # Boss
+ASSUME \A i \in 1..Len(Ring) : Ring[i] # Boss
 VARIABLE seen
 Init == seen = {}
 Next == \E i \in DOMAIN Ring : seen' = seen \cup {Ring[i]}
@@ -109,7 +109,7 @@ KINDS = {
     "sequence": (
         RING,
         r"Ring \in Seq(Node)",
-        (r"\in DOMAIN Ring : Ring[i] #", r"\in DOMAIN Ring : i = 1 => Ring[i] #"),
+        (": Ring[i] #", ": i = 1 => Ring[i] #"),
     ),
     "subset of strings": (FAULTY, r"Faulty \in SUBSET Node", (r" /\ Leader \notin Faulty", "")),
 }
@@ -212,6 +212,25 @@ NARROW_TYPES = {
         r"x \in P[x]",
     ),
     "some of the keys": idle_module(r"DOMAIN W \subseteq Node", ONES, r"x \in DOMAIN W"),
+    "bounded keys": idle_module(r"\A n \in DOMAIN W : n \in Node /\ W[n] \in Nat", ONES, r"x \in DOMAIN W"),
+    "union of another constant": replaced(
+        OPTIONAL,
+        ("Nil, Home\n", "Nil, Home, Target\nASSUME Target \\subseteq Node \\cup {Nil}\n"),
+        (r"[Key -> Node \cup {Nil}]", "[Key -> Target]"),
+        ("Node = {n1}", "Node = {n1, n2} Target = {n1}"),
+        (r"CHOOSE n \in Node", r"CHOOSE n \in Target"),
+    ),
+    "assumption of an instance": r"""CONSTANTS Node, First
+VARIABLE x
+INSTANCE Election
+-- CONSTANTS Node = {"a", "b"} First = "a" INVARIANT Inv
+++ Election
+CONSTANTS Node, First
+ASSUME First \in Node \cup {"none"}
+VARIABLE x
+Init == x = First
+Next == x' \in Node
+Inv == x \in Node""",
     "one key": idle_module(r"K \in Nat /\ K \in DOMAIN W", "<<3, 4>>", "K >= 1"),
     "enumeration of kinds": idle_module(r'W \in [Node -> {"off", "on", 1}]', ONES, "W[x] = 1"),
     "function on a range": BETWEEN,

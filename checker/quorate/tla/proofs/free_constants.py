@@ -42,6 +42,8 @@ def find_freeable_values(translation: Translation) -> dict[str, Value]:
     A setting that is a formula of other constants already varies with them. It stays, unless an assumption names it.
     """
     model, values = translation.model, ConstantEvaluator(translation.model.order)
+    if model.has_unread_assumptions:  # an axiom or one of an instance can allow other kinds
+        return {}
     assumed = [part for part in walk_reachable([*model.assumptions]) if isinstance(part, Expr)]
     names = [setting.name for setting in model.settings]
     found: dict[str, Value | None] = {}
@@ -58,7 +60,7 @@ def find_freeable_values(translation: Translation) -> dict[str, Value]:
     return {name: value for name, value in found.items() if isinstance(value, str | frozenset | tuple | Function)}
 
 
-def _has_plain_assumptions(setting: Definition, translation: Translation) -> bool:
+def _has_plain_assumptions(setting: Definition, translation: Translation, asking: Sequence[Definition] = ()) -> bool:
     """Whether all that is assumed about it has forms that offer no other kinds or keys than the configured value's."""
     model, values = translation.model, ConstantEvaluator(translation.model.order)
     configured = {x: values.value(Closure(x.body, {})) for x in model.settings if not (x.parameters or x.facts.level)}
@@ -70,6 +72,12 @@ def _has_plain_assumptions(setting: Definition, translation: Translation) -> boo
             return len({sort_of.get(element, type(element)) for element in value}) <= 1
         return not isinstance(value, ModelValue) or any(value in among for among in sets)
 
+    def keeps_its_kind(other: Definition) -> bool:
+        value = configured.get(other)
+        if other in (setting, *asking) or isinstance(value, int) or value in translation.ty.sorts.values():
+            return True
+        return _has_plain_assumptions(other, translation, (setting, *asking))
+
     @cache
     def is_plain(part: Expr, *, is_asserted: bool = False) -> bool:
         operands = [*part.args]
@@ -78,9 +86,8 @@ def _has_plain_assumptions(setting: Definition, translation: Translation) -> boo
                 about_it = (x for x in operands if setting in x.facts.settings or x.facts.free)
                 return all(is_plain(x, is_asserted=True) for x in about_it)
             case Op.FORALL | Op.EXISTS:
-                is_keys = operands[0].op is Op.DOMAIN and is_asserted and part.op is Op.FORALL
-                among = operands[0].args[0] if is_keys else operands[0]
-                return is_plain(among) and is_plain(operands[-1], is_asserted=is_asserted and part.op is Op.FORALL)
+                among, body = operands[0], operands[-1]
+                return is_plain(among) and is_plain(body, is_asserted=is_asserted and part.op is Op.FORALL)
             case Op.NOT:
                 return is_plain(operands[0], is_asserted=is_asserted and operands[0].op is Op.IN)
             case Op.EQUAL if is_asserted and not any(x.facts.free for x in operands if x.op is not Op.DOMAIN):
@@ -95,7 +102,7 @@ def _has_plain_assumptions(setting: Definition, translation: Translation) -> boo
             case Op.LITERAL:
                 allowed = isinstance(part.data, int) or part.data in (frozenset(), frozenset([False, True]))
             case Op.CALL if isinstance(part.data, Definition) and part.data.setting:
-                allowed = has_one_kind(configured.get(part.data))
+                allowed = has_one_kind(configured.get(part.data)) and keeps_its_kind(part.data)
             case Op.CALL if isinstance(part.data, Definition):
                 allowed = not part.data.is_recursive and is_plain(part.data.body, is_asserted=is_asserted)
             case _:
