@@ -114,6 +114,7 @@ def everything() -> Verdict:
         ("Small",),
         run_clauses=(clause,),
         unconfigured=("N = -1",),
+        edits=("v = 1",),
         spurious=SpuriousRun(
             trace, (("R", "2"),), clause, ImpossibleStep(1, True, RecordValue("A", ()), RecordValue("B", ()))
         ),
