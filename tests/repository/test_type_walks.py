@@ -10,6 +10,7 @@ OPEN_ON_PURPOSE = {
     "display.py: from_value",  # hands the other types to a function that refuses unknown ones
     "encoding.py: shape_for_values",  # the same
     "encoding.py: least_shape",  # the same
+    "values.py: _row_sorts",  # the same
     "printer.py: type_set",  # hands them to the printer of `export`, which is exhaustive
     "options.py: _notations_agree",  # only prints a lemma, which is then proved as text
     "instances.py: _literal_value",  # hands the other types to the type checker

@@ -236,6 +236,8 @@ def _failure_sentence(o: ObligationResult) -> str:
         case _ if o.failure and o.failure.spurious:
             subject = f"`{o.name}`" if o.kind in ("range", "defined") else o.property
             return f"{subject} cannot be proved without the guarantees of the declared network"
+        case "kept" | "step" if o.how == WITHOUT_SOLVER and o.failure and o.failure.run:
+            return f"{o.property} is violated after {count(len(o.failure.run.steps), 'step')}"
         case "kept":
             return f"{o.property} is not preserved by {o.action}"
         case "invariant" | "lemma":
