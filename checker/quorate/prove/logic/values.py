@@ -582,9 +582,8 @@ class Signature:
             case ty.Option(item), OptionV(some_a, a_value, padded_a), OptionV(some_b, b_value, padded_b):
                 if (padded_a or padded_b) and ty.is_flat(item, self.spec):  # this gives each variable an equation
                     return t.and_(*map(t.eq, self.flatten_to_row(type_, a), self.flatten_to_row(type_, b)))
-                if (has_both := t.and_(some_a, some_b)) is t.FALSE:
-                    return t.iff(some_a, some_b)
-                both = t.implies(has_both, self.equal(item, a_value, b_value))
+                has_both = t.and_(some_a, some_b)
+                both = t.TRUE if has_both is t.FALSE else t.implies(has_both, self.equal(item, a_value, b_value))
                 return t.and_(t.iff(some_a, some_b), both)
             case ty.Set(item), SetV(in_a), SetV(in_b):
                 return self.forall_values(item, lambda v: t.iff(in_a(v), in_b(v)))
