@@ -289,8 +289,14 @@ def test_no_search_with_other_constants_violates_what_is_proved_about_a_random_m
     assert Status.HOLDS in statuses and len(statuses) > 1
 
 
-def test_the_scope_says_that_a_set_of_numbers_is_finite_and_not_empty(tmp_path):
-    assert {"Node: finite", "Node # {}"} <= {*prove(tmp_path, NUMBERS).scope.assumptions}
+def test_a_set_of_numbers_is_finite_and_can_be_empty(tmp_path):
+    assumptions = prove(tmp_path, NUMBERS).scope.assumptions
+    assert "Node: finite" in assumptions and "Node # {}" not in assumptions
+
+
+def test_a_proof_that_needs_an_element_says_so(tmp_path):
+    verdict = prove(tmp_path, replaced(NUMBERS, ("Inv ==", "Inv == Node # {} /\\")))
+    assert verdict.assurance is Assurance.PROVED and verdict.size_limit == "it assumes Node # {}"
 
 
 def test_a_stopped_attempt_keeps_the_configured_proof(tmp_path, monkeypatch):

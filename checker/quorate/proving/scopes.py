@@ -21,7 +21,7 @@ from quorate.proving.translation import ModuleTranslation, is_refuted, is_safety
 from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped, Stopwatch, cause_of
 from quorate.tla.errors import Difference
-from quorate.tla.proofs.free_constants import describe_failed_attempt, find_freeable_values, propose_signs_of_sets
+from quorate.tla.proofs.free_constants import describe_failed_attempt, find_freeable_values, propose_limits_of_sets
 from quorate.verdict import Cut, Verdict
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import ProofRepair
@@ -69,15 +69,18 @@ class _FreeAttempt(NamedTuple):
 def _try_free_constants(translation: ModuleTranslation, options: ProofOptions, observer: Observer) -> _FreeAttempt:
     """Try the proof with free sets, functions and operators, in half of the time.
 
-    If a counterexample has a number of another sign than the configured ones, it is tried again with their signs.
+    If a counterexample has an empty set or a number of another sign than the configured ones, it is tried again with
+    an assumption against that. The verdict states each such assumption as a limit.
     """
     trial = replace(_with_half_the_time(options), explore=0.0, effort=TRIAL).without_explanations()
     try:
         if (wider := translation.with_free_constants()) is None:
             return _FreeAttempt()
-        verdict = wider.prove(trial, observer=observer)
-        signs = propose_signs_of_sets(verdict, wider.runs.translation)
-        if signs and not verdict.cut and (narrower := translation.with_free_constants(signs)):
+        verdict, limits = wider.prove(trial, observer=observer), list[str]()
+        while more := [x for x in propose_limits_of_sets(verdict, wider.runs.translation) if x not in limits]:
+            limits += more
+            if verdict.cut or (narrower := translation.with_free_constants(limits)) is None:
+                break
             verdict = narrower.prove(trial, observer=observer)
     except Stopped as stop:
         return _FreeAttempt(cut=cause_of(stop))

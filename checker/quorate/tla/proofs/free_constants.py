@@ -15,7 +15,7 @@ abstraction gives a default to a call outside of it, so no operator is free besi
 
 import math
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 from typing import cast
 
@@ -119,7 +119,15 @@ def name_fixed_settings(translation: Translation) -> set[str]:
     return {model.originals[setting][0].name.text for setting in (*translation.parameters.fixed, *tables)}
 
 
-def propose_signs_of_sets(attempt: Verdict, translation: Translation) -> list[str]:
+def propose_limits_of_sets(attempt: Verdict, translation: Translation) -> list[str]:
+    """Return formulas that the configured sets of numbers satisfy, and that exclude the sets of a counterexample."""
+    constants = translation.parameters.used_constants().items()
+    names = (x.word for x, type_ in constants if type_ == (SetOf(INT),) and translation.model.root.find(x.word))
+    sizes = {pair for obligation in attempt.obligations if obligation.failure for pair in obligation.failure.sizes}
+    return [*_propose_signs(sizes, translation), *(f"{name} # {{}}" for name in names if (name, "{}") in sizes)]
+
+
+def _propose_signs(sizes: Iterable[tuple[str, str]], translation: Translation) -> list[str]:
     """Return that the free sets have natural or positive numbers, as configured, if a counterexample has others."""
     root, least = translation.model.root, dict[str, int]()
     for constant, type_ in translation.parameters.used_constants().items() if root.find("Nat") else ():
@@ -129,7 +137,6 @@ def propose_signs_of_sets(attempt: Verdict, translation: Translation) -> list[st
             and (low := min(cast(frozenset[int], constant.value))) >= 0
         ):
             least[constant.word] = min(low, 1)
-    sizes = (pair for obligation in attempt.obligations if obligation.failure for pair in obligation.failure.sizes)
     if not any(int(n) < least[name] for name, text in sizes if name in least for n in re.findall(r"-?\d+", text)):
         return []
     return [f"{name} \\subseteq Nat" + " \\ {0}" * low for name, low in least.items()]

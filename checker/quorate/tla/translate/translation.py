@@ -325,8 +325,6 @@ class _Pass:
                 self._result.assumptions.append((term, span))
             else:
                 self._result.unused_assumptions.append(span)
-        inhabited = parameters.inhabited_sets(term for term, span in self._result.assumptions if span)
-        self._result.assumptions += ((term, None) for term in inhabited)
         outside = self._model.unsubscripted_variables()
         self._result.assumptions += ((named_assumption(f"{name}_changes_only_in_steps"), None) for name in outside)
         if any(

@@ -11,7 +11,7 @@ from quorate.tla.resolve.limits import is_fresh_value_setting
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
-from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Name, Term, boolean, number, subterms
+from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Name, Term, boolean, number
 from quorate.tla.translate.typed.types import BOOL, INT, Elements, Integer, Interval, Map, Seq, SetOf, Sort, Type, Types
 from quorate.tla.values.forms import Function, ModelValue, Value, entries
 
@@ -181,17 +181,6 @@ class Parameters:
                     starts_at_one = keys.op is Op.RANGE and keys.expr.args[0].op is Op.LITERAL
                     is_sort = keys.op is Op.CALL and keys.expr.data in self._sort_named
                     yield None if starts_at_one or is_sort else self.values.value(keys)
-
-    def inhabited_sets(self, assumptions: Iterable[Term]) -> list[Term]:
-        """Return the assumption that each free set of numbers has an element, as each sort has.
-
-        It would limit the other constants in `3 * Cardinality(Faulty) < N`, so the sets of such an assumption lack it.
-        """
-        groups = ({x.data for x in subterms(term) if x.form in (Form.CONSTANT, Form.WHOLE)} for term in assumptions)
-        related = {constant for group in groups if len(group) > 1 for constant in group}
-        alone = (c for c, type_ in self.used_constants().items() if type_ == (SetOf(INT),) and c not in related)
-        number_sets = (Term(Form.CONSTANT, (SetOf(INT),), data=constant) for constant in alone)
-        return [logic.negation(logic.equality(self._ty, among, sets.NO_ELEMENTS)) for among in number_sets]
 
     def fix(self, settings: Iterable[Definition]) -> None:
         """Record that the translation is valid only for the configured values of these settings."""
