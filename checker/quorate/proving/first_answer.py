@@ -26,7 +26,7 @@ _NOT_ASKED = "the solver was not asked"
 _NOTE = f"{_NOT_ASKED}, so there may be more failures; `--full` asks it, and shows what is proved so far"
 
 
-class _NothingFound(Exception):
+class _NoCounterexample(Exception):
     pass
 
 
@@ -43,13 +43,13 @@ def find_first_answer(
         with observer.stage("testing", budget):
             found = find_counterexamples(subject, options.seed, budget, observer.tick)
         if not (found.false or found.open):
-            raise _NothingFound
+            raise _NoCounterexample
         verdict = replace(_build_verdict(subject, found), seconds=clock.seconds, seed=options.seed)
         return _add_watched_values(verdict, ModuleWatcher(subject, watches))
 
     try:
         return decide_with_algorithm(module, module, load_for_search, decide, options.total)
-    except _NothingFound:
+    except _NoCounterexample:
         return None
 
 

@@ -90,7 +90,7 @@ class _Session:
             return replace(found, verdict=self._without_guesses(found.verdict))
         if is_safety_proved(found.repaired or found.verdict) and (repair := self._prove_text(found)):
             return repair
-        return self._as_unfinished(found)
+        return self._build_unfinished_result(found)
 
     def _search_for_lemmas(self, search: InferOptions, budget: Budget) -> ProofRepair:
         """Search with the inductive guesses as lemmas, and with the other remaining ones as candidates."""
@@ -258,7 +258,7 @@ class _Session:
     def _verdict_as_it_is(self, found: ProofRepair, repaired: Verdict) -> Verdict:
         return self._without_guesses(found.verdict) if found.false_lemmas else verdict_without_repair(repaired)
 
-    def _as_unfinished(self, found: ProofRepair) -> ProofRepair:
+    def _build_unfinished_result(self, found: ProofRepair) -> ProofRepair:
         """Return the result of a failed search, with the guesses that are inductive."""
         verdict = found.repaired or self._trial or found.verdict
         self._kept = kept = self._holding_guesses(verdict)
@@ -281,7 +281,7 @@ class _Session:
         verdict = Verdict(
             model.modules.root.name, "every size", "prover", Assurance.INCONCLUSIVE, rows, graph=ProofGraph()
         )
-        return self._as_unfinished(ProofRepair(verdict, self._text))
+        return self._build_unfinished_result(ProofRepair(verdict, self._text))
 
     def _report_progress(self) -> None:
         if self._module.stale_translations:  # an early answer would be only about the translation

@@ -8,7 +8,7 @@ The law is true for every condition, and for all values of its other variables, 
 a least one. This holds in a finite order, and for integers that `c` itself limits from below. Other conditions get no
 law. The last position needs an upper limit in the same way. The form of a premise only chooses among true laws.
 
-There is no law if `c(i)` has a quantifier, as in "a member of the quorum has voted in ballot `i`". Such a law has
+The law is left out if `c(i)` has a quantifier, as in "a member of the quorum has voted in ballot `i`". It would have
 witnesses whose instances give further witnesses, and these crowd out the instances that a proof needs.
 """
 

@@ -44,7 +44,7 @@ def eliminate_map(formula: ir.Quantified, analysis: Analysis) -> ir.Expr | None:
 
 
 def _claim_for_key(formula: ir.Expr, whole: ir.Binder, key: ir.Binder, has_range: bool) -> ir.Expr | None:
-    """What the formula says about the `key`, if it is a `forall` over keys that reads the map only there.
+    """Return the claim for one `key`, if the formula is a `forall` over keys that reads the map only there.
 
     If the type of the keys has a range, a set could have other elements too.
     """

@@ -25,7 +25,7 @@ class Guess(Enum):
 
     KEPT = auto()
     COPIED = auto()
-    """That of a parameter of the step."""
+    """The witness for a parameter of the step."""
     END = auto()
     """An end of its range."""
 

@@ -1,4 +1,4 @@
-"""What several plans for one spec have in common, so that its steps are translated only once."""
+"""The parts that several plans for one spec share, so that its steps are translated only once."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

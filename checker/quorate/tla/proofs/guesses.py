@@ -168,7 +168,7 @@ class ModuleGuesses:
                 why = f"the module already uses the name `{name}`; choose another one"
             elif not (why := self._define_used(unit.body, (*users, name))):
                 try:
-                    self._module.add_definition(_added(name, unit.whole))
+                    self._module.add_definition(_build_definition(name, unit.whole))
                     self._definitions[name] = unit
                 except SpecError as error:
                     why, _ = self._describe(error.diagnostics[0])
@@ -236,12 +236,12 @@ class ModuleGuesses:
     def definitions_for(self, guesses: Collection[Guess]) -> tuple[AddedDefinition, ...]:
         """Return the definitions with which a request can have the names of these guesses as lemmas."""
         codes = (guess.unit.whole if guess.name in self._definitions else guess.formula for guess in guesses)
-        helpers = (_added(unit.name, unit.whole) for unit in self._used_definitions(codes))
+        helpers = (_build_definition(unit.name, unit.whole) for unit in self._used_definitions(codes))
         return *helpers, *filter(None, map(self._formula_definition, guesses))
 
     def _formula_definition(self, guess: Guess) -> AddedDefinition | None:
         is_defined = guess.is_in_module or guess.name in self._definitions
-        return None if is_defined else _added(guess.name, guess.formula, f"{guess.name} ==")
+        return None if is_defined else _build_definition(guess.name, guess.formula, f"{guess.name} ==")
 
     def _used_definitions(self, codes: Iterable[Excerpt]) -> list[Unit]:
         """Return the definitions that these codes mention, also indirectly, each after those that it uses."""
@@ -277,10 +277,10 @@ class ModuleGuesses:
 def as_added_definition(definition: NewLemma) -> AddedDefinition:
     """Return the text of a definition in the form of a request."""
     text = separate_comments(Source("<kept guesses>", definition.text))
-    return _added(definition.name, Excerpt(text, 0, len(text.code)))
+    return _build_definition(definition.name, Excerpt(text, 0, len(text.code)))
 
 
-def _added(name: str, code: Excerpt, head: str = "") -> AddedDefinition:
+def _build_definition(name: str, code: Excerpt, head: str = "") -> AddedDefinition:
     return AddedDefinition(name, code.file.source.name, code.file.source.text, code.placed_code, head)
 
 

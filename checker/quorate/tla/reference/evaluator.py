@@ -236,7 +236,7 @@ class Evaluator:
     def without_last_number(self) -> AbstractContextManager[None]:
         return with_last_number(self._machine, None)
 
-    def with_numbers_beyond(self, largest: int) -> AbstractContextManager[None]:
+    def list_numbers_past(self, largest: int) -> AbstractContextManager[None]:
         """Return a block that lists `Nat` and `Int` beyond a number, or not at all if that is too large."""
         last = max(self._machine.last_number or 0, largest + 2)
         return with_last_number(self._machine, last if last <= _MAX_LAST_NUMBER else None)

@@ -257,9 +257,9 @@ class AntecedentRules:
         if not is_conditional:
             antecedent.lemmas[lemma if antecedent.member or antecedent.tags else whole] = None
         earlier = (each for fact in generalise_to_prefix(terms, lemma) for each in self._test_lemma(fact) or ())
-        return [*pointwise_facts(terms, self._for_all_cases(whole)), *earlier]
+        return [*pointwise_facts(terms, self._drop_needless_tags(whole)), *earlier]
 
-    def _for_all_cases(self, fact: Fact) -> Fact:
+    def _drop_needless_tags(self, fact: Fact) -> Fact:
         """The fact without the tags in the fields of the antecedent's record, if it is true of each record."""
         antecedent = self._antecedent
         tags = [each for each in antecedent.tags if each.operation == "==" and _is_plain_field(each.parts[0])]

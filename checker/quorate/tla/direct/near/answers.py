@@ -60,7 +60,7 @@ def find_counterexamples(
     It finds nothing in a module that the evaluator cannot search. It calls `tick` several times a second, and raises
     Stopped.
     """
-    with suppress(Refusal, Unavailable, NoValue), _without_printing(), allow_deep_calls(module.request.path):
+    with suppress(Refusal, Unavailable, NoValue), _suppress_printing(), allow_deep_calls(module.request.path):
         if module.unchecked:
             check_long_assumptions(module, FlaggedPlaces(), budget)
         model = SearchedModel(module)
@@ -72,7 +72,7 @@ def find_counterexamples(
 
 
 @contextmanager
-def _without_printing() -> Iterator[None]:
+def _suppress_printing() -> Iterator[None]:
     printer = on_print.set(None)
     try:
         yield

@@ -67,7 +67,7 @@ class Confirmer:
             with self._reference.without_last_number():
                 is_allowed = self._has_true_assumptions and self._reference.is_initial(states[0])
         else:
-            with self._reference.with_numbers_beyond(max(_largest_number((*x.values(),)) for x in states)):
+            with self._reference.list_numbers_past(max(_largest_number((*x.values(),)) for x in states)):
                 is_allowed = all(map(self._has_all_premises, states[:-1] if finding.conjunct else states))
         return is_allowed and all(self._reference.is_step(*pair, _MAX_WORK_OF_STEP) for pair in pairwise(states))
 

@@ -114,7 +114,7 @@ class _Place:
         if self.is_collection or self._is_uniform:
             return self.entries
         if (name := (variant := self._variant_of(table), key)) not in self._inner:
-            values = (each[key] for each in self._by_variant.get(variant, ()))
+            values = (each[key] for each in self._tables_by_variant.get(variant, ()))
             self._inner[name] = _Place(self._reader, values, is_fixed=self._is_fixed)
         return self._inner[name]
 
@@ -122,7 +122,7 @@ class _Place:
         return (*table, *filter(self.is_tag, table.values()))
 
     @cached_property
-    def _by_variant(self) -> dict[Words, list[dict[int, int]]]:
+    def _tables_by_variant(self) -> dict[Words, list[dict[int, int]]]:
         tables: dict[Words, list[dict[int, int]]] = {}
         for table in self._tables:
             tables.setdefault(self._variant_of(table), []).append(table)

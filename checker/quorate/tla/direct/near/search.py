@@ -80,7 +80,7 @@ class NearSearch:
             self._arrivals[start] = _Arrival(0)
             self._landmarks.add(start)
             false = [*stepper.false_initial_claims(start)]
-            while broken := stepper.broken_in(start):
+            while broken := stepper.find_broken_in_state(start):
                 stepper.stop_testing(broken.conjunct)
                 if broken.is_undefined:
                     self.undefined[broken.conjunct] = start
@@ -124,7 +124,7 @@ class NearSearch:
     def _take(self, state: Words, step: WordStep) -> Words | None:
         """Test a real step, and return the state after it if that is within the constraints. A proof has none."""
         stepper, after = self._stepper, step[2]
-        while broken := stepper.broken_by(state, after):
+        while broken := stepper.find_broken_by_step(state, after):
             stepper.stop_testing(broken.conjunct)
             if broken.is_undefined:
                 self.undefined[broken.conjunct] = after
@@ -173,7 +173,7 @@ class NearSearch:
             self._stepper.charge(_EDIT_MICROSECONDS)
             if not (edit := editor.draw(draft)) or not (changed := editor.apply(draft, [edit])) or changed == draft:
                 continue
-            if self._stepper.broken_in(changed) is None:
+            if self._stepper.find_broken_in_state(changed) is None:
                 edits += (*pending, edit)
                 state, draft, pending = changed, changed, []
             elif not pending and self._rng.random() < 0.2:  # a second edit can make a lemma true again
@@ -191,7 +191,7 @@ class NearSearch:
                 if self._has_error():
                     self._record(Failure(ERROR, base, edits, (*taken, (action, 0, state))))
                 for step in self._rng.sample(steps, min(len(steps), _MAX_STEPS_OF_ACTION)) if steps else ():
-                    if broken := stepper.broken_by(state, step[2]):
+                    if broken := stepper.find_broken_by_step(state, step[2]):
                         if not broken.is_undefined:
                             self._record(Failure(broken.conjunct, base, edits, (*taken, step)))
                     elif onward is None and step[2] != state:
@@ -228,10 +228,12 @@ class NearSearch:
         return self._without_needless_edits(self._without_needless_steps(next(moved, failure)))
 
     def _without_needless_steps(self, failure: Failure) -> Failure:
-        return self._drop_each(failure, len(failure.steps) - 1, lambda x, at: x._replace(steps=_without(x.steps, at)))
+        return self._drop_each(
+            failure, len(failure.steps) - 1, lambda x, at: x._replace(steps=_remove_item(x.steps, at))
+        )
 
     def _without_needless_edits(self, failure: Failure) -> Failure:
-        return self._drop_each(failure, len(failure.edits), lambda x, at: x._replace(edits=_without(x.edits, at)))
+        return self._drop_each(failure, len(failure.edits), lambda x, at: x._replace(edits=_remove_item(x.edits, at)))
 
     def _drop_each(self, failure: Failure, count: int, drop: Callable[[Failure, int], Failure]) -> Failure:
         for position in reversed(range(count)):
@@ -244,7 +246,7 @@ class NearSearch:
         """Take the actions of a failure that are enabled, and return the new failure if its conjunct breaks again."""
         stepper, taken = self._stepper, list[WordStep]()
         stepper.charge(_EDIT_MICROSECONDS * len(failure.edits))
-        if (state := self.first_state(failure)) is None or (failure.edits and stepper.broken_in(state)):
+        if (state := self.first_state(failure)) is None or (failure.edits and stepper.find_broken_in_state(state)):
             return None
         for action, arguments, _ in failure.steps:
             same = [step for step in stepper.steps(state, action) if step[1] == arguments]
@@ -254,11 +256,13 @@ class NearSearch:
                 last = [step for step in same if stepper.breaks(failure.conjunct, state, step[2])]
             if last:
                 return failure._replace(steps=(*taken, last[0]))
-            if onward := next((x for x in same if not (failure.edits and stepper.broken_by(state, x[2]))), None):
+            if onward := next(
+                (x for x in same if not (failure.edits and stepper.find_broken_by_step(state, x[2]))), None
+            ):
                 taken.append(onward)
                 state = onward[2]
         return None
 
 
-def _without[T](items: tuple[T, ...], position: int) -> tuple[T, ...]:
+def _remove_item[T](items: tuple[T, ...], position: int) -> tuple[T, ...]:
     return items[:position] + items[position + 1 :]

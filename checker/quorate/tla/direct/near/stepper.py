@@ -18,7 +18,7 @@ _QUERY_MICROSECONDS = 8
 _MAX_HUNTED_STATES = 50_000
 
 
-class Broken(NamedTuple):
+class BrokenConjunct(NamedTuple):
     """The number of a conjunct that is not true."""
 
     conjunct: int
@@ -45,7 +45,7 @@ class CountingStepper:
         self._has_constraints, self._has_step_claims = bool(system.constraints), ClaimLevel.IN_STEPS in self._levels
         self._tested = {number for number, level in enumerate(self._levels) if level is not ClaimLevel.INITIALLY}
         self._wanted = self._select(self._tested)
-        self._broken_in: dict[Words, Broken | None] = {}
+        self._broken_in: dict[Words, BrokenConjunct | None] = {}
         self._microseconds = self._action_queries = 0
 
     def _select(self, conjuncts: Sequence[int] | set[int]) -> bytes:
@@ -70,23 +70,20 @@ class CountingStepper:
 
     # --- conjuncts ----------------------------------------------------------------------------------
 
-    def is_tested(self, conjunct: int) -> bool:
-        return conjunct in self._tested
-
     def stop_testing(self, conjunct: int) -> None:
         self._tested.discard(conjunct)
         self._wanted = self._select(self._tested)
         self._broken_in = {state: None for state, broken in self._broken_in.items() if broken is None}
 
-    def broken_in(self, state: Words) -> Broken | None:
+    def find_broken_in_state(self, state: Words) -> BrokenConjunct | None:
         """Return the first tested conjunct about states that is not true."""
         if state not in self._broken_in:
             self._broken_in[state] = self._first_broken(state, self._wanted)
         return self._broken_in[state]
 
-    def broken_by(self, before: Words, after: Words) -> Broken | None:
+    def find_broken_by_step(self, before: Words, after: Words) -> BrokenConjunct | None:
         """Return the first tested conjunct that is not true for a step, or after it."""
-        broken = self.broken_in(after)
+        broken = self.find_broken_in_state(after)
         return broken or (self._first_broken(before + after, self._wanted) if self._has_step_claims else None)
 
     def breaks(self, conjunct: int, before: Words, after: Words) -> bool:
@@ -99,10 +96,10 @@ class CountingStepper:
         numbers = (number for number, level in enumerate(self._levels) if level is ClaimLevel.INITIALLY)
         return (number for number in numbers if self.breaks(number, start, start))
 
-    def _first_broken(self, words: Words, wanted: bytes) -> Broken | None:
+    def _first_broken(self, words: Words, wanted: bytes) -> BrokenConjunct | None:
         self._microseconds += _QUERY_MICROSECONDS
         finding = self.runtime.first_goal(words, wanted)
-        return Broken(finding - FIRST_GOAL, self.runtime.has_failed) if finding else None
+        return BrokenConjunct(finding - FIRST_GOAL, self.runtime.has_failed) if finding else None
 
     # --- the search in C ----------------------------------------------------------------------------
 

@@ -38,7 +38,7 @@ _SIMPLE_FORMS = frozenset({
 })  # fmt: skip
 
 
-class _Each(Enum):
+class _CollectionPart(Enum):
     ELEMENT, KEY, ENTRY = auto(), auto(), auto()
 
 
@@ -47,7 +47,7 @@ class _Field(NamedTuple):
     name: str
 
 
-type _Step = _Each | _Field | int
+type _Step = _CollectionPart | _Field | int
 type _Path = tuple[_Step, ...]
 """The way from a value to some numbers in it. A number is a position in a tuple."""
 
@@ -83,9 +83,11 @@ def find_membership_lemmas(
         sources[place] = [source for value, tracer in given for source in tracer.sources(value, place.path)]
         sources[place] += [] if place.owner in start.values else [bounds.get(place)]
     needed = set[_Place]()
-    for place in (place for place in places if _Each.KEY not in place.path):  # the lemmas about domains cover keys
+    for place in (
+        place for place in places if _CollectionPart.KEY not in place.path
+    ):  # the lemmas about domains cover keys
         passed, origins = _trace_back(place, sources)
-        needed.update(passed if any(map(_is_set_of_its_own, origins)) else ())
+        needed.update(passed if any(map(_is_named_or_parametric_set, origins)) else ())
     lemmas: dict[str, list[Term]] = {}
     for place in filter(needed.__contains__, places):
         whole = Term(Form.VARIABLE, ty.variable_type(name := str(place.owner)), data=name)
@@ -100,7 +102,7 @@ def _assignments(ty: Types, actions: Iterable[tuple[Case, Sequence[Statement]]])
         picks = ((x.name, x.terms[0]) for x in statements if x.verb is Verb.PICK and x.name)
         tracer = _Tracer(ty, {})
         for name, among in (*case.parameters, *picks):
-            tracer = tracer.with_names([name], [among], (_Each.ELEMENT,))
+            tracer = tracer.with_names([name], [among], (_CollectionPart.ELEMENT,))
         yield from ((x.variable, x.terms[0], tracer) for x in statements if x.verb is Verb.ASSIGN)
 
 
@@ -108,11 +110,11 @@ def _parts(ty: Types, member: Member) -> dict[_Step, Type]:
     """Return the steps into the values of a type, with the type after each."""
     match member:
         case SetOf(item):
-            return {_Each.ELEMENT: item}
+            return {_CollectionPart.ELEMENT: item}
         case Seq(item):
-            return {_Each.ENTRY: item}
+            return {_CollectionPart.ENTRY: item}
         case Map(key, value):
-            return {_Each.KEY: key, _Each.ENTRY: value}
+            return {_CollectionPart.KEY: key, _CollectionPart.ENTRY: value}
         case Tuple(items):
             return dict(enumerate(items, 1))
         case Record(fields):
@@ -148,7 +150,7 @@ def _is_simple(term: Term) -> bool:
     return all(part.form in _SIMPLE_FORMS for part in subterms(term))
 
 
-def _is_set_of_its_own(origin: Term) -> bool:
+def _is_named_or_parametric_set(origin: Term) -> bool:
     """Whether it is a set that has a name or depends on a constant. `{0, 1}` is not worth a lemma."""
     is_special = origin.form is Form.NAMED or any(part.form in (Form.CONSTANT, Form.WHOLE) for part in subterms(origin))
     return origin.type != INT and is_special
@@ -165,11 +167,11 @@ def _has_only(ty: Types, origins: Sequence[Term], path: _Path, whole: Term) -> T
         match path[0]:
             case step if step not in _parts(ty, one.type[0]):
                 return TRUE
-            case _Each.ELEMENT:
+            case _CollectionPart.ELEMENT:
                 return sets.for_all(one, of_part)
-            case _Each.KEY:
+            case _CollectionPart.KEY:
                 return sets.for_all(functions.domain_of(ty, one), of_part, "k")
-            case _Each.ENTRY:
+            case _CollectionPart.ENTRY:
                 return sets.for_all(functions.domain_of(ty, one), lambda k: of_part(functions.apply(ty, one, k)), "k")
             case step:
                 return of_part(functions.field(ty, one, step.name if isinstance(step, _Field) else step))
@@ -201,13 +203,13 @@ def _place_of(term: Term, bound: Mapping[Local, _Place]) -> _Place | None:
         case Form.LOCAL, _:
             return bound.get(term.data)
         case Form.INDEX, (whole, key) if (place := _place_of(whole, bound)) and key.form is Form.LOCAL:
-            if bound.get(key.data) == _Place(place.owner, (*place.path, _Each.KEY)):
-                return _Place(place.owner, (*place.path, _Each.ENTRY))
+            if bound.get(key.data) == _Place(place.owner, (*place.path, _CollectionPart.KEY)):
+                return _Place(place.owner, (*place.path, _CollectionPart.ENTRY))
     return None
 
 
 def _place_of_elements(among: Term, bound: Mapping[Local, _Place]) -> _Place | None:
-    whole, step = (among.args[0], _Each.KEY) if among.form is Form.KEYS else (among, _Each.ELEMENT)
+    whole, step = (among.args[0], _CollectionPart.KEY) if among.form is Form.KEYS else (among, _CollectionPart.ELEMENT)
     return (place := _place_of(whole, bound)) and _Place(place.owner, (*place.path, step))
 
 
@@ -227,7 +229,7 @@ class _Tracer:
         if (term, path) not in self._known:
             paths = [own for own in _paths_to_numbers(self._ty, term.type) if self._may_convert(own, path)]
             found = [source for own in paths for source in self._sources_at(term, own)]
-            is_position = path[-1:] == (_Each.KEY,) and self._has_positions(term.type)
+            is_position = path[-1:] == (_CollectionPart.KEY,) and self._has_positions(term.type)
             self._known[term, path] = [None] if is_position else [*dict.fromkeys(found)]
         return self._known[term, path]
 
@@ -238,7 +240,7 @@ class _Tracer:
     def _may_convert(self, own: _Path, other: _Path) -> bool:
         """Whether two paths can lead to the same numbers. A field or a position can become an entry."""
         return len(own) == len(other) and all(
-            a == b or {a, b} & {*_Each} == {_Each.ENTRY} for a, b in zip(own, other, strict=True)
+            a == b or {a, b} & {*_CollectionPart} == {_CollectionPart.ENTRY} for a, b in zip(own, other, strict=True)
         )
 
     def _sources_in(self, terms: Iterable[Term], path: _Path) -> list[_Source]:
@@ -246,9 +248,9 @@ class _Tracer:
 
     def _sources_at(self, term: Term, path: _Path) -> Sequence[_Source]:
         """Return the sources of the numbers at a path of the term's own type."""
-        if path == (_Each.KEY,) and isinstance(domain := find_member(term.type, Map).domain, Interval):
+        if path == (_CollectionPart.KEY,) and isinstance(domain := find_member(term.type, Map).domain, Interval):
             return [domain.term if _is_simple(domain.term) else None]
-        is_whole = path == (_Each.ELEMENT,) and term.form in (Form.NAMED, Form.RANGE, Form.CONSTANT)
+        is_whole = path == (_CollectionPart.ELEMENT,) and term.form in (Form.NAMED, Form.RANGE, Form.CONSTANT)
         if (is_whole or term.type == INT) and _is_simple(term):
             return [term]
         match term.form, term.args:
@@ -268,9 +270,9 @@ class _Tracer:
             case Form.INTERSECT, operands:
                 return next((found for x in operands if None not in (found := self.sources(x, path))), [None])
             case Form.CHOOSE | Form.EXTREME, (among, *_):
-                return self.sources(among, (_Each.ELEMENT, *path))
+                return self.sources(among, (_CollectionPart.ELEMENT, *path))
             case Form.INDEX, (whole, _):
-                return self.sources(whole, (_Each.ENTRY, *path))
+                return self.sources(whole, (_CollectionPart.ENTRY, *path))
             case Form.FIELD, (whole,) if isinstance(term.data, str):
                 records = (x for x in whole.type if isinstance(x, Record) and term.data in x.fields)
                 return [source for x in records for source in self.sources(whole, (_Field(x, term.data), *path))]
@@ -284,13 +286,13 @@ class _Tracer:
             case Form.SET, items, _:
                 return self._sources_in(items, rest)
             case Form.KEYS, (whole,), _:
-                return self.sources(whole, (_Each.KEY, *rest))
+                return self.sources(whole, (_CollectionPart.KEY, *rest))
             case Form.SUBSETS, (among,), _:
                 return self.sources(among, rest)
-            case Form.FUNCTION, (keys, _), _Each.KEY:
-                return self.sources(keys, (_Each.ELEMENT, *rest))
+            case Form.FUNCTION, (keys, _), _CollectionPart.KEY:
+                return self.sources(keys, (_CollectionPart.ELEMENT, *rest))
             case Form.IMAGE | Form.FUNCTION | Form.SELECT, (*operands, item), _:
-                tracer, inner = self, _Each.ENTRY if term.form is Form.SELECT else _Each.ELEMENT
+                tracer, inner = self, _CollectionPart.ENTRY if term.form is Form.SELECT else _CollectionPart.ELEMENT
                 for name, among in zip(term.binds, operands, strict=False):
                     tracer = tracer.with_names([name], [among], (inner,))
                 return tracer.sources(item, rest)
@@ -300,7 +302,11 @@ class _Tracer:
                 return self.sources(items[record.fields.index(name)], rest)
             case Form.WITH, (whole, value), _Field(_, name):
                 return self.sources(value, rest) if name == term.data else self.sources(whole, path)
-            case (Form.UPDATED, (whole, new, _), _Each.KEY) | (Form.UPDATED | Form.APPEND, (whole, *_, new), _):
+            case (Form.UPDATED, (whole, new, _), _CollectionPart.KEY) | (
+                Form.UPDATED | Form.APPEND,
+                (whole, *_, new),
+                _,
+            ):
                 return [*self.sources(whole, path), *self.sources(new, rest)]
             case Form.TAIL | Form.SLICE, (whole, *_), _:
                 return self.sources(whole, path)
