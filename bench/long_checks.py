@@ -1,89 +1,221 @@
-"""`python -m bench.long_checks M.tla[:CONFIG]… --tlc JAR`: whole checks of modules that hold, beside TLC.
+"""`python -m bench.long_checks DIRECTORY [NAME…]`: whole checks of public modules, beside TLC and everystate.
 
-Both tools have one worker, and do not check for deadlocks. They must find the same number of states. Quorate's
-cache is empty. Times are CPU seconds, with those of the compiler.
+`bench/modules/long_checks.toml` lists the models. DIRECTORY has a checkout of each repository as OWNER+NAME. All tools
+have one worker, stop at the same depth, and do not check for deadlocks. Times are CPU seconds. Quorate's cache is
+empty, so its times include the compiler. Run this with a Python in which `pip install .` has built the evaluators.
 """
 
 import json
+import math
 import re
 import shutil
-from collections.abc import Sequence
+import tomllib
+from collections.abc import Mapping, Sequence
+from itertools import count
 from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import click
 
-from bench.measure import Failed, first_run, jars_option, run
-from bench.tlc import tlc_start
+from bench.cases import ROOT
+from bench.measure import Failed, Finished, first_run, jars_option, run
+from bench.tlc import tlc_start, without_network
+
+TABLE = ROOT / "bench" / "modules" / "long_checks.toml"
+QUORATE, ON_DISK, TLC, EVERYSTATE = "Quorate", "with `--disk`", "TLC", "everystate"
+PEERS = (TLC, EVERYSTATE)
+WANTED_TLC_SECONDS = 180
+SAMPLE_SECONDS = 20
+_ALLOW_COMPOSITION = "-Dtlc2.tool.impl.Tool.cdot=true"
+_UNKNOWN = 4  # Quorate's exit code
+_FILE = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
 
 
-class Row(NamedTuple):
-    """The seconds of one module, and the `kind` of its check."""
+class Model(NamedTuple):
+    """A row of the table, which describes the fields."""
 
     name: str
-    kind: str
+    repository: str
+    commit: str
+    directory: str
+    module: str
+    config: str = ""
+    own_config: str = ""
+    definitions: str = ""
+    edits: Sequence[Mapping[str, str]] = ()
+    depth: int | None = None
+    init: str = "Init"
+    next: str = "Next"
+
+
+class Measured(NamedTuple):
+    """The distinct states and the CPU seconds of one command."""
+
     states: int
-    tlc: float
-    in_memory: float
-    with_disk: float
-
-    @property
-    def ratio(self) -> float:
-        return self.tlc / self.in_memory
-
-    def __str__(self) -> str:
-        times = f"{self.in_memory:.1f} | {self.with_disk:.1f} | {self.tlc:.0f} | {self.ratio:.0f}"
-        return f"| {self.name} | {self.kind} | {self.states:,} | {times} |"
+    seconds: float
+    is_unknown: bool = False
 
 
-def check_module(module: Path, config: Path, *, with_disk: bool) -> tuple[dict[str, Any], float]:
-    """Return Quorate's verdict as JSON, and its seconds."""
+def read_models(table: Path) -> list[Model]:
+    return [Model(name, **row) for name, row in tomllib.loads(table.read_text(encoding="utf-8")).items()]
+
+
+def prepare_copy(model: Model, checkouts: Path, home: Path) -> None:
+    """Copy a model to `home`, and add two modules with configurations: `Whole`, and `Cut`, which ends at the depth."""
+    original = checkouts / model.repository.replace("/", "+") / model.directory
+    if not (original / f"{model.module}.tla").is_file():
+        raise Failed(f"{original / model.module}.tla is missing: check out {model.repository} at {model.commit}")
+    for file in (*original.rglob("*.tla"), *original.rglob("*.cfg")):  # the checkout may be read-only
+        (home / file.relative_to(original)).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(file, home / file.relative_to(original))
+    for edit in model.edits:
+        text = (home / edit["file"]).read_text(encoding="utf-8")
+        if edit["old"] not in text:
+            raise Failed(f"{edit['file']} does not have `{edit['old']}`: check out {model.commit}")
+        (home / edit["file"]).write_text(text.replace(edit["old"], edit["new"]), encoding="utf-8")
+
+    def write(name: str, body: str, config: str) -> None:
+        (home / f"{name}.tla").write_text(f"---- MODULE {name} ----\n{body}\n====\n", encoding="utf-8")
+        (home / f"{name}.cfg").write_text(config, encoding="utf-8")
+
+    config = model.own_config or (home / model.config).read_text(encoding="utf-8")
+    write("Whole", f"EXTENDS {model.module}\n{model.definitions}", config)
+    if model.depth is None:
+        write("Cut", "EXTENDS Whole", config)
+    else:  # a constraint would let the peers take the steps of one more level
+        rest = re.sub(r"\b(?:SPECIFICATION|INIT|NEXT)\s+\w+", "", re.sub(r"\\\*.*", "", config))
+        body = f'EXTENDS Whole, Naturals, TLC\nCutNext == TLCGet("level") <= {model.depth} /\\ {model.next}'
+        write("Cut", body, f"INIT {model.init}\nNEXT CutNext\n{rest}")
+
+
+def run_quorate(model: Model, home: Path, *, with_disk: bool = False) -> Measured:
     with TemporaryDirectory() as scratch:
         report = Path(scratch) / "report.json"
-        options = ["--config", str(config), "--jobs=1", "--no-deadlock", f"--json={report}"]
-        options += [f"--disk={scratch}/states"] * with_disk
-        seconds = first_run(["check", str(module), *options]).cpu
+        options = ["--jobs=1", "--no-deadlock", f"--json={report}", *[f"--disk={scratch}/states"] * with_disk]
+        options += [f"--depth={model.depth}"] * (model.depth is not None)
+        done = first_run(["check", "Whole.tla", *options], home, (0, _UNKNOWN))
         (verdict,) = json.loads(report.read_bytes())["verdicts"]
-    return verdict, seconds
+    return Measured(verdict["census"]["states"], done.cpu, done.code == _UNKNOWN)
 
 
-def measure_module(module: Path, config: Path, jars: Sequence[Path]) -> Row:
-    verdict, in_memory = check_module(module, config, with_disk=False)
-    stored, with_disk = check_module(module, config, with_disk=True)
-    with TemporaryDirectory() as scratch:
-        home = shutil.copytree(module.parent, Path(scratch) / "model")
-        theirs = run(
-            [*tlc_start(jars, home), "-deadlock", "-lncheck", "final", "-config", str(config), module.stem], home
-        )
-    states = int(re.findall(r"(\d+) distinct states found", theirs.output.replace(",", ""))[-1])
-    if {verdict["census"]["states"], stored["census"]["states"]} != {states}:
-        raise Failed(f"TLC finds {states:,} states in `{module}`, and Quorate another number")
-    has_liveness = any(each["kind"] == "liveness" for each in verdict["properties"])
-    is_symmetric = any("is symmetric in" in note for note in verdict["notes"])
-    kind = "liveness" if has_liveness else "safety, with a symmetry that was found" if is_symmetric else "safety"
-    return Row(module.stem, kind, states, theirs.cpu, in_memory, with_disk)
+def run_peer(home: Path, start: Sequence[str], module: str = "Cut") -> Finished:
+    """Run a program that has TLC's options."""
+    return run([*start, "-deadlock", "-config", f"{module}.cfg", f"{module}.tla"], home)
+
+
+def parse_peer(done: Finished) -> Measured:
+    counts = re.findall(r"(\d+) distinct states found", done.output.replace(",", ""))
+    if not counts:
+        raise Failed(f"no count of states in: {done.output.strip()[-200:]}")
+    return Measured(int(counts[-1]), done.cpu)
+
+
+def measure_model(
+    model: Model, home: Path, jars: Sequence[Path], everystate: Path | None, *, with_disk: bool
+) -> dict[str, Measured]:
+    """Return the result of each tool. A peer that fails is reported and left out."""
+    row = {QUORATE: run_quorate(model, home)}
+    if with_disk:
+        row[ON_DISK] = run_quorate(model, home, with_disk=True)
+    starts = {TLC: [*tlc_start(jars, home, [_ALLOW_COMPOSITION]), "-lncheck", "final"]} if jars else {}
+    starts |= (
+        {EVERYSTATE: [*without_network(), str(everystate), _ALLOW_COMPOSITION, "-workers", "1"]} if everystate else {}
+    )
+    for peer, start in starts.items():
+        try:
+            row[peer] = parse_peer(run_peer(home, start))
+        except Failed as error:
+            click.echo(f"{model.name}, {peer}: {error}", err=True)
+    return row
+
+
+def estimate_depth(model: Model, home: Path, jars: Sequence[Path]) -> str:
+    """Describe the depth at which TLC needs about three minutes, by its speed in a short run and Quorate's counts."""
+    flags = [_ALLOW_COMPOSITION, f"-Dtlc2.TLC.stopAfter={SAMPLE_SECONDS}"]
+    done = run_peer(home, tlc_start(jars, home, flags), "Whole")
+    rate = parse_peer(done).states / done.cpu
+    levels = re.findall(r"state graph search is (\d+)", done.output)
+    counts = dict[int, int]()
+    for depth in count(max(int(levels[-1]) - 2, 0) if levels else 0):
+        counts[depth] = run_quorate(model._replace(depth=depth), home).states
+        if counts[depth] == counts.get(depth - 1):
+            return f"no depth: all {counts[depth]:,} states take TLC about {counts[depth] / rate:.0f} s"
+        if counts[depth] >= WANTED_TLC_SECONDS * rate:
+            break
+    best = min(counts, key=lambda depth: abs(math.log(counts[depth] / rate / WANTED_TLC_SECONDS)))
+    return f"depth = {best}: {counts[best]:,} states take TLC about {counts[best] / rate:.0f} s"
+
+
+def format_header(tools: Sequence[str]) -> str:
+    names = [name for tool in tools for name in ([tool, "ratio"] if tool in PEERS else [tool])]
+    return f"| model | depth | states | {' | '.join(names)} | same count |\n|---|{'--:|' * (len(names) + 2)}---|"
+
+
+def format_row(model: Model, row: Mapping[str, Measured], tools: Sequence[str]) -> str:
+    ours = row[QUORATE]
+    cells = [model.name + " (unknown)" * ours.is_unknown, "all" if model.depth is None else str(model.depth)]
+    cells.append(f"{ours.states:,}")
+    for tool in tools:
+        cells.append(f"{row[tool].seconds:.1f}" if tool in row else "fails")
+        if tool in PEERS:
+            cells.append(f"{row[tool].seconds / ours.seconds:.1f}" if tool in row else "")
+    others = "; ".join(f"{tool} has {each.states:,}" for tool, each in row.items() if each.states != ours.states)
+    cells.append(f"no: {others}" if others else "yes" if len(row) > 1 else "")
+    return f"| {' | '.join(cells)} |"
+
+
+def format_summary(peer: str, rows: Sequence[Mapping[str, Measured]]) -> str:
+    ratios = [row[peer].seconds / row[QUORATE].seconds for row in rows if peer in row]
+    figures = f"median {median(ratios):.1f}, lowest {min(ratios):.1f}" if ratios else "no ratio"
+    return f"{peer} over Quorate, in {len(ratios)} of {len(rows)} models: {figures}"
 
 
 @click.command(help=__doc__)
-@click.argument("models", nargs=-1, required=True)
-@jars_option(required=True)
-def main(models: Sequence[str], jars: Sequence[Path]) -> None:
-    rows = list[Row]()
-    click.echo("| module | check | states | Quorate | with `--disk` | TLC | ratio |\n|---|---|--:|--:|--:|--:|--:|")
-    for name, _, config in (each.partition(":") for each in models):
-        module = Path(name).resolve()
+@click.argument("directory", type=click.Path(exists=True, file_okay=False, path_type=Path))
+@click.argument("names", nargs=-1)
+@click.option("--table", type=_FILE, default=TABLE, help="Another table of models.")
+@jars_option(required=False)
+@click.option("--everystate", type=_FILE, help="The program everystate.")
+@click.option("--disk/--no-disk", default=True, help="Also measure Quorate with `--disk`; this is the default.")
+@click.option("--estimate", is_flag=True, help="Only print the depth at which TLC needs about three minutes.")
+def main(
+    *,
+    directory: Path,
+    names: Sequence[str],
+    table: Path,
+    jars: Sequence[Path],
+    everystate: Path | None,
+    disk: bool,
+    estimate: bool,
+) -> None:
+    models = {each.name: each for each in read_models(table)}
+    if unknown := [name for name in names if name not in models]:
+        raise click.UsageError(f"`{unknown[0]}` is not in the table, which has {', '.join(models)}")
+    if estimate and not jars:
+        raise click.UsageError("`--estimate` needs `--tlc tla2tools.jar`")
+    tools = [QUORATE, *[ON_DISK] * disk, *[TLC] * bool(jars), *[EVERYSTATE] * bool(everystate)]
+    rows = list[dict[str, Measured]]()
+    has_failed = False
+    if not estimate:
+        click.echo(format_header(tools))
+    for model in (models[name] for name in names or models):
         try:
-            rows.append(measure_module(module, module.parent / (config or f"{module.stem}.cfg"), jars))
-            click.echo(rows[-1])
+            with TemporaryDirectory() as scratch:
+                prepare_copy(model, directory, Path(scratch))
+                if estimate:
+                    click.echo(f"{model.name}: {estimate_depth(model, Path(scratch), jars)}")
+                else:
+                    rows.append(measure_model(model, Path(scratch), jars, everystate, with_disk=disk))
+                    click.echo(format_row(model, rows[-1], tools))
         except Failed as error:
-            click.echo(f"{name}: {error}", err=True)
-    for kind in dict.fromkeys(each.kind for each in rows):
-        ratios = [each.ratio for each in rows if each.kind == kind]
-        click.echo(f"{kind}: median {median(ratios):.0f}, lowest {min(ratios):.0f}")
-    if len(rows) < len(models):
-        raise click.ClickException("some models were not measured")
+            has_failed = True
+            click.echo(f"{model.name}: {error}", err=True)
+    for peer in (tool for tool in tools if tool in PEERS and rows):
+        click.echo(format_summary(peer, rows))
+    if has_failed or any(len(row) < len(tools) for row in rows):
+        raise click.ClickException("some commands were not measured")
 
 
 if __name__ == "__main__":
