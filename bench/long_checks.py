@@ -16,6 +16,7 @@ from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
+from zipfile import ZipFile
 
 import click
 
@@ -27,7 +28,7 @@ TABLE = ROOT / "bench" / "modules" / "long_checks.toml"
 QUORATE, ON_DISK, TLC, EVERYSTATE = "Quorate", "with `--disk`", "TLC", "everystate"
 PEERS = (TLC, EVERYSTATE)
 WANTED_TLC_SECONDS = 180
-SAMPLE_SECONDS = 20
+SAMPLE_SECONDS = 10, 25
 _ALLOW_COMPOSITION = "-Dtlc2.tool.impl.Tool.cdot=true"
 _UNKNOWN = 4  # Quorate's exit code
 _FILE = click.Path(exists=True, dir_okay=False, resolve_path=True, path_type=Path)
@@ -132,20 +133,39 @@ def measure_model(
 
 
 def estimate_depth(model: Model, home: Path, jars: Sequence[Path]) -> str:
-    """Describe the depth at which TLC needs about three minutes, by its speed in a short run and Quorate's counts."""
-    flags = [_ALLOW_COMPOSITION, f"-Dtlc2.TLC.stopAfter={SAMPLE_SECONDS}"]
-    done = run_peer(home, tlc_start(jars, home, flags), "Whole")
-    rate = parse_peer(done).states / done.cpu
-    levels = re.findall(r"state graph search is (\d+)", done.output)
-    counts = dict[int, int]()
-    for depth in count(max(int(levels[-1]) - 2, 0) if levels else 0):
-        counts[depth] = run_quorate(model._replace(depth=depth), home).states
-        if counts[depth] == counts.get(depth - 1):
-            return f"no depth: all {counts[depth]:,} states take TLC about {counts[depth] / rate:.0f} s"
-        if counts[depth] >= WANTED_TLC_SECONDS * rate:
+    """Describe the depth at which TLC needs about three minutes, by its speed in short runs and Quorate's counts.
+
+    The speed is that between the ends of two runs, which leaves out the start of Java and most of its compiling.
+    """
+    starts = (tlc_start(jars, home, [_ALLOW_COMPOSITION, f"-Dtlc2.TLC.stopAfter={x}"]) for x in SAMPLE_SECONDS)
+    runs = [run_peer(home, start, "Whole") for start in starts]
+    short, long = map(parse_peer, runs)
+    if long.states <= short.states:
+        return f"no depth: all {long.states:,} states take TLC {long.seconds:.0f} s"
+    seconds_per_state = (long.seconds - short.seconds) / (long.states - short.states)
+    if seconds_per_state <= 0:
+        raise Failed("the longer run of TLC took less time: repeat this on a quiet machine")
+    levels = re.findall(r"state graph search is (\d+)", runs[-1].output)
+    states, seconds = dict[int, int](), dict[int, float]()
+    for depth in count(max(int(levels[-1]) - 1, 0) if levels else 0):
+        states[depth] = run_quorate(model._replace(depth=depth), home).states
+        seconds[depth] = max(long.seconds + (states[depth] - long.states) * seconds_per_state, 1)
+        if states[depth] == states.get(depth - 1):
+            return f"no depth: all {states[depth]:,} states take TLC about {seconds[depth]:.0f} s"
+        if seconds[depth] >= WANTED_TLC_SECONDS:
             break
-    best = min(counts, key=lambda depth: abs(math.log(counts[depth] / rate / WANTED_TLC_SECONDS)))
-    return f"depth = {best}: {counts[best]:,} states take TLC about {counts[best] / rate:.0f} s"
+    best = min(seconds, key=lambda depth: abs(math.log(seconds[depth] / WANTED_TLC_SECONDS)))
+    return f"depth = {best}: {states[best]:,} states take TLC about {seconds[best]:.0f} s"
+
+
+def require_java_operators(jars: Sequence[Path]) -> None:
+    """Refuse the CommunityModules without their operators in Java, which would make TLC look slow."""
+    names = set[str]()
+    for jar in jars:
+        with ZipFile(jar) as archive:
+            names.update(archive.namelist())
+    if "SequencesExt.tla" in names and "tlc2/overrides/SequencesExt.class" not in names:
+        raise click.UsageError("the CommunityModules lack `tlc2/overrides/`: use the jar of a release, or add them")
 
 
 def format_header(tools: Sequence[str]) -> str:
@@ -195,6 +215,7 @@ def main(
         raise click.UsageError(f"`{unknown[0]}` is not in the table, which has {', '.join(models)}")
     if estimate and not jars:
         raise click.UsageError("`--estimate` needs `--tlc tla2tools.jar`")
+    require_java_operators(jars)
     tools = [QUORATE, *[ON_DISK] * disk, *[TLC] * bool(jars), *[EVERYSTATE] * bool(everystate)]
     rows = list[dict[str, Measured]]()
     has_failed = False

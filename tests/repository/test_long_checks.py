@@ -1,7 +1,9 @@
 """The benchmark of long checks gives all tools the same model, and reports a difference of their counts."""
 
 from pathlib import Path
+from zipfile import ZipFile
 
+import click
 import pytest
 
 from bench import long_checks
@@ -43,3 +45,10 @@ def test_an_edit_that_does_not_fit_names_the_commit(checkouts: Path) -> None:
 def test_a_row_has_the_ratio_and_compares_the_counts(states: int, remark: str) -> None:
     row = {QUORATE: Measured(4, 2.0), TLC: Measured(states, 60.0)}
     assert long_checks.format_row(COUNTER, row, [QUORATE, TLC]) == f"| Counter | 3 | 4 | 2.0 | 60.0 | 30.0 | {remark} |"
+
+
+def test_community_modules_without_their_java_are_refused(tmp_path: Path) -> None:
+    with ZipFile(tmp_path / "modules.jar", "w") as jar:
+        jar.writestr("SequencesExt.tla", "")
+    with pytest.raises(click.UsageError, match="lack `tlc2/overrides/`"):
+        long_checks.require_java_operators([tmp_path / "modules.jar"])
