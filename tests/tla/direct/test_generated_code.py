@@ -1,5 +1,6 @@
 """Generated code does what the evaluator does, takes over during a long search, and is tested by the sample."""
 
+import math
 import os
 import subprocess
 from dataclasses import replace
@@ -12,12 +13,13 @@ from quorate.native.disk.storage import Storage
 from quorate.search.options import Options
 from quorate.support import processes
 from quorate.support.budget import Budget
+from quorate.support.store import Store
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.compiler import entries
 from quorate.tla.direct.disk import flat
-from quorate.tla.direct.encoding.image import Evaluator
+from quorate.tla.direct.encoding.image import NO_OMISSIONS, Evaluator
 from quorate.tla.direct.evaluator import acceleration
-from quorate.tla.direct.evaluator.acceleration import HEADER, CompileMode, is_worth_compiling
+from quorate.tla.direct.evaluator.acceleration import HEADER, CompileMode, estimate_share_left, is_worth_compiling
 from quorate.tla.direct.model.graph import Graph
 from quorate.tla.direct.walks import hunting
 from quorate.tla.errors import Difference
@@ -25,6 +27,7 @@ from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH
 from tests.edits import replaced
+from tests.tla.direct.partial_code import omit_at_random
 from tests.tla.importing import direct_verdict_of, models, result_of, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
@@ -47,6 +50,7 @@ MAILBOX_STATES = str(5 * 5 * 3)
 
 _XY = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\n"
 _COUNT = "x' = (x + 1) % 3"
+_COMPOSED = _XY + f"A == {_COUNT} /\\ UNCHANGED y\nB(i) == x' = x /\\ y' = (y + i) % 4\n"
 _CASES = {
     "clash": _XY + f'Next == {_COUNT} /\\ y\' = IF <<x, x>> = <<1, "a">> \\/ x \\in {{"b"}} \\cap {{}} THEN 1 ELSE 0',
     "clash_of_kept_values": _XY + f"Next == {_COUNT} /\\ (y' = \"a\" \\/ y' = 0) /\\ UNCHANGED y",
@@ -64,6 +68,15 @@ _CASES = {
     "forgotten_variable": _XY + f"Next == {_COUNT} /\\ (x < 2 => y' = y)",
     "action_without_a_rule": _XY
     + f"A == {_COUNT} /\\ \\A i \\in 1..2 : y' = x\nB == x' = y /\\ y' = x\nNext == A \\/ B",
+    "statement_without_a_rule_between_names": _XY
+    + "A(i) == \\E j \\in 1..2 : \\A k \\in {i, j} : x' = (x + i + j) % 5\n"
+    "Next == \\E i \\in 1..2 : A(i) /\\ \\E k \\in {i, 3} : y' = (y + k) % 4",
+    "composition": _COMPOSED + "Next == A \\/ \\E i \\in 1..2 : y < 3 /\\ (B(i) \\/ (A \\cdot B(i)))",
+    "composition_after_an_assignment": _COMPOSED + "Next == A \\/ (y' = (y + 1) % 4 /\\ (A \\cdot B(1)))",
+    "composition_as_a_test": _COMPOSED + "Next == (A \\/ B(2)) /\\ (x' = 1 \\/ y' # y \\/ (A \\cdot A))",
+    "composition_without_a_variable": _COMPOSED + f"Next == A \\/ (x = 2 /\\ (({_COUNT}) \\cdot A))",
+    "enabled_composition": _COMPOSED
+    + "Next == A \\/ B(1)\nInv == ENABLED (Next \\cdot (y = 0 /\\ A))\n-- INVARIANT Inv",
     "fairness_without_a_variable": _XY
     + f"Spec == Init /\\ [][{_COUNT} /\\ y' = y]_<<x, y>> /\\ WF_<<x, y>>({_COUNT})\nP == <>(x = 2)\n"
     "-- SPECIFICATION Spec PROPERTY P",
@@ -74,6 +87,14 @@ Next == \E i \in 1..3 : x' = x + 1 /\ f' = [f EXCEPT ![i] = @ + 1]
 Inv == \A i \in 1..3 : f[i] <= x /\ \A a, b \in 1..9 : a + b + x > f[i]
 -- INVARIANT Inv
 """
+_RARE = replaced(
+    _ENDLESS,
+    (
+        "Next ==",
+        "Rare == x < 0 /\\ \\E i, j \\in 1..3 : x' = f[i] * f[j] /\\ f' = [k \\in 1..3 |-> f[k] + i - j]\n"
+        "Next == Rare \\/",
+    ),
+)
 _CYCLE = r"""VARIABLE x
 Spec == x = 0 /\ [][x' = (x + 1) % 3 \/ (x = 2 /\ x' = 1)]_x /\ WF_x(x' = (x + 1) % 3)
 P == []<>(x = 2)
@@ -100,7 +121,7 @@ def edit_sources(monkeypatch, edit):
     monkeypatch.setattr(entries, "write_source", lambda *arguments: edit(write(*arguments)))
 
 
-def verdict_until(directory, is_enough, threads=1):
+def verdict_until(directory, is_enough, threads=1, text=_ENDLESS):
     """The verdict of an endless search that is interrupted at the second report for which `is_enough()`."""
     reports = []
 
@@ -109,7 +130,7 @@ def verdict_until(directory, is_enough, threads=1):
         if sum(reports) == 2:
             raise KeyboardInterrupt
 
-    return DirectCheck(Request(written(directory, _ENDLESS))).check(Options(threads=threads), progress)
+    return DirectCheck(Request(written(directory, text))).check(Options(threads=threads), progress)
 
 
 def verdict_after_swap(directory, threads=1):
@@ -124,7 +145,24 @@ def test_it_has_the_verdict_and_the_warnings_of_the_evaluator(name, tmp_path, mo
         check = DirectCheck(Request(written(tmp_path, _CASES[name])))
         return replace(check.check(Options(threads=1)), seconds=0), [each.message for each in check.warnings]
 
-    assert outcome(CompileMode.AT_ONCE) == outcome(CompileMode.NEVER)
+    expected = outcome(CompileMode.NEVER)
+    assert outcome(CompileMode.AT_ONCE) == expected
+    omit_at_random(monkeypatch, name)
+    assert outcome(CompileMode.AT_ONCE) == expected
+
+
+@pytest.mark.usefixtures("at_once")
+def test_only_a_composition_is_left_to_the_evaluator(tmp_path, monkeypatch):
+    sources = []
+    edit_sources(monkeypatch, lambda source: sources.append(source) or source)
+    assert result_of(direct_verdict_of(written(tmp_path, _CASES["composition"]))) == "12"
+    assert (sources[0].count("rest->resume("), sources[0].count("services->execute(")) == (2, 1)
+
+
+@pytest.mark.parametrize("seed", range(12 if THOROUGH else 2))
+def test_partial_code_reaches_the_same_states(seed, tmp_path, monkeypatch):
+    omit_at_random(monkeypatch, seed)
+    assert result_of(direct_verdict_of(written(tmp_path, MAILBOXES))) == MAILBOX_STATES
 
 
 @pytest.mark.usefixtures("at_once")
@@ -213,6 +251,22 @@ def test_code_of_an_earlier_command_takes_over_although_compiling_would_not_pay(
     assert verdict_after_swap(tmp_path).cut == "interrupted"
 
 
+def test_rare_actions_are_compiled_later_and_then_replace_the_cached_code(tmp_path, monkeypatch):
+    def code_after(is_enough):
+        monkeypatch.setattr(acceleration, "_libraries", {})
+        verdict = verdict_until(tmp_path, lambda: any(map(is_enough, [*acceleration._libraries.values()])), text=_RARE)
+        assert (verdict.cut, verdict.violations) == ("interrupted", ())
+        ((key, _),) = acceleration._libraries.items()
+        return acceleration._cached_library(key)
+
+    monkeypatch.setattr(acceleration, "cache_store", lambda: Store(tmp_path / "cache"))
+    monkeypatch.setattr(acceleration, "is_worth_compiling", lambda *_: True)
+    monkeypatch.setattr(acceleration, "_SPARE_SHARE", -math.inf)
+    assert len(code_after(bool).omissions.nodes) > 10
+    monkeypatch.setattr(acceleration, "_SPARE_SHARE", math.inf)
+    assert code_after(lambda code: code.omissions == NO_OMISSIONS).omissions == NO_OMISSIONS
+
+
 @pytest.mark.usefixtures("soon")
 def test_a_compiler_that_fails_leaves_the_evaluator_at_work(tmp_path, monkeypatch):
     edit_sources(monkeypatch, lambda source: replaced(source, ("const Entry", "no Entry")))
@@ -233,10 +287,27 @@ def test_the_compiler_ends_with_the_search(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(
     ("compiler_seconds", "seconds", "share_left", "is_due"),
-    [(0.1, 1.5, 1, False), (0.7, 2, 1, True), (7, 3, 1, False), (7, 20, 1, True), (0.7, 3, 0.1, False)],
+    [
+        (0.1, 1.5, 1, False),
+        (0.7, 2, 1, True),
+        (7, 3, 1, False),
+        (7, 20, 1, True),
+        (0.7, 3, 0.1, False),
+        (0.7, 0.7, 8, True),
+        (0.1, 0.4, 8, False),
+    ],
 )
 def test_only_a_search_that_repays_it_is_compiled(compiler_seconds, seconds, share_left, is_due):
     assert is_worth_compiling(compiler_seconds, seconds, share_left) is is_due
+
+
+@pytest.mark.parametrize(
+    ("waiting", "most_waiting", "levels_left", "share"),
+    [(0, 0, None, 1), (10, 10, None, 1), (10, 40, None, 0.25), (1000, 1000, None, 7), (3000, 3000, 1, 1), (9, 9, 0, 0)],
+    ids=["no queue", "narrow", "shrinking", "growing", "last level", "at the limit"],
+)
+def test_the_queue_predicts_the_rest_of_a_search(waiting, most_waiting, levels_left, share):
+    assert estimate_share_left(1000, waiting, most_waiting, levels_left) == share
 
 
 def test_the_order_of_a_set_in_python_does_not_change_the_program():

@@ -11,6 +11,7 @@ from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
 
 from tests.catalogue import THOROUGH
+from tests.tla.direct.partial_code import omit_at_random
 from tests.tla.direct.random_modules import random_module, random_possible_module, random_temporal_module
 from tests.tla.importing import direct_verdict_of, written
 
@@ -28,17 +29,25 @@ def levels_of(reference):
         level = {row: each for each in after if (row := (*each.values(),)) not in seen}
 
 
+def choose_code(monkeypatch, timing, seed):
+    if timing is CompileMode.IF_IT_PAYS:  # as it is in a long search
+        omit_at_random(monkeypatch, seed)
+    else:
+        monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
+
+
 def batches(size, thorough, generated):
-    """Seeds for the evaluator, and for generated code from the first state. In CI, that gets fewer."""
+    """Seeds for the evaluator, and for whole and partial code from the first state. In CI, these get fewer."""
     whole = [range(first, first + size) for first in range(0, thorough if THOROUGH else size, size)]
     cases = [(CompileMode.NEVER, each) for each in whole]
-    cases += ((CompileMode.AT_ONCE, each) for each in (whole[:8] if THOROUGH else [range(generated)]))
+    for timing in CompileMode.AT_ONCE, CompileMode.IF_IT_PAYS:
+        cases += ((timing, each) for each in (whole[:8] if THOROUGH else [range(generated)]))
     return [pytest.param(timing, seeds, id=f"{timing.name.lower()}-{seeds[0]}") for timing, seeds in cases]
 
 
 @pytest.mark.parametrize(("timing", "seeds"), batches(30, 240, generated=8))
 def test_states_and_violations_are_those_of_the_reference(timing, seeds, tmp_path, monkeypatch):
-    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
+    choose_code(monkeypatch, timing, seeds[0])
     depths = set()
     for seed in seeds:
         path = written(tmp_path, random_module(seed))
@@ -72,7 +81,7 @@ def shortest_witnesses(reference):
 
 @pytest.mark.parametrize(("timing", "seeds"), batches(30, 240, generated=6))
 def test_witnesses_are_those_of_the_reference(timing, seeds, tmp_path, monkeypatch):
-    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
+    choose_code(monkeypatch, timing, seeds[0])
     statuses = set()
     for seed in seeds:
         path = written(tmp_path, random_possible_module(seed))
@@ -100,7 +109,7 @@ def lassos_of(reference, longest):
 @pytest.mark.parametrize(("timing", "seeds"), batches(40, 2000, generated=6))
 def test_a_temporal_property_that_holds_has_no_short_counterexample(timing, seeds, tmp_path, monkeypatch):
     """The check itself replays each violation."""
-    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
+    choose_code(monkeypatch, timing, seeds[0])
     statuses = []
     for seed in seeds:
         path = written(tmp_path, random_temporal_module(seed))
@@ -117,7 +126,7 @@ def test_a_temporal_property_that_holds_has_no_short_counterexample(timing, seed
 
 @pytest.mark.parametrize(("timing", "seeds"), batches(30, 600, generated=8))
 def test_a_sample_with_draws_has_the_states_and_fair_runs_of_the_reference(timing, seeds, tmp_path, monkeypatch):
-    monkeypatch.setattr(acceleration, "COMPILE_MODE", timing)
+    choose_code(monkeypatch, timing, seeds[0])
     assurances = set()
     for seed in seeds:
         path = written(tmp_path, random_temporal_module(seed, has_draws=True))

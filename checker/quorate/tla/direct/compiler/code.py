@@ -45,6 +45,10 @@ type Env = dict[int, Word]
 type _Known = dict[Hashable, Word]
 
 
+def array_literal(words: Iterable[Word]) -> str:
+    return f"(Value[]){{{', '.join(words) or NO_VALUE}}}"
+
+
 class Function:
     """A function that is being written. Lines that nothing reaches are dropped."""
 
@@ -70,6 +74,13 @@ class Function:
         if self.is_reached:
             self._declarations.append(f"{kind}{name} UNUSED;")
             self.lines.append(f"{name} = {value};")
+        return name
+
+    def new_plan(self, numbers: Iterable[int]) -> str:
+        """Return the name of a constant list; see `serve_execute` in services.h."""
+        name = f"plan{next(self._numbers)}"
+        if self.is_reached:
+            self._declarations.append(f"static const uint32_t {name}[] = {{{', '.join(map(str, numbers))}}};")
         return name
 
     def require(self, condition: str) -> None:

@@ -5,7 +5,7 @@ from abc import abstractmethod
 from quorate.tla.direct.compiler.code import Env, Immediate, Unit, Word
 from quorate.tla.direct.compiler.terms import COMPARISONS, FORMULAS, Term
 from quorate.tla.direct.compiler.values import ValueWriter, operation_call, small_numbers_test, value_key
-from quorate.tla.direct.encoding.image import FALSE, FIRST_NUMBER, Atoms
+from quorate.tla.direct.encoding.image import FALSE, FIRST_NUMBER, Atoms, Omissions
 from quorate.tla.direct.model.graph import Code, Kind
 
 _MAX_COMPARED = 24
@@ -25,8 +25,8 @@ _DECIDING = {
 class FormulaWriter(ValueWriter):
     """Writes C for formulas. `atoms` decide which values are certainly comparable."""
 
-    def __init__(self, unit: Unit, width: int, atoms: Atoms) -> None:
-        super().__init__(unit, width)
+    def __init__(self, unit: Unit, width: int, atoms: Atoms, omissions: Omissions) -> None:
+        super().__init__(unit, width, omissions)
         self._first_string, self._has_types = len(atoms.types), any(atoms.types)
 
     @abstractmethod
@@ -36,7 +36,7 @@ class FormulaWriter(ValueWriter):
     def jump_on(self, term: Term, env: Env, to: str, *, on: bool) -> None:
         if not self.f.is_reached:
             return
-        is_inline = bool(term.reads) and term.has_rule and not term.has_own_function
+        is_inline = bool(term.reads) and self.is_compiled(term) and not term.has_own_function
         if is_inline and term.code in _BRANCHING and value_key(term, env) not in self.f.computed:
             self.jump_by_rule(term, env, to, on=on)
             return
@@ -48,6 +48,7 @@ class FormulaWriter(ValueWriter):
     def jump_by_rule(self, formula: Term, env: Env, to: str, *, on: bool) -> None:
         parts = formula.parts
         self.unit.check_size()
+        self.compiled.add(formula)
         match formula.code:
             case Code.NOT:
                 self.jump_on(parts[0], env, to, on=not on)

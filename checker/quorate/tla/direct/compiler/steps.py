@@ -8,10 +8,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import NamedTuple
 
-from quorate.tla.direct.compiler.code import NO_VALUE, Env, Parameters, Register, Unit, Word
+from quorate.tla.direct.compiler.code import NO_VALUE, Env, Parameters, Register, Unit, Word, array_literal
 from quorate.tla.direct.compiler.formulas import FormulaWriter
 from quorate.tla.direct.compiler.terms import Term
-from quorate.tla.direct.encoding.image import Atoms, Sizes
+from quorate.tla.direct.encoding.image import Atoms, Omissions, Sizes
 from quorate.tla.direct.model.graph import Code
 
 _MAX_CHOICES = 4  # as in types.h
@@ -41,8 +41,8 @@ class StepWriter(FormulaWriter):
     A `state` has the variables, and the primed ones that have values. With `has_walks`, labels note choices.
     """
 
-    def __init__(self, unit: Unit, sizes: Sizes, atoms: Atoms, *, has_walks: bool) -> None:
-        super().__init__(unit, sizes.width, atoms)
+    def __init__(self, unit: Unit, sizes: Sizes, atoms: Atoms, omissions: Omissions, *, has_walks: bool) -> None:
+        super().__init__(unit, sizes.width, atoms, omissions)
         self._has_walks = has_walks
         self._variables = range(1, 1 + sizes.variables)
         self._primes = [k + sizes.width for k in self._variables]
@@ -68,11 +68,32 @@ class StepWriter(FormulaWriter):
         self.unit.check_size()
         if not todo:
             self._write_step_end(state, aim)
+        elif not aim.found and self._needs_evaluator(todo[0].statement, state):
+            self._write_handover(todo, state)
         elif todo[0].starts_function:
             self._write_as_function([todo[0]._replace(starts_function=False), *todo[1:]], state, aim)
         else:
             with self.f.block() as blocked:
                 self._write_first(todo, state, aim, blocked)
+
+    def _needs_evaluator(self, statement: Term, state: Env) -> bool:
+        """Whether the evaluator finishes a step from this statement on. It cannot finish the test of a choice."""
+        if statement.number in self.omissions.nodes:
+            return True
+        is_test = statement.code in (Code.ANY, Code.PICK) and all(k in state for k in self._primes)
+        return statement.is_statement and not (statement.has_rule if is_test else statement.is_listed)
+
+    def _write_handover(self, todo: Sequence[_PendingStatement], state: Env) -> None:
+        """Let the evaluator execute some statements, and go on with `rest`; see `serve_execute` in services.h."""
+        missing = [k for k in self._primes if k not in state]
+        plan, values = [len(missing), *missing], list[Word]()
+        for statement, names, _ in todo:
+            self.interpreted[statement] = None
+            registers = [k for k in statement.reads if k in names]
+            plan += statement.number, len(registers), *registers
+            values += (names[k] for k in registers)
+        call = f"m->services->execute(m, {self.f.new_plan([*plan, 0])}, {array_literal(values)}, rest);"
+        self._call_with_primes(state, call)
 
     def _write_first(self, todo: Sequence[_PendingStatement], state: Env, aim: _Target, blocked: str) -> None:
         f, (term, names, _), rest = self.f, todo[0], todo[1:]

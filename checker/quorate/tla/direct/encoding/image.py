@@ -3,7 +3,7 @@
 import ctypes
 import threading
 from array import array
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from ctypes import c_bool, c_size_t, c_uint32, c_uint64, c_void_p
 from enum import IntFlag
 from pathlib import Path
@@ -65,6 +65,27 @@ class Image(NamedTuple):
     stored: Sequence[tuple[int, int, Sequence[int]]] = ()
 
 
+class CallCounts(NamedTuple):
+    """The `calls` of each node, and those that its memo has not answered."""
+
+    calls: array[int]
+    misses: array[int]
+
+    @staticmethod
+    def for_image(image: Image) -> CallCounts:
+        return CallCounts(array("I", [0]) * image.sizes.nodes, array("I", [0]) * image.sizes.nodes)
+
+
+class Omissions(NamedTuple):
+    """The `nodes` that generated code leaves to the evaluator, and those whose memo's `misses` it leaves."""
+
+    nodes: frozenset[int] = frozenset()
+    misses: frozenset[int] = frozenset()
+
+
+NO_OMISSIONS = Omissions()
+
+
 class Evaluator:
     """One copy of the library. It keeps the data that C goes on reading. Its methods raise Stopped."""
 
@@ -110,6 +131,22 @@ class Evaluator:
             self._generated = image, library
             if self.has_generated_code:
                 self.c.module_install(ctypes.byref(c_uint32.in_dll(library, "entries")))
+
+    def count_calls(self, image: Image, numbers: array[int], counts: CallCounts, wait: Callable[[], None]) -> None:
+        """Interpret some nodes of an image during `wait`, and add to their counts. Any thread may call it."""
+        arguments = numbers.tobytes(), len(numbers)
+        with self._lock:
+            if self.image == image:
+                self.c.module_count_calls(*arguments, c_bool(True))
+        try:
+            wait()
+        finally:
+            with self._lock:
+                if self.image == image:
+                    self.c.module_count_calls(*arguments, c_bool(False))
+                    self.c.module_take_counts(*(c_void_p(each.buffer_info()[0]) for each in counts))
+                    if self._generated is not None:
+                        self.install(*self._generated)
 
     @property
     def has_generated_code(self) -> bool:

@@ -29,7 +29,7 @@ from quorate.tla.direct.encoding.image import (
     KnownOrder,
 )
 from quorate.tla.direct.encoding.program import Program
-from quorate.tla.direct.evaluator.acceleration import Accelerator
+from quorate.tla.direct.evaluator.acceleration import Accelerator, estimate_share_left
 from quorate.tla.direct.evaluator.permutations import Permutation
 from quorate.tla.direct.model.graph import Code, Node
 from quorate.tla.direct.model.lowering import Lowering
@@ -289,7 +289,7 @@ class Runtime:
         return int(self._c.module_bytes())
 
     @contextmanager
-    def attached_to(self, search: Search) -> Iterator[None]:
+    def attached_to(self, search: Search, max_depth: int | None = None) -> Iterator[None]:
         """Tie the evaluator to a search during a `with` block.
 
         The limits of the search then also end an evaluation, values are collected, and generated code may take over.
@@ -297,11 +297,11 @@ class Runtime:
         most_waiting = 0
 
         def share_left() -> float:
-            """A search is about half done when the most states wait, and ends as they become fewer."""
             nonlocal most_waiting
             counts = search.counts()
             most_waiting = max(most_waiting, waiting := counts.states - counts.expanded)
-            return waiting / most_waiting if most_waiting > 0 else 1.0
+            levels_left = None if max_depth is None else max_depth - counts.depth
+            return estimate_share_left(counts.expanded, waiting, most_waiting, levels_left)
 
         self._c.module_follow(search.handle)
         try:
