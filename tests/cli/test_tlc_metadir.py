@@ -1,6 +1,9 @@
 """`-metadir`, `-checkpoint` and `-recover` of `quorate tlc`."""
 
+import resource
 import shlex
+import subprocess
+import sys
 from dataclasses import replace
 from pathlib import Path
 
@@ -98,6 +101,39 @@ def test_a_search_with_full_memory_uses_the_metadir(tlc, little_memory):
     code, output = tlc("-metadir meta -cleanup", top=15)
     assert code == 0 and f"{15**4} distinct states found, 0 states left" in output and "are in `meta/" in output
     assert [path.name for path in Path("meta").iterdir()] == ["notes"]
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
+def test_a_search_with_few_addresses_continues_on_disk(tmp_path):
+    """The values need more than the quarter of the addresses that a heap gets."""
+    step = r"\E m \in {2 * n, 2 * n + 1} : m < 2^17 /\ n' = m /\ wide' = [wide EXCEPT ![1] = m]"
+    lines = "EXTENDS Naturals", "VARIABLES n, wide", r"Init == n = 1 /\ wide = [i \in 1..400 |-> 0]", f"Next == {step}"
+    (tmp_path / "Wide.tla").write_text("\n".join(["---- MODULE Wide ----", *lines, "===="]))
+    (tmp_path / "Wide.cfg").write_text("INIT Init NEXT Next")
+    done = subprocess.run(
+        [sys.executable, "-m", "quorate", "tlc", "-workers", "1", "-deadlock", "Wide"],
+        preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (700 << 20, 700 << 20)),
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    output = done.stdout + done.stderr
+    assert done.returncode == 0 and "starts again with the disk" in output, output
+    assert f"{2**17 - 1} distinct states found, 0 states left" in output
+
+
+@pytest.mark.parametrize(("words", "lines"), [("-checkpoint 1", 1), ("-checkpoint 0", 0)])
+def test_a_checkpoint_is_named_while_the_search_runs(words, lines, tlc, little_memory, monkeypatch, capsys):
+    search_on_disk, earlier = search.DiskSearch._search_on_disk, []
+
+    def read_output_and_search(*given):
+        earlier.append(capsys.readouterr().out)
+        return search_on_disk(*given)
+
+    monkeypatch.setattr(search.DiskSearch, "_search_on_disk", read_output_and_search)
+    code, later = tlc(words, top=15)
+    assert code == 0 and earlier[0].count("Checkpointing of run states/") == lines and "Checkpointing" not in later
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import threading
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
@@ -26,9 +27,11 @@ from quorate.native.disk.progress import estimate_future_states
 from quorate.native.disk.shards import Shards
 from quorate.native.kernels import FIRST_CAPACITY
 from quorate.search.answer import End
+from quorate.search.interpreted.sample import EnginesDiffer
 from quorate.search.progress import DiskProgress, Progress
 from quorate.source import SpecError
 from quorate.support.budget import UNLIMITED, Budget
+from quorate.support.waiting import on_wait
 
 from tests import loopback
 from tests.catalogue import SPECS, is_quick, loaded
@@ -228,6 +231,34 @@ def test_a_ray_without_tokens_is_refused(version: str, tmp_path: Path, monkeypat
     monkeypatch.setitem(sys.modules, "ray", SimpleNamespace(__version__=version))
     assert refusal(tmp_path, cluster="local").startswith(f"Q0764 `--cluster`: Ray {version} is too old")
     assert "RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER" not in os.environ
+
+
+def test_each_shard_looks_up_all_sampled_states_at_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A shard answers only after the wait for it has been reported."""
+    find_stored, is_reported, calls = shard.Shard.find_stored, threading.Event(), list[int]()
+
+    def count_and_find(self: shard.Shard, files: Any, states: list[bytes]) -> set[bytes]:
+        calls.append(len(states))
+        assert is_reported.wait(60)
+        return find_stored(self, files, states)
+
+    without_ray(monkeypatch, ["a", "b"])
+    monkeypatch.setattr(shard.Shard, "find_stored", count_and_find)
+    listening = on_wait.set(lambda activity: is_reported.set() if activity.startswith("looking up") else None)
+    try:
+        assert plain(on_disk(commit(), tmp_path, cluster="here")) == in_memory(commit())
+    finally:
+        on_wait.reset(listening)
+    assert len(calls) == 2 and calls[0] == calls[1] > 20
+
+
+@pytest.mark.every_commit
+def test_a_sampled_state_that_no_shard_has_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    find_stored = shard.Shard.find_stored
+    without_ray(monkeypatch, ["a", "b"])
+    monkeypatch.setattr(shard.Shard, "find_stored", lambda self, files, states: find_stored(self, files, states[:-1]))
+    with pytest.raises(EnginesDiffer, match="it has missed a state"):
+        on_disk(commit(), tmp_path, cluster="here")
 
 
 def test_the_loss_of_a_machine_costs_only_the_current_level(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

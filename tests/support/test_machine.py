@@ -1,6 +1,7 @@
 """Limits of control groups, as containers and batch systems set them, and the affinity of the process."""
 
 import os
+import resource
 
 import pytest
 from quorate.support import machine
@@ -67,6 +68,13 @@ def test_the_lowest_limit_counts(case, tmp_path):
         (mount / name).parent.mkdir(parents=True, exist_ok=True)
         (mount / name).write_text(f"{content}\n")
     assert (machine.cores(), machine.memory()) == expected
+
+
+@pytest.mark.parametrize("kind", [resource.RLIMIT_AS, resource.RLIMIT_DATA])
+def test_a_limit_on_addresses_counts(kind, tmp_path, monkeypatch):
+    monkeypatch.setattr(resource, "getrlimit", lambda asked: (2 * GIB if asked == kind else resource.RLIM_INFINITY, 0))
+    (tmp_path / "statm").write_text("1000 10 5 1 0 500 0\n")
+    assert (machine.memory(), machine.free_addresses()) == (2 * GIB, 2 * GIB - 1000 * 4096)
 
 
 def test_a_system_without_control_groups_and_affinity_has_all_its_cores(monkeypatch):

@@ -19,7 +19,7 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
-from quorate.support import prebuilt, processes, waiting
+from quorate.support import machine, prebuilt, processes, waiting
 from quorate.support.budget import UNLIMITED, Budget, Stopped, Stopwatch
 from quorate.support.cache_directory import directory
 from quorate.support.digests import digest, source_digest
@@ -33,6 +33,7 @@ FLAGS = ("-std=gnu11", "-fPIC", "-pthread", "-w", "-finline-functions-called-onc
 NATIVE_ARCH_FLAG = "-march=native"
 MIN_SECONDS = 10.0  # for the compiler, whatever the time limit is: the next run then finds the library in the cache
 STACK_BYTES = 64 << 20  # as in model_thread.h
+_M_ARENA_MAX = -8  # as in malloc.h
 _SEARCH_OBJECT, _SEARCH_OPTIONS = "runtime.o", (*FLAGS, "-O2")
 _ZIG_FLAG = "-fno-sanitize=undefined"  # for `-Og`, zig would build its sanitizer first, which takes 40 s
 
@@ -132,7 +133,12 @@ def load_cached(work: CompileJob) -> ctypes.CDLL | None:
 
 
 def use_large_stacks() -> None:
-    """Give all threads that Python starts from now on enough stack to run a model."""
+    """Give all threads that Python starts from now on enough stack to run a model.
+
+    If addresses are limited, the threads share one arena of `malloc`. For each further one, glibc reserves 64 MiB.
+    """
+    if machine.address_limits() and platform.libc_ver()[0] == "glibc":
+        ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
     if (before := threading.stack_size(STACK_BYTES)) > STACK_BYTES:
         threading.stack_size(before)
 

@@ -30,8 +30,9 @@ def compare_with_interpreter(
     sample = SampledSteps(problem, {each.subject for each in answer.found}, sample_work(answer.transitions))
     last = answer.depth if answer.end is End.DEPTH else None
     with closing(library.search(Settings(1, (), memory=1 << 20, slots=1))) as stepper, sample.explore_then_check():
-        comparison = _Comparison(sample, model, library, stored, stepper, last)
+        comparison = _Comparison(sample, model, library, stepper, last)
         interleave_runs(comparison.compare_run, stored.samples(), max(answer.depth - (last is not None), 0))
+    comparison.require_all_stored(stored)
 
 
 def interleave_runs(
@@ -49,16 +50,11 @@ class _Comparison:
     """`last`: the depth whose states were not expanded, if there is one."""
 
     def __init__(
-        self,
-        sample: SampledSteps,
-        model: NativeModel,
-        library: Library,
-        stored: StoredStates,
-        stepper: Search,
-        last: int | None,
+        self, sample: SampledSteps, model: NativeModel, library: Library, stepper: Search, last: int | None
     ) -> None:
         self._sample, self._packing = sample, StatePacker(sample, model, library)
-        self._stored, self._stepper, self._last = stored, stepper, last
+        self._stepper, self._last = stepper, last
+        self._expected: dict[bytes, int] = {}  # the states that must be stored, with their depths
 
     def compare_run(self, start: LevelSample | None) -> Iterator[bool]:
         """Compare the states of a random run from a stored or an initial state. Pauses after each."""
@@ -67,11 +63,11 @@ class _Comparison:
         may_hide = sample.problem.view is not None and sample.problem.view.unsoundness_reason is not None
         while True:
             if may_hide and (start is None or depth > start.depth):
-                self._require_stored(state, depth)
+                self._expect_stored(state, depth)
                 return
             if not sample.add_reached(state):
                 return
-            self._require_stored(state, depth)
+            self._expect_stored(state, depth)
             if depth == self._last:
                 return
             self._compare_steps(state, depth, expansion := sample.expand(state))
@@ -80,10 +76,15 @@ class _Comparison:
             state, depth = after, depth + 1
             yield True
 
-    def _require_stored(self, state: State, depth: int) -> None:
-        self._sample.meter.spend(_LOOKUP)
-        if not self._stored.has_state(self._packing.stored_form(state, self._packing.pack(state))):
+    def require_all_stored(self, stored: StoredStates) -> None:
+        """Look up the states of all runs at once, since they can be on other machines."""
+        if missing := stored.find_missing([*self._expected]):
+            depth = min(self._expected[packed] for packed in missing)
             raise EnginesDiffer(self._sample.problem, f"it has missed a state that {depth} steps lead to")
+
+    def _expect_stored(self, state: State, depth: int) -> None:
+        self._sample.meter.spend(_LOOKUP)
+        self._expected.setdefault(self._packing.stored_form(state, self._packing.pack(state)), depth)
 
     def _compare_steps(self, state: State, depth: int, expansion: Expansion) -> None:
         """Compiled code does not report the steps to the same state."""

@@ -341,6 +341,10 @@ class Search:
         """Whether the search has stored a state, which must be canonical."""
         return bool(self._c.search_has(self._search, _word_array(packed)))
 
+    def find_missing(self, states: Sequence[bytes]) -> set[bytes]:
+        """Return those of the canonical states that the search has not stored."""
+        return {packed for packed in states if not self.has_state(packed)}
+
     def state(self, number: int) -> bytes:
         """The packed state with a number, after the search. Raises IndexError if it is not stored."""
         words = (ctypes.c_uint64 * ((self._shape.state_bytes + 7) // 8))()

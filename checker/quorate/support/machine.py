@@ -28,11 +28,30 @@ def cores() -> int:
 
 
 def memory() -> int:
-    """The bytes of memory of the machine, or the lowest limit of a control group of this process."""
+    """The bytes of memory of the machine, or the lowest limit of this process or of its control groups."""
     physical = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     files = ("memory.max", "memory.high", "memory.limit_in_bytes")  # above `high`, Linux almost stops a process
     limits = [numbers for file in files for numbers in _cgroup_limits("memory", file)]
-    return min([physical if physical > 0 else 1 << 30, *(numbers[0] for numbers in limits)])
+    return min([physical if physical > 0 else 1 << 30, *(numbers[0] for numbers in limits), *address_limits().values()])
+
+
+def address_limits() -> dict[str, int]:
+    """The limits on the bytes of addresses that are set, by their commands; as in model_thread.h."""
+    try:
+        import resource
+    except ImportError:  # in a browser
+        return {}
+    kinds = {"ulimit -v": resource.RLIMIT_AS, "ulimit -d": resource.RLIMIT_DATA}
+    limits = {command: resource.getrlimit(kind)[0] for command, kind in kinds.items()}
+    return {command: limit for command, limit in limits.items() if limit != resource.RLIM_INFINITY}
+
+
+def free_addresses() -> int:
+    """The bytes of addresses that the process may still reserve, such as for the stacks of threads."""
+    reserved = 0
+    with suppress(OSError, ValueError, IndexError):
+        reserved = int((PROCESS / "statm").read_bytes().split()[0]) * os.sysconf("SC_PAGE_SIZE")
+    return min((limit - reserved for limit in address_limits().values()), default=sys.maxsize)
 
 
 def memory_used() -> int:

@@ -8,6 +8,7 @@ import os
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
+from functools import cache
 from pathlib import Path
 
 from quorate.check.checker import Method
@@ -116,11 +117,16 @@ def _search_in(directory: Path, check: _Check, arguments: TlcArguments, console:
     from quorate.tla.direct.disk.search import RESUMED
 
     minutes = arguments.checkpoint_minutes
-    is_used_up = False
+
+    @cache  # one line is enough, although a search on disk saves each level
+    def name_checkpoint() -> None:
+        if minutes != 0 and not arguments.recovers:
+            console.print_messages([Message(Code.CHECKPOINT_START, f"Checkpointing of run {directory}")])
+
+    interval, is_used_up = 60 * (minutes or _DEFAULT_MINUTES), False
     try:
-        verdict = check(
-            Storage(directory, resume=bool(arguments.recovers), interval=60 * (minutes or _DEFAULT_MINUTES))
-        )
+        storage = Storage(directory, resume=bool(arguments.recovers), interval=interval, on_checkpoint=name_checkpoint)
+        verdict = check(storage)
         is_own = not arguments.recovers or any(note.startswith(RESUMED) for note in verdict.notes)
         is_used_up = is_own and not (verdict.cut or verdict.failures)
         return replace(verdict, notes=tuple(note for note in verdict.notes if "`--resume`" not in note))
@@ -130,8 +136,8 @@ def _search_in(directory: Path, check: _Check, arguments: TlcArguments, console:
         is_wanted = bool(arguments.recovers) or minutes != 0
         if is_used_up or not (is_wanted and os.path.exists(directory / CHECKPOINT)):
             _delete_search(directory)
-        elif not arguments.recovers:
-            console.print_messages([Message(Code.CHECKPOINT_START, f"Checkpointing of run {directory}")])
+        else:
+            name_checkpoint()
 
 
 def _with_options_of_tlc(error: SpecError) -> SpecError:

@@ -121,7 +121,7 @@ class _Attempts:
             shards = [(Shard(), settings)]
         else:
             shards = cluster.start_shards(settings, storage.shards, options.threads, stack)
-        return Shards([stack.enter_context(closing(OpenShard(*each))) for each in shards])
+        return Shards([stack.enter_context(closing(OpenShard(*each))) for each in shards], storage.on_checkpoint)
 
     def _attempt[T](self, shards: Shards, attempt: Callable[[Shards, Manifest | None], T]) -> tuple[T, Sequence[str]]:
         before, resumed, notes = shards.stored, self._checkpoint_to_resume(shards.stored), list[str]()

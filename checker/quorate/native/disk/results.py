@@ -1,6 +1,6 @@
 """The counts and the traces of a search on disk. Traces are rebuilt backwards, and are the same as those of trace.h."""
 
-import struct
+from collections.abc import Sequence
 from functools import partial
 
 from quorate.native.disk.checkpoint import FindingRecord, Manifest, StateFile, add_counts
@@ -44,15 +44,20 @@ class DiskResults:
         def of_file(file: StateFile, owner: OpenShard) -> list[LevelSample]:
             return owner.shard.samples(file, self._state.depth)
 
-        found = self._shards.run((self._shards.owners[file.part], partial(of_file, file)) for file in self._state.files)
+        tasks = ((self._shards.owners[file.part], partial(of_file, file)) for file in self._state.files)
+        found = self._shards.run(tasks, "sampling the states on disk")
         descending = sorted((each for some in found for each in some), key=lambda each: -each.hash)
         return [*{each.depth % SAMPLES: each for each in descending}.values()]
 
-    def has_state(self, packed: bytes) -> bool:
-        padded = packed + bytes(-len(packed) % 8)
-        words = struct.unpack(f"<{len(padded) // 8}Q", padded)
-        files = (file for file in self._state.files if file.first <= padded.hex() <= file.last)
-        return any(self._shards.owners[file.part].shard.link(file, words) for file in files)
+    def find_missing(self, states: Sequence[bytes]) -> set[bytes]:
+        """Each shard gets one call, because a call to another machine takes much longer than a lookup."""
+
+        def find_stored(owner: OpenShard) -> set[bytes]:
+            files = [file for file in self._state.files if self._shards.owners[file.part] is owner]
+            return owner.shard.find_stored(files, states)
+
+        tasks = ((member, find_stored) for member in self._shards.members)
+        return set(states).difference(*self._shards.run(tasks, "looking up the sampled states on disk"))
 
     def _state_of_finding(self, sighting: FindingRecord) -> StoredState:
         if sighting.depth == 0:  # a constraint or a view can leave it out
@@ -66,5 +71,6 @@ class DiskResults:
             return owner.shard.parents(file, state)
 
         files = self._state.files_at(state.depth - 1)
-        found = self._shards.run((self._shards.owners[file.part], partial(parents, file)) for file in files)
+        tasks = ((self._shards.owners[file.part], partial(parents, file)) for file in files)
+        found = self._shards.run(tasks, "reading the run from disk")
         return min(parent for some in found for parent in some)

@@ -17,6 +17,7 @@ from quorate.native.disk.local.directory import file_names
 from quorate.native.disk.local.evaluated import EvaluatedModel
 from quorate.native.disk.local.shard import Shard, ShardSettings
 from quorate.search.answer import End
+from quorate.support.waiting import REPORT_SECONDS, on_wait
 
 CHUNK = 4 << 20
 """The bytes of a file that are sent at once."""
@@ -44,19 +45,23 @@ class OpenShard:
 
 
 class Shards:
-    """`stored`: the last checkpoint. `stopped`: why the search must end."""
+    """`stored`: the last checkpoint. `stopped`: why the search must end. `on_checkpoint`: see `Storage`."""
 
-    def __init__(self, members: Sequence[OpenShard]) -> None:
-        self.members = members
+    def __init__(self, members: Sequence[OpenShard], on_checkpoint: Callable[[], None] | None) -> None:
+        self.members, self._on_checkpoint = members, on_checkpoint
         self.owners = list(members)
         self.stored = self._last_checkpoint()
         self.stopped: End | None = None
         self._protected: set[int] = set()  # the files that the checkpoint of some shard may need
 
-    def run[T](self, tasks: Iterable[tuple[OpenShard, Callable[[OpenShard], T]]]) -> list[T]:
-        """The results of tasks. If one fails, the others are stopped, and its exception is raised after their end."""
+    def run[T](self, tasks: Iterable[tuple[OpenShard, Callable[[OpenShard], T]]], activity: str = "") -> list[T]:
+        """The results of tasks. If one fails, the others are stopped, and its exception is raised after their end.
+
+        A long wait is reported as the `activity`, if there is one.
+        """
         futures = [member.pool.submit(self._run_or_stop_all, member, task) for member, task in tasks]
-        wait(futures)
+        while wait(futures, REPORT_SECONDS if activity else None).not_done:
+            on_wait.get()(activity)
         for error in (future.exception() for future in futures):
             if error is not None and not isinstance(error, SearchSuspended):
                 raise error
@@ -109,6 +114,8 @@ class Shards:
         self.run_on_all(lambda member: member.shard.sync(member.names))
         self._store(manifest)
         self.delete_unneeded(())
+        if self._on_checkpoint and not manifest.finished:
+            self._on_checkpoint()
 
     def delete_unneeded(self, needed: Iterable[StateFile]) -> None:
         """Delete all files but these and those of the last checkpoint."""

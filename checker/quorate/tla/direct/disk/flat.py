@@ -8,6 +8,7 @@ from array import array
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from ctypes import c_uint64
 
 from quorate.native.build import BREADTH_FIRST
 from quorate.native.disk.errors import SearchSuspended, cluster_error
@@ -67,14 +68,17 @@ class FlatModel:
 
 
 class FlatEvaluator:
-    """An `OpenEvaluator` whose heap has so much `memory`."""
+    """An `OpenEvaluator` whose heap has so much `memory`, or as much as it can address."""
 
     def __init__(self, model: FlatModel, evaluator: Evaluator, memory: int) -> None:
         self._model, self._evaluator, self._memory = model, evaluator, memory
         self._changed = threading.Condition()
         self._users = 0
         self._is_stopped = False
+        evaluator.c.module_limit_heap(c_uint64(memory))  # with `ulimit -v`, the tables need the other addresses
         self._reload()
+        evaluator.c.module_heap_size.restype = c_uint64
+        self._memory = min(memory, evaluator.c.module_heap_size())
         self.library = Library(evaluator.c, "sized_kernel")
 
     def run[T](self, task: Callable[[], T]) -> T:

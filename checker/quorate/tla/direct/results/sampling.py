@@ -54,9 +54,12 @@ class Sampler:
         self, runtime: Runtime, search: FinishedSearch, claims: Sequence[Claim], unreached: Sequence[PossibleCondition]
     ) -> None:
         """Compares some initial states, and a state of each level that the search has expanded. The claims hold."""
+        expected = list[bytes]()  # one lookup for all, since they can be on other machines
 
         def check(run: Sequence[Row]) -> None:
-            self._check_last_state(runtime, search, claims, run)
+            if self._replay.is_within_constraints(run[-1], run[0] if len(run) > 1 else None):
+                expected.append(search.pack(run[-1]))
+            self._check_last_state(runtime, claims, run)
             for condition in (each for each in unreached if self._replay.ends_in_witness(each, run)):
                 raise Difference(f"the search has missed a witness of `{condition.name}`")
 
@@ -74,18 +77,16 @@ class Sampler:
                 runtime.compare_generated_steps(runtime.variable_words(runtime.pack(row)))
                 for after in self._rng.sample(successors, min(len(successors), _MAX_STEPS)):
                     check([row, after])
+        if search.results.find_missing(expected):
+            raise Difference("the search has missed a state of the module")
 
-    def _check_last_state(
-        self, runtime: Runtime, search: FinishedSearch, claims: Sequence[Claim], run: Sequence[Row]
-    ) -> None:
-        """Raise Difference if the search has missed the last state of a run, or a violation there.
+    def _check_last_state(self, runtime: Runtime, claims: Sequence[Claim], run: Sequence[Row]) -> None:
+        """Raise Difference if the search has missed a violation in the last state of a run.
 
         With a view or with symmetry, the search has evaluated the invariants in another state than the last one.
         """
         before = run[0] if len(run) > 1 else None
         claimed = Counter(each.origin for each in claims)
-        if self._replay.is_within_constraints(run[-1], before) and not search.results.has_state(search.pack(run[-1])):
-            raise Difference("the search has missed a state of the module")
         for claim in claims:
             if claim.level is ClaimLevel.INITIALLY:
                 checked = [] if before else run
