@@ -84,7 +84,7 @@ def command(words: tuple[str, ...]) -> int:
         return run_other_tool(arguments, console)
     console.print_messages(tlc.opening_messages(__version__, arguments.seed if arguments.simulates else None))
     try:
-        with show_prints(console.print_result):
+        with show_prints(console.print_result), ResourceGuard():  # which makes a shortage of memory a `Stopped`
             code = _check_and_dump(arguments, console)
     except (SpecError, Stopped) as error:
         code = _print_error(_describe_error(error), _diagnostics_of(error), arguments, console)
@@ -185,7 +185,7 @@ def _print_error(
 
 
 def _diagnostics_of(error: SpecError | Stopped) -> Sequence[Diagnostic]:
-    return error.diagnostics if isinstance(error, SpecError) else [limit_diagnostic(error)]
+    return error.diagnostics if isinstance(error, SpecError) else [limit_diagnostic(error, is_tlc=True)]
 
 
 def _describe_error(error: SpecError | Stopped) -> TlcResult:

@@ -1,12 +1,14 @@
 """Prints the messages of TLC, and the remarks of Quorate for which TLC has no message."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import TextIO
 
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import SearchProgress
 from quorate.cli.tlc.arguments import TlcArguments
+from quorate.cli.tlc.hints import adapt_advice
 from quorate.report.formats import tlc
 from quorate.report.formats.tlc import TlcExit, TlcResult
 from quorate.report.formats.tlc_messages import Code, Level, Message, escape_reserved
@@ -40,6 +42,7 @@ class TlcConsole(Console):
             self.print_messages([Message(Code.PARSING_END, "SANY finished.")])
 
     def diagnose(self, diagnostics: Iterable[Diagnostic]) -> None:
+        diagnostics = [replace(each, hint=adapt_advice(each.hint or "") or None) for each in diagnostics]
         if not self.has_markers:
             super().diagnose(diagnostics)
             return
@@ -106,7 +109,7 @@ def _describe_verdict(verdict: Verdict, result: TlcResult, warnings: Sequence[Di
         is_open = each.status is Status.UNKNOWN and not (verdict.failures or verdict.cut)
         if each.message and not is_shown and (is_open or each in verdict.failures):
             yield tlc.explain_result(each)
-    yield from (f"note: {note}" for note in verdict.notes)
+    yield from (f"note: {note}" for note in map(adapt_advice, verdict.notes) if note)
 
 
 def _describe_success(verdict: Verdict, seed: int) -> str:
