@@ -150,7 +150,9 @@ def test_a_long_false_assumption_fails_each_search_of_a_loaded_module(tmp_path):
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_a_search_uses_a_part_of_a_symmetry_with_too_many_permutations(tmp_path, monkeypatch):
-    monkeypatch.setattr("quorate.tla.direct.search.symmetry._MAX_PERMUTATIONS", 2)
-    text = "CONSTANT P\nVARIABLE x\nInit == x \\in P\nNext == x' \\in P\nSym == Permutations(P)"
-    verdict = write_module(tmp_path, text, "CONSTANT P = {a, b, c} SYMMETRY Sym").check()
+    monkeypatch.setattr("quorate.tla.direct.search.symmetry._MAX_ROWS", 2)
+    text = "CONSTANT P\nVARIABLE x\nInit == x \\in P\nNext == x' \\in P\nSym == {p \\in Permutations(P) : Pairs(p)}"
+    pairs = "Pairs(p) == \\A e \\in P : p[e] # e /\\ p[p[e]] = e\n"  # a swap of only two values would need no list
+    text = text.replace("Sym ==", pairs + "Sym ==")
+    verdict = write_module(tmp_path, text, "CONSTANT P = {a, b, c, d} SYMMETRY Sym").check()
     assert (verdict.outcome, verdict.census.states) == (quorate.Outcome.PASSED, 2)

@@ -41,6 +41,24 @@ _CONSTANTS = [
     "Node = {a, b, c} Quorum = {{a, b}, {c}}",
     'Node = {"a", "b", "c"} Quorum = {{"a", "b", "c"}}',
 ]
+LARGE_CONSTANTS = [
+    "Node = {a, b, c, d, e} Quorum = {{a, b, c, d, e}}",
+    'Node = {"a", "b", "c", "d", "e", "f"} Quorum = {{"a", "b", "c", "d", "e", "f"}}',
+    "Node = {a, b, c, d, e, f} Quorum = {{a, b, c}, {d, e, f}}",
+    "Node = {a, b, c, d, e, f} Quorum = {{a, b}, {c, d}, {e, f}}",
+    "Node = {a, b, c, d, e, f, g} Quorum = {{a, b, c, d, e}, {f}}",
+]
+"""Their groups are too large to be listed."""
+VIEWS = [
+    "<<up, count, boss, sent>>",
+    "<<up, count, boss>>",
+    "<<up, count, sent>>",
+    "<<count, boss, sent>>",
+    r"<<[k \in Node |-> <<k \in up, count[k], boss[k]>>], sent>>",
+    "<<Cardinality(up), count, boss, sent>>",
+    "<<up, count, boss, sent, count[First]>>",
+]
+"""Some hide nothing, some hide behaviour, and one tells the nodes apart."""
 
 
 def summary(verdict):
@@ -51,7 +69,7 @@ def summary(verdict):
     return results, census.states, census.transitions, census.depth, census.frontier, census.bounds, taken, new
 
 
-def random_symmetric_module(seed):
+def random_symmetric_module(seed, constants=_CONSTANTS, view="up", section=""):
     chance = random.Random(seed)
 
     def fill(form, node):
@@ -68,7 +86,7 @@ def random_symmetric_module(seed):
 
     steps = r" \/ ".join(map(action, [*chance.sample(sorted(_UPDATES), 3), chance.choice(["up", "count"])]))
     bounds = chance.choice(["", "CONSTRAINT Few", "ACTION_CONSTRAINT Slow"])
-    return f"""EXTENDS Integers, FiniteSets, FiniteSetsExt
+    return f"""EXTENDS Integers, FiniteSets, FiniteSetsExt, TLC
 CONSTANTS Node, Quorum, Nil
 VARIABLES up, count, boss, sent
 First == CHOOSE k \\in Node : TRUE
@@ -78,7 +96,9 @@ Inv == \\A n \\in Node : count[n] < 2 \\/ {test("n")} \\/ {test("n")}
 Step == [][\\A n \\in up : count'[n] >= count[n] \\/ {test("n")}]_<<up, count>>
 Few == \\A k \\in up : count[k] < 2
 Slow == \\A k \\in up : count'[k] <= count[k]
--- CONSTANTS {chance.choice(_CONSTANTS)} Nil = Nil INVARIANT Inv PROPERTY Step {bounds}"""
+View == {view}
+Swaps == Permutations(Node)
+-- CONSTANTS {chance.choice(constants)} Nil = Nil INVARIANT Inv PROPERTY Step {bounds} {section}"""
 
 
 _GUARDS = [

@@ -24,7 +24,7 @@ from quorate.verdict import Assurance
 
 from tests.catalogue import THOROUGH
 from tests.tla.direct.random_modules import random_module
-from tests.tla.direct.symmetric_modules import random_symmetric_module, summary
+from tests.tla.direct.symmetric_modules import LARGE_CONSTANTS, random_symmetric_module, summary
 from tests.tla.importing import direct_verdict_of, models, result_of, was_repeated, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
@@ -317,6 +317,26 @@ def test_random_modules_with_a_symmetry_have_the_results_of_a_plain_search(first
         for seed in range(first, first + 10)
     )
     assert sum(is_merged(each) and each.notes[0].startswith("resumed") for each in verdicts)
+
+
+def test_random_modules_with_a_large_group_have_the_results_of_a_plain_search(resumed):
+    seeds = range(100 if THOROUGH else 5)
+    verdicts = (resumed(random_symmetric_module(x, LARGE_CONSTANTS), 2, replace(_ALL, depth=3), str(x)) for x in seeds)
+    assert sum(is_merged(each) and each.notes[0].startswith("resumed") for each in verdicts)
+
+
+@pytest.mark.parametrize(("nodes", "states"), [(36, 2**36), (60, None)])
+def test_the_orbits_on_disk_can_be_huge(nodes, states, from_memory, monkeypatch):
+    monkeypatch.setattr(orbits, "MIN_STATES", 3)
+    text = rf"""CONSTANT Node
+VARIABLE up
+Init == up = {{}}
+Next == \E n \in Node \ up : up' = up \cup {{n}}
+-- CONSTANT Node = {{{", ".join(f"n{i}" for i in range(nodes))}}}"""
+    from_memory(text, replace(_ALL, depth=4), interval=0.0)
+    verdict = from_memory(text, _ALL, resume=True)
+    assert verdict.census.depth == nodes and is_merged(verdict)
+    assert verdict.census.states == states if states else verdict.census.symmetry
 
 
 NODES = r"""CONSTANT Node

@@ -117,6 +117,7 @@ class SearchIdentity:
     same `form` (`language.canonical.VERSION`). `assumed`: the search was resumed without a proof that its spec was
     unchanged. `meaning`: the `MEANING` with which all expanded states were checked. If the files of a module have one
     state of each orbit, `group` has the permutations: the images of some atoms by their numbers, the identity first.
+    If the next row repeats an atom, it and the others are the rows of a group with blocks.
     """
 
     engine: str

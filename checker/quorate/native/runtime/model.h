@@ -222,6 +222,10 @@ static inline int compare_states(const State *a, const State *b) { return compar
 
 /* Write the view into a state that is zero. Returns false if it is undefined. */
 static inline bool view_of(Worker *w, const State *s, State *out);
+#ifdef TWINS
+/* Of the model: the first level with some view has different states with it. */
+static inline void note_rival_state(void);
+#endif
 #endif
 
 /* --- Symmetry --------------------------------------------------------------------------------------------------

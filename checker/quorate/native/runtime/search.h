@@ -80,7 +80,7 @@ struct Kernel {
     uint64_t (*hash_state)(const uint64_t *state);
     void (*load_entry)(const Search *search, const char *entry, uint64_t *state); /* not with HASH_COMPACT */
     uint64_t (*parent_bits)(uint64_t hash);         /* the bits of a hash that links contain */
-    uint32_t (*count_twins)(const uint64_t *state); /* NULL, unless the words of a state have that number */
+    uint64_t (*count_twins)(const uint64_t *state); /* NULL, unless the words of a state have that number */
 };
 
 struct Worker {
@@ -104,7 +104,7 @@ struct Worker {
     struct GraphPart *part; /* NULL, except while the graph of fair runs is built */
     /* With TWINS, a model may store one state in place of several. The others are its twins, and all counts include
      * them. */
-    uint32_t twins, next_twins;                   /* of the state that is expanded, and of the one that is emitted */
+    uint64_t twins, next_twins;                   /* of the state that is expanded, and of the one that is emitted */
     uint64_t transitions, expanded, stored_twins; /* published for `search_progress` */
     pthread_t thread;
 } __attribute__((aligned(OWN)));

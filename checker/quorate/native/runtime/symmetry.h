@@ -1,13 +1,14 @@
 /* Canonical states: the least image of a state under renamings of the elements of its sorts.
  *
  * It is empty unless a model defines SORTS. model.h describes the functions that the model then provides. Not all
- * renamings are tried. First, the elements are ordered by keys that no renaming changes, as in colour refinement of
- * graphs. Then only elements with equal keys are permuted. Orders that differ only in interchangeable elements are
+ * renamings are tried. First, the elements are ordered by keys that no renaming changes, as in colours.h.
+ * Then only elements with equal keys are permuted. Orders that differ only in interchangeable elements are
  * tried once.
  */
 #if defined SORTS && !defined SYMMETRY_H
 #define SYMMETRY_H
 
+#include "colours.h"
 #include "model.h"
 #include "parts.h"
 
@@ -36,39 +37,14 @@ typedef struct {
     uint8_t least[SORTS][MAX_ELEMENTS]; /* and the order of colours that each row to try must produce */
 } Arrangement;
 
-static inline bool all_differ(const uint8_t *colour, const uint8_t *at, uint32_t size)
-{
-    for (uint32_t i = 0; i < size; i++)
-        if (colour[at[i]] != i) return false;
-    return true;
-}
-
 /* Split the cells of a sort by the keys of their elements. Returns the new number of cells. */
 static inline uint32_t split_by_keys(PartMemo *memo, const State *s, Colours *colours, uint32_t sort, Ordering *order)
 {
     uint64_t keys[MAX_ELEMENTS];
-    uint8_t *colour = colours->of[sort], *at = order->at;
-    uint32_t size = sort_sizes[sort], cells = 0;
-    if (all_differ(colour, at, size)) return size;
+    uint32_t size = sort_sizes[sort];
+    if (all_differ(colours->of[sort], order->at, size)) return size;
     keys_of(memo, s, colours, sort, keys);
-    for (uint32_t i = 1; i < size; i++) {
-        uint8_t e = at[i];
-        uint32_t j = i;
-        for (; j > 0; j--) {
-            uint8_t f = at[j - 1];
-            if (colour[f] < colour[e] || (colour[f] == colour[e] && keys[f] <= keys[e])) break;
-            at[j] = f;
-        }
-        at[j] = e;
-    }
-    uint8_t fresh[MAX_ELEMENTS];
-    for (uint32_t i = 0; i < size; i++) {
-        bool same = i > 0 && colour[at[i]] == colour[at[i - 1]] && keys[at[i]] == keys[at[i - 1]];
-        fresh[at[i]] = same ? fresh[at[i - 1]] : (uint8_t)i;
-        cells += !same;
-    }
-    memcpy(colour, fresh, size);
-    return cells;
+    return split_cells(colours->of[sort], order->at, size, keys);
 }
 
 /* Order the elements of all sorts by key. Repeat this as long as new colours distinguish more elements. */
@@ -150,8 +126,8 @@ static inline void start_cells(PartMemo *memo, const State *s, const Colours *co
 {
     const uint8_t *colour = colours->of[sort];
     for (uint32_t i = 0, end; i < sort_sizes[sort]; i = end) {
-        for (end = i; end < sort_sizes[sort] && colour[at[end]] == colour[at[i]]; end++)
-            a->to.of[sort][at[end]] = (uint8_t)end;
+        end = end_of_cell(colour, at, sort_sizes[sort], i);
+        for (uint32_t k = i; k < end; k++) a->to.of[sort][at[k]] = (uint8_t)k;
         if (end == i + 1) continue;
         Cell *cell = &a->cells[a->cell_count];
         *cell = (Cell){.sort = (uint8_t)sort, .first = (uint8_t)i, .size = (uint8_t)(end - i)};

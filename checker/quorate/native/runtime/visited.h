@@ -45,7 +45,7 @@ typedef struct {
     uint64_t touched; /* bits of the properties that the step may have changed */
     Link link;
 #ifdef TWINS
-    uint32_t twins;
+    uint64_t twins;
 #endif
 } Candidate;
 
@@ -213,6 +213,16 @@ HOT void lower_link(Worker *w, uint64_t index, const Candidate *c)
         }
 }
 
+/* A view of the new level was reached again. Tell the model if its state now depends on the order of the search. */
+HOT void check_for_rival(const Search *search UNUSED, uint64_t index UNUSED, const Candidate *c UNUSED)
+{
+#if defined TWINS && defined VIEW_AT
+    State stored;
+    load_state(search, entry_at(search, index), &stored);
+    if (compare_words(stored.w, c->state.w, VIEW_AT) != 0) note_rival_state();
+#endif
+}
+
 /* Store a state, unless it is stored already. Returns true if it is new. */
 HOT bool settle(Worker *w, const Candidate *c)
 {
@@ -241,6 +251,7 @@ HOT bool settle(Worker *w, const Candidate *c)
             }
             /* With a view, the new link may lead to another state than the stored one. */
             if (!FIRST_COMPARED && index_in(slot) >= search->level_end) lower_link(w, index_in(slot), c);
+            if (FIRST_COMPARED && index_in(slot) >= search->level_end) check_for_rival(search, index_in(slot), c);
             return false;
         }
     }

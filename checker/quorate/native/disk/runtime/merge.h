@@ -145,7 +145,7 @@ static void write_window(Window *window, Writer *writer, uint64_t *discovered)
         uint32_t link = (uint32_t)row_at(window, i)[window->key.end], action = (link >> width) - 1;
         if (!link) continue;
         write_row(writer, row_at(window, i));
-        uint32_t twins = code->count_twins ? code->count_twins(row_at(window, i)) : 0;
+        uint64_t twins = code->count_twins ? code->count_twins(row_at(window, i)) : 0;
         if (action < code->shape.actions) discovered[action] += 1 + twins;
         discovered[code->shape.actions] += twins;
     }

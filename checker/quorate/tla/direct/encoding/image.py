@@ -34,10 +34,16 @@ class KnownOrder(NamedTuple):
 
 
 class Asymmetry(IntFlag):
-    """The ways in which a program may have told values apart, without a flag at a node."""
+    """The ways in which a program may have told values apart, without a flag at a node.
+
+    `BY_RIVALS`: the order of the search decides which state it keeps for some view.
+    `HUGE_COUNTS` tells nothing apart, but the states of all orbits may be too many to count.
+    """
 
     BY_ORDER = 1
     BY_TEXT = 2
+    BY_RIVALS = 4
+    HUGE_COUNTS = 8
 
 
 class Sizes(NamedTuple):
@@ -152,14 +158,16 @@ class Evaluator:
     def has_generated_code(self) -> bool:
         return self._generated is not None and self._generated[0] == self.image
 
-    def set_permutations(self, rows: array[int], width: int = 0) -> None:
+    def set_permutations(self, rows: array[int], width: int = 0, *, is_found: bool = False) -> None:
         """Sets the permutations of the loaded model. Each row has 0, and the images of the first atoms.
 
-        Without a `width` of the rows, these are the model values.
+        Without a `width` of the rows, these are the model values. A group that `is_found` makes no view canonical.
         """
         width = width or len(self.atoms.types)
         self._rows, numbers = rows, range(len(rows) // width)
-        self.c.module_set_group(c_void_p(rows.buffer_info()[0]), width, self._store(_SEQUENCE, numbers))
+        address = c_void_p(rows.buffer_info()[0])
+        if not self.c.module_set_group(address, width, self._store(_SEQUENCE, numbers), c_bool(is_found)):
+            raise Stopped("memory")
 
     def set_stopped(self, is_stopped: bool) -> None:
         """Set the flag that makes each long evaluation fail."""

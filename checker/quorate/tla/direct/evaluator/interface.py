@@ -219,8 +219,8 @@ class Runtime:
         self.load(roots, variables)
         self._c.module_set_roots(findings)
 
-    def set_permutations(self, atoms: Sequence[Atom], group: Sequence[Permutation]) -> None:
-        """Sets the permutations of the loaded model, which make its views canonical. Each has the images of `atoms`."""
+    def set_permutations(self, atoms: Sequence[Atom], group: Sequence[Permutation], *, is_found: bool = False) -> None:
+        """Sets the rows of a `Group` for the loaded model. Unless it `is_found`, it makes the views canonical."""
         words = [*map(self._codec.word_of, atoms)]
         row = array("I", range(1 + max(len(self._lowering.model_values), *words, 0)))
         self.permutations = array("I")
@@ -228,15 +228,20 @@ class Runtime:
             for word, image in zip(words, images, strict=True):
                 row[word] = self._codec.word_of(image)
             self.permutations += row
-        self.evaluator.set_permutations(self.permutations, len(row))
+        self.evaluator.set_permutations(self.permutations, len(row), is_found=is_found)
 
     def select_symmetries(
         self, atoms: Sequence[Atom], candidates: Sequence[Permutation], words: Sequence[int]
     ) -> list[Permutation]:
         """Return the candidates that keep the value of each word. They replace the permutations of the model."""
-        self.set_permutations(atoms, candidates)
+        self.set_permutations(atoms, candidates, is_found=True)
         keeping = self._require_word(self._c.module_keeping_permutations(array("I", words).tobytes(), len(words)))
         return [candidates[number] for number in self._codec.items(keeping)]
+
+    def canonical_names(self, state: Row, atoms: Sequence[Atom]) -> tuple[Value, ...]:
+        """Return the names that some atoms have in the canonical image of a state."""
+        words = array("I", self.words_of((*state, *atoms)))
+        return self.items_of(self.run_query(lambda: self._c.module_canonical_names(words.tobytes(), len(words))))
 
     def parts_of(self, n: Node) -> Sequence[Node]:
         """Return the parts that a node has in the loaded program."""

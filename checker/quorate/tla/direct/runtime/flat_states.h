@@ -16,8 +16,8 @@ static void write_beside(Machine *m, const State *leader, uint8_t *flat, uint32_
 {
     if (program.merges_orbits) {
         unpack(m, leader, primed_registers(m));
-        Value tied = canonical_permutations(m, primed_registers(m), program.variables);
-        permute_values(m, state_registers(m), program.variables, items_of(tied)[0]);
+        Value permutation = find_canonical(m, primed_registers(m), program.variables).permutation;
+        permute_values(m, state_registers(m), program.variables, permutation);
     }
     write_flat(m, state_registers(m), program.variables, flat, room - 1);
 }

@@ -284,7 +284,8 @@ class FairRunSearch:
         """Search all states of the loaded batch. Raises SymmetryBroken."""
         stops = [Stop.ALONE if each == ERROR else Stop.IGNORED for each in range(FIRST_GOAL + len(batch.goals))]
         steps = [part for name, part in self._loaded_lists().items() if name not in _TESTS]
-        orbits = None if options.symmetry is False else Orbits(self._runtime, terms=[*steps, *self._terms_of_tests()])
+        terms = [*steps, *self._terms_of_tests()]
+        orbits = None if options.symmetry is False else Orbits(self._runtime, terms=terms, is_listed=True)
         options = replace(options, depth=None)
         with run_search(self._runtime, stops, options, progress, orbits=orbits, breaks=self._breaks()) as (search, end):
             self.extra_states = max(self.extra_states, search.counts().states)

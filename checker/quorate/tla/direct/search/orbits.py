@@ -11,6 +11,13 @@ An operation can tell values apart in these ways, and a search that meets one of
 * It reads the characters of a string.
 * A loop ends early, before an element for which it is undefined. So loops go on, and any error counts.
 * A comparison ends early, before values of different kinds. So any such values count; see reordering.h.
+
+A `VIEW` is one more term, so the view of an image is the image of the view. A plain search keeps the first state that
+it meets for each view. That depends on its order only if there are *rivals*: different states with one view, in the
+first level that has this view. Without rivals, each order stores the same states, so each level again consists of whole
+orbits, even if the view hides behaviour. The search watches for rivals from its start, and they end the symmetry too.
+Among orbits they show in two ways: two states of one level have the same canonical view and different images with it,
+or a state has more images than its view.
 """
 
 import ctypes
@@ -22,7 +29,7 @@ from quorate.search.answer import End
 from quorate.support.budget import Stopped, stop_for
 from quorate.tla.direct.encoding.image import Asymmetry
 from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Row, Runtime, Successor
-from quorate.tla.direct.evaluator.permutations import Permutation, extend_group, permute_value
+from quorate.tla.direct.evaluator.permutations import Group, Permutation, generate_group, permute_value, swap_atoms
 from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, walk_nodes
 from quorate.tla.direct.search.symmetry import is_commutative
 from quorate.tla.errors import Difference
@@ -30,12 +37,13 @@ from quorate.tla.values.forms import Atom, ModelValue, atom_text, is_same
 
 MIN_STATES = 20_000
 """A search looks for a symmetry before the first level that follows so many states."""
-_MAX_PERMUTATIONS = 720
+_MAX_ROWS = 720
+"""The limit for a group that is listed. A block of atoms that can be permuted freely needs no rows."""
 _SLOWDOWN, _MIN_WORK_PER_STATE, _SPARE_WORK = 10, 1000, 100_000_000
 """Loops that go on can take exponential time. So a search gives up its symmetry if it becomes so much slower."""
 _MAX_BYTES_PER_STATE = 10_000
 """A search that is out of memory with fewer states may have spent it in such loops."""
-_MAX_ATOMS, _MAX_ATOMS_FOR_DOUBLE_SWAPS = 40, 10
+_MAX_ATOMS, _MAX_ATOMS_FOR_DOUBLE_SWAPS = 64, 10
 
 _BLIND_TO_NAMES = frozenset({
     *REGISTERS, *INFINITE, Code.LITERAL, Code.LIST, Code.UNDEFINED, Code.NOT, Code.AND, Code.OR, Code.OR_OF_ALL,
@@ -63,21 +71,33 @@ class SymmetryBroken(Exception):
     """A search that has merged orbits must be repeated without symmetry."""
 
 
+class TooManyTwins(SymmetryBroken):
+    """The symmetry holds, but the search must be repeated without counting the states that it does not store."""
+
+
 class Orbits:
     """The symmetry of the next search of the loaded model. Keep this object until the search has ended.
 
     No permutation moves the `fixed` atoms. Only the `terms` of the program must be symmetric, if there are any.
-    A search that `may_resume` gets only a symmetry that `restore` can watch.
+    A search that `may_resume` gets only a symmetry that `restore` can watch. A graph of fair runs needs a group that
+    `is_listed`. Unless the search `counts_twins`, its counts are those of the stored states.
     """
 
     def __init__(
-        self, runtime: Runtime, fixed: Collection[Atom] = (), terms: Sequence[Node] = (), *, may_resume: bool = False
+        self,
+        runtime: Runtime,
+        fixed: Collection[Atom] = (),
+        terms: Sequence[Node] = (),
+        *,
+        may_resume: bool = False,
+        is_listed: bool = False,
+        counts_twins: bool = True,
     ) -> None:
         self._runtime, self._fixed, self._may_resume = runtime, fixed, may_resume
+        self._is_listed, self.counts_twins = is_listed, counts_twins
         self._terms = terms or runtime.nodes[:1]
         self._operations: set[Node] = set()  # the nodes that are not within constants
-        self._moved_atoms: list[Atom] = []
-        self._group: list[Permutation] = []
+        self._group = Group()  # it moves each of its atoms
         self.is_moved = b""  # for each word of a row of `Runtime.permutations`. The search reads it
         self._has_stopped = False
         self._failures: list[BaseException] = []
@@ -87,18 +107,25 @@ class Orbits:
 
     @property
     def are_merged(self) -> bool:
-        return bool(self._group)
+        return bool(self._group.atoms)
 
     @property
     def images(self) -> list[dict[Atom, Atom]]:
-        """The image of each moved atom under each permutation. The identity is first."""
-        return [dict(zip(self._moved_atoms, each, strict=True)) for each in self._group]
+        """The image of each moved atom under each permutation of a group that is listed. The identity is first."""
+        assert self._group.is_listed
+        return [dict(zip(self._group.atoms, each, strict=True)) for each in self._group.rows]
 
     @property
     def numbered_group(self) -> tuple[tuple[int, ...], ...]:
-        """The same images, as numbers of atoms."""
-        numbers = {atom: self._runtime.atoms.index(atom) for atom in self._moved_atoms}
-        return tuple(tuple(numbers[atom] for atom in each) for each in self._group)
+        """The moved atoms and the rows of the group, as numbers of atoms. The identity is there only once."""
+        numbers = {atom: self._runtime.atoms.index(atom) for atom in self._group.atoms}
+        rows = dict.fromkeys((self._group.atoms, *self._group.rows))
+        return tuple(tuple(numbers[atom] for atom in each) for each in rows if each)
+
+    @property
+    def moved_sets(self) -> list[str]:
+        """The text of each set of values that the group maps to each other."""
+        return [f"{{{', '.join(map(_format_atom, each))}}}" for each in self._group.moved_sets]
 
     def attach(self, search: Search) -> None:
         """Attach to the search, before it starts."""
@@ -107,9 +134,11 @@ class Orbits:
 
     def restore(self, numbered_group: Sequence[Sequence[int]]) -> None:
         """Take the group that an earlier search of this model has found, if any, and merge its orbits."""
-        self._group = [tuple(self._runtime.atoms[number] for number in each) for each in numbered_group]
-        if self._group:
-            self._moved_atoms = [*self._group[0]]
+        rows = tuple(tuple(self._runtime.atoms[number] for number in each) for each in numbered_group)
+        self._group = Group()
+        if rows:
+            has_blocks = len({*rows[1]}) < len(rows[0])
+            self._group = Group(rows[0], rows[has_blocks:])
             self._operations = self._operations_outside_constants()
             self._merge()
 
@@ -122,18 +151,21 @@ class Orbits:
         """Raise SymmetryBroken unless some terms of the loaded model have been symmetric in each evaluation so far."""
         constants = [*self._find_constants(terms).values()]
         self.require_symmetry(End.COMPLETE, 0)
-        if len(self._runtime.select_symmetries(self._moved_atoms, self._group, constants)) < len(self._group):
+        if len(self._runtime.select_symmetries(*self._group, constants)) < len(self._group.rows):
             raise SymmetryBroken
 
     def is_broken(self, elsewhere: Asymmetry = _NO_ASYMMETRY) -> bool:
         """Whether an operation may have told merged values apart, in this evaluator or `elsewhere`."""
-        return self.are_merged and self._may_distinguish(self._moved_atoms, elsewhere)
+        return self.are_merged and self._may_distinguish(self._group.atoms, elsewhere)
+
+    def has_huge_counts(self, elsewhere: Asymmetry = _NO_ASYMMETRY) -> bool:
+        return self.are_merged and Asymmetry.HUGE_COUNTS in self._runtime.evaluator.asymmetries | elsewhere
 
     def stop_if_useless(self) -> None:
         """Stop a running search that must be repeated, or that does far more work than a plain one would."""
         if self.are_merged:
             allowed = _SPARE_WORK + _SLOWDOWN * self._work_per_state * self._search.counts().states
-            if self._c.module_work() > allowed or self.is_broken():
+            if (self.counts_twins and self._c.module_work() > allowed) or self.is_broken() or self.has_huge_counts():
                 self._has_stopped = True
                 self._search.stop()
 
@@ -147,15 +179,16 @@ class Orbits:
         search = self._search
         is_starved = end is End.MEMORY and self._count_stored() * _MAX_BYTES_PER_STATE < memory
         has_failed = self._has_stopped or is_starved or has_error
-        if (self.are_merged and has_failed) or self.is_broken():
-            raise stop_for(search.stopped) if search.stopped else SymmetryBroken
+        if (self.are_merged and has_failed) or self.is_broken() or self.has_huge_counts():
+            is_sound = self.has_huge_counts() and not (self.is_broken() or has_error)
+            raise stop_for(search.stopped) if search.stopped else TooManyTwins if is_sound else SymmetryBroken
 
     def describe(self, stored: int | None = None) -> str:
         """Return the note for a search that has merged orbits. One on disk gives the number of its `stored` states."""
         stored = self._count_stored() if stored is None else stored
-        images = ({each[number] for each in self._group} for number in range(len(self._moved_atoms)))
-        sets = dict.fromkeys(", ".join(_format_atom(x) for x in self._moved_atoms if x in each) for each in images)
-        names = " and ".join(f"{{{each}}}" for each in sets)
+        names = " and ".join(self.moved_sets)
+        if not self.counts_twins:
+            return f"the model is symmetric in {names}; it has too many states to count, so only the stored ones count"
         return f"the model is symmetric in {names}, so only {stored:,} states were stored; `--no-symmetry` stores all"
 
     def connect_run(
@@ -180,12 +213,14 @@ class Orbits:
         self, state: Row, steps: Sequence[Successor], target: Row, is_allowed: Callable[[Row, Row], bool]
     ) -> Row:
         """Return an image of a state with these steps, from which a step leads to the target."""
-        runtime, orbit = self._runtime, self._runtime.pack(target)
+        runtime, atoms, orbit = self._runtime, self._group.atoms, self._runtime.pack(target)
+        in_target = dict(zip(runtime.canonical_names(target, atoms), atoms, strict=True))
         for successor in (each.values for each in steps):
             if runtime.pack(successor) == orbit and is_allowed(successor, state):
-                for images in self.images:
-                    if all(is_same(permute_value(x, images), y) for x, y in zip(successor, target, strict=True)):
-                        return tuple(permute_value(each, images) for each in state)
+                names = runtime.canonical_names(successor, atoms)
+                images = {atom: in_target[name] for atom, name in zip(atoms, names, strict=True)}
+                if all(is_same(permute_value(x, images), y) for x, y in zip(successor, target, strict=True)):
+                    return tuple(permute_value(each, images) for each in state)
         raise Difference("a run of the search with symmetry has no image in the module")
 
     # --- finding the group --------------------------------------------------------------------------
@@ -193,52 +228,42 @@ class Orbits:
     def _begin_merging(self) -> None:
         """Find a group, and hand it to the search. The search calls this between two levels, and ignores exceptions."""
         try:
-            atoms, group = self._find_group()
-            if len(group) > 1:
-                moved = [number for number, atom in enumerate(atoms) if any(x[number] != atom for x in group)]
-                self._moved_atoms = [atoms[number] for number in moved]
+            if (group := self._find_group().restrict_to_moved()).atoms:
                 done = self._c.module_work() // self._count_stored()
                 self._work_per_state = max(done, _MIN_WORK_PER_STATE)
-                self._group = [tuple(each[number] for number in moved) for each in group]
+                self._group = group
                 self._merge()
         except NoValue, Stopped:
-            self._group = []
+            self._group = Group()
         except BaseException as failure:
             self._failures.append(failure)
 
     def _merge(self) -> None:
         runtime = self._runtime
-        runtime.set_permutations(self._moved_atoms, self._group)
-        width = len(runtime.permutations) // len(self._group)
-        self.is_moved = bytes([False, *(each in self._moved_atoms for each in runtime.atoms)])[:width]
+        runtime.set_permutations(*self._group, is_found=True)
+        width = len(runtime.permutations) // len(self._group.rows)
+        self.is_moved = bytes([False, *(each in self._group.atoms for each in runtime.atoms)])[:width]
+        if not self.counts_twins:
+            self._c.module_ignore_twins()
         self._c.module_merge_orbits(self.is_moved)
 
-    def _find_group(self) -> tuple[list[Atom], list[Permutation]]:
-        """Return some atoms, and a group of their permutations that keep all constants. It begins with the identity."""
-        if any(
-            self._runtime.evaluator.atoms.types
-        ):  # whether two typed model values are comparable depends on those between
-            return [], [()]
+    def _find_group(self) -> Group:
+        """Return a group of permutations that keep all constants."""
+        if any(self._runtime.evaluator.atoms.types):  # whether typed values are comparable depends on those between
+            return Group()
         constants = self._find_constants(self._terms)
         unwatched = self._operations - self._operations_outside_constants() if self._may_resume else set()
         if any(n.code in _MAY_TIE for n in unwatched):
-            return [], [()]
+            return Group()
         named = {*self._fixed, *(each.detail for each in constants if each.code is Code.LITERAL)}
         atoms = [each for each in self._atoms_in_states() if each not in named]
         atoms = [each for each in atoms if isinstance(each, ModelValue)] if self._may_distinguish(atoms) else atoms
         atoms = atoms[:_MAX_ATOMS]
-        group = [(*atoms,)]
         if len(atoms) < 2 or self._may_distinguish(atoms):
-            return atoms, group
+            return Group()
         swaps = [*_list_swaps(atoms), *_list_parallel_swaps(atoms, constants)]
-        generators = list[Permutation]()
-        for each in self._runtime.select_symmetries(atoms, swaps, [*constants.values()]) if swaps else ():
-            if each not in group:
-                generators.append(each)
-                if (larger := extend_group(group, generators, _MAX_PERMUTATIONS)) is None:
-                    break
-                group = larger
-        return atoms, group
+        generators = self._runtime.select_symmetries(atoms, swaps, [*constants.values()]) if swaps else []
+        return generate_group(atoms, generators, _MAX_ROWS, listed=self._is_listed)[0]
 
     def _find_constants(self, terms: Iterable[Node]) -> dict[Node, int]:
         """Return the words of the largest constants. One that the search has not needed yet counts by its parts."""
@@ -282,7 +307,9 @@ class Orbits:
         """Whether an operation of the search so far may have depended on the order or the names of these values."""
         has_strings = any(isinstance(atom, str) for atom in atoms)
         asymmetries = self._runtime.evaluator.asymmetries | elsewhere
-        if Asymmetry.BY_ORDER in asymmetries or (has_strings and Asymmetry.BY_TEXT in asymmetries):
+        if asymmetries & (Asymmetry.BY_ORDER | Asymmetry.BY_RIVALS) or (
+            has_strings and Asymmetry.BY_TEXT in asymmetries
+        ):
             return True
         return any(n.code not in _BLIND_TO_NAMES for n in self._operations) or any(
             NodeFlag.INCOMPARABLE in flags or (n in self._operations and _depends_on_order(n, flags))
@@ -320,9 +347,8 @@ def _list_swaps(atoms: Sequence[Atom]) -> Iterator[Permutation]:
     pairs = [(a, b) for b in atoms for a in atoms[: atoms.index(b)] if type(a) is type(b)]
     doubles = combinations(pairs, 2) if len(atoms) <= _MAX_ATOMS_FOR_DOUBLE_SWAPS else ()
     for swapped in (*zip(pairs), *doubles):
-        images = {old: new for a, b in swapped for old, new in ((a, b), (b, a))}
-        if len(images) == 2 * len(swapped):
-            yield tuple(images.get(each, each) for each in atoms)
+        if len({atom for pair in swapped for atom in pair}) == 2 * len(swapped):
+            yield swap_atoms(atoms, *swapped)
 
 
 def _list_parallel_swaps(atoms: Sequence[Atom], constants: Iterable[Node]) -> Iterator[Permutation]:

@@ -5,18 +5,21 @@ largest constant term, unless an operation depends on the order or the name of a
 symmetric.
 """
 
-from collections.abc import Iterable
-from itertools import compress
+from collections.abc import Iterable, Iterator
+from itertools import pairwise
 from typing import cast
 
 from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Runtime
-from quorate.tla.direct.evaluator.permutations import Permutation, extend_group, permute_value
+from quorate.tla.direct.evaluator.permutations import Group, Permutation, generate_group, permute_value, swap_atoms
 from quorate.tla.direct.model.graph import INFINITE, STATEMENTS, Code, Node, Recursion
 from quorate.tla.direct.model.system import System
 from quorate.tla.errors import BadConfiguration
+from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.expressions import Op
 from quorate.tla.values.forms import Atom, Function, ModelValue, Value, is_same
 
-_MAX_PERMUTATIONS = 50_000
+_MAX_ROWS = 50_000
+"""The limit for a group that is listed. A block of values that can be permuted freely needs no rows."""
 _COMMUTATIVE = frozenset({Code.PLUS, Code.TIMES, Code.UNION, Code.INTERSECTION, Code.AND, Code.OR})
 _NUMBERS = frozenset({Code.PLUS, Code.MINUS, Code.TIMES, Code.QUOTIENT, Code.REMAINDER, Code.LENGTH, Code.CARDINALITY})
 _SET_BUILDERS = frozenset({
@@ -26,25 +29,35 @@ _SET_BUILDERS = frozenset({
 
 
 class Symmetry:
-    """The declared permutations that keep all constants. `group` begins with the identity.
+    """The `group` of the declared permutations that keep all constants.
 
     With `is_reduced`, constants distinguish some of the values that the configuration calls symmetric.
     With `is_partial`, there are too many permutations, so the group is a subgroup.
     """
 
     def __init__(self, system: System, runtime: Runtime, roots: Iterable[Node]) -> None:
-        self._system, self._runtime = system, runtime
+        self._system, self._runtime, self._roots = system, runtime, [*roots]
         self._operations: set[Node] = set()  # the nodes of the roots that are not within constants
         self._names_values: dict[Node, bool] = {}
-        self.is_partial = False
-        declared = self.group = self._declared_group()
-        for constant in self._largest_constants(roots):
+        assert system.model.config.symmetry is not None
+        self._word, self._values = system.model.config.symmetry, (*system.lowering.model_values,)
+        self._find_group([*self._list_generators(system.model.formula_named(self._word))], listed=False)
+
+    def list_permutations(self) -> None:
+        """List the group, in the order that the checkpoints of earlier releases need. This replaces the program."""
+        assert self._system.symmetry is not None
+        self._find_group(self._evaluate_permutations(self._system.symmetry), listed=True)
+
+    def _find_group(self, generators: list[Permutation], *, listed: bool) -> None:
+        declared, is_whole = generate_group(self._values, generators, _MAX_ROWS, listed=listed)
+        self.group, self.is_partial = declared, not is_whole
+        for constant in self._largest_constants(self._roots):
             self.group = self._stabiliser(constant)
-        self.is_reduced = len(self.group) < len(declared)
+        self.is_reduced = self.group.size < declared.size
 
     @property
     def moved_atoms(self) -> set[Atom]:
-        return {old for each in self.group for old, new in zip(self.group[0], each, strict=True) if old is not new}
+        return {atom for each in self.group.moved_sets for atom in each}
 
     def asymmetric_operations(self) -> list[Node]:
         """Return the operations of the last search whose result may have depended on the order or names of values."""
@@ -56,29 +69,39 @@ class Symmetry:
             or (n in flags and (NodeFlag.TIE in flags[n] or (NodeFlag.ORDER in flags[n] and not is_commutative(n))))
         ]
 
-    def _stabiliser(self, constant: Value) -> list[Permutation]:
-        """Return the permutations of the group that keep a value."""
-        images = (dict(zip(self._system.lowering.model_values, each, strict=True)) for each in self.group)
-        return [*compress(self.group, (is_same(permute_value(constant, to), constant) for to in images))]
+    def _stabiliser(self, constant: Value) -> Group:
+        """Return the permutations of the group that keep a value. Of a huge group, it may return only some of these."""
 
-    def _declared_group(self) -> list[Permutation]:
-        """Return the group that the permutations of the configuration generate, or as many of them as fit."""
-        word, values = self._system.model.config.symmetry, self._system.lowering.model_values
-        assert word is not None and self._system.symmetry is not None
-        given = self._runtime.evaluate_constant(self._system.symmetry)
+        def keeps(permutation: Permutation) -> bool:
+            return is_same(permute_value(constant, dict(zip(self._values, permutation, strict=True))), constant)
+
+        group = self.group
+        if group.is_listed:
+            return group._replace(rows=(*filter(keeps, group.rows),))
+        if all(map(keeps, group.list_generators())):
+            return group
+        candidates = group.list_all().rows if group.size <= _MAX_ROWS else group.list_generators()
+        return generate_group(self._values, [*filter(keeps, candidates)], _MAX_ROWS)[0]
+
+    def _list_generators(self, formula: Closure) -> Iterator[Permutation]:
+        """Yield generators for a set of permutations. A `Permutations(S)` within its unions is not evaluated."""
+        lower = self._system.lowering.lower_closure
+        if formula.op is Op.CALL and formula.expr.data.name == "Permutations" and formula.expr.data.span is None:
+            items = self._runtime.evaluate_constant(lower(formula.parts[0]))
+            if isinstance(items, frozenset) and len(block := [x for x in self._values if x in items]) == len(items):
+                yield from (swap_atoms(self._values, pair) for pair in pairwise(block))
+                return
+        elif (parts := _parts_of_union(formula)) is not None:
+            yield from (generator for part in parts for generator in self._list_generators(part))
+            return
+        yield from self._evaluate_permutations(lower(formula))
+
+    def _evaluate_permutations(self, term: Node) -> list[Permutation]:
+        given, word = self._runtime.evaluate_constant(term), self._word
         if not isinstance(given, frozenset) or not all(map(_is_permutation, given)):
             raise BadConfiguration(f"`{word.text}` is not a set of permutations", word.span, "use `Permutations(S)`")
-        group: list[Permutation] = [(*values,)]
-        members, generators = {*group}, list[Permutation]()
-        for new in (each for each in self._system.model.order.sorted(given) if isinstance(each, Function)):
-            if (images := tuple(cast(Atom, new.get(each, each)) for each in values)) in members:
-                continue
-            generators.append(images)
-            if (larger := extend_group(group, generators, _MAX_PERMUTATIONS)) is None:
-                self.is_partial = True
-                break
-            group, members = larger, {*larger}
-        return group
+        functions = (each for each in self._system.model.order.sorted(given) if isinstance(each, Function))
+        return [tuple(cast(Atom, images.get(each, each)) for each in self._values) for images in functions]
 
     def _largest_constants(self, roots: Iterable[Node]) -> list[Value]:
         """Return the values of the largest constant terms that name model values.
@@ -130,6 +153,16 @@ class Symmetry:
             is_own = isinstance(n.detail, ModelValue | Recursion)
             self._names_values[n] = is_own or any(map(self._has_model_value, n.parts))
         return self._names_values[n]
+
+
+def _parts_of_union(formula: Closure) -> list[Closure] | None:
+    """Return the sets that a formula unites, or the one for which it is a name, or else None."""
+    if formula.op is Op.UNION:
+        return formula.parts
+    if formula.op is Op.FLATTEN and formula.parts[0].op is Op.SET:
+        return formula.parts[0].parts
+    meaning = None if formula.op is Op.CALL and formula.expr.data.facts.recursions else formula.unfold_once()
+    return None if meaning is None else [meaning]
 
 
 def _inner_nodes(n: Node) -> tuple[Node, ...]:
