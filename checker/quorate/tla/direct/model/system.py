@@ -8,6 +8,7 @@ from typing import NamedTuple
 from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.tla.direct.model.actions import Actions
+from quorate.tla.direct.model.assignments import count_assignments, find_busiest
 from quorate.tla.direct.model.effects import EffectLowering, EffectUse, refuse_uses
 from quorate.tla.direct.model.graph import PRIMES, Code, Data, Node, flatten_tuples, walk_nodes
 from quorate.tla.direct.model.level_bounds import LevelBounds
@@ -99,6 +100,7 @@ class System:
         self.variables = [*map(g.variable, model.variables)]
         self._initial = [*map(self._lower_initial, behaviour.inits)]
         self.actions = Actions(lowering, behaviour.next)
+        self._assignments = count_assignments(self.actions.statement)
         self.claims = [self._invariant_claim(each) for each in config.invariants if each.text not in left_out]
         self.claims += (
             claim for each in config.properties if each.text not in left_out for claim in self._property_claims(each)
@@ -295,8 +297,15 @@ class System:
         return self.lowering.statements.sequence([counted, step])
 
     def root_node(self, roots: Roots) -> Node:
+        """Return a list of the roots. Its `detail`, and that of the view, is the position of the busiest part.
+
+        The position is the same for all roots, so a search can read the states of an earlier one.
+        """
         g = self.graph
-        return g.node(Code.LIST, *(each if isinstance(each, Node) else g.node(Code.LIST, *each) for each in roots))
+        view = g.node(Code.LIST, *roots.view, detail=find_busiest(roots.view, self._assignments))
+        named = {**roots._asdict(), "view": view}
+        parts = (each if isinstance(each, Node) else g.node(Code.LIST, *each) for each in named.values())
+        return g.node(Code.LIST, *parts, detail=find_busiest(self.variables, self._assignments))
 
     def premises(self, claims: Iterable[Claim]) -> Iterator[Premise]:
         """Yield the premises of the implications in the invariants.
