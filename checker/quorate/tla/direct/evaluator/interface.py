@@ -294,7 +294,9 @@ class Runtime:
         return int(self._c.module_bytes())
 
     @contextmanager
-    def attached_to(self, search: Search, max_depth: int | None = None) -> Iterator[None]:
+    def attached_to(
+        self, search: Search, max_depth: int | None = None, max_states: int | None = None
+    ) -> Iterator[None]:
         """Tie the evaluator to a search during a `with` block.
 
         The limits of the search then also end an evaluation, values are collected, and generated code may take over.
@@ -306,7 +308,8 @@ class Runtime:
             counts = search.counts()
             most_waiting = max(most_waiting, waiting := counts.states - counts.expanded)
             levels_left = None if max_depth is None else max_depth - counts.depth
-            return estimate_share_left(counts.expanded, waiting, most_waiting, levels_left)
+            share = estimate_share_left(counts.expanded, waiting, most_waiting, levels_left)
+            return share if max_states is None else min(share, max_states / max(counts.states, 1) - 1)
 
         self._c.module_follow(search.handle)
         try:

@@ -92,7 +92,7 @@ def run_search(
         if orbits:
             orbits.attach(search)
         monitor = SearchMonitor(report, Stopwatch(), Optimiser(None))
-        with runtime.attached_to(search, options.depth):
+        with runtime.attached_to(search, options.depth, options.states):
             ending = _run_with_breaks(runtime, search, monitor, breaks)
         monitor.report_limit(search, ending)
         if ending.end is End.COMPLETE and not search.stopped:
