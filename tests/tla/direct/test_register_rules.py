@@ -50,7 +50,7 @@ def test_flags_and_extremes_have_their_values(update, value, tlc):
 @pytest.mark.parametrize(
     ("update", "more"),
     [
-        ("TLCSet(1, TLCGet(1) + 1)", ""),
+        ("TLCSet(1, TLCGet(1) + 1) /\\ TLCGet(1) < 3", ""),
         ("\\E old \\in {TLCGet(1)} : TLCSet(1, old + 1)", ""),
         ("TLCSet(1, Max(TLCGet(1), TLCGet(1) + 1))", ""),
         ("TLCSet(1, TLCGet(2)) /\\ TLCSet(2, TLCGet(1) + 1)", ""),

@@ -94,7 +94,11 @@ class OrderedSearch:
         verdict = replace(verdict, notes=(*verdict.notes, *[_NOTE] * bool(self._system.effects.volatile)))
         if post and self._visits and (has_exited or end is End.COMPLETE):
             post.evaluate(
-                verdict, self._find_deepest_run, may_exit=self._host.has_exited, has_exited=self._host.has_exited
+                self._system,
+                verdict,
+                self._find_deepest_run,
+                may_exit=self._host.has_exited,
+                has_exited=self._host.has_exited,
             )
         return mark_if_violated(replace(with_exit(verdict) if has_exited else verdict, engine=ENGINE))
 

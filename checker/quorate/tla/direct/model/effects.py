@@ -59,6 +59,7 @@ class EffectLowering:
         self.registers: dict[Node, EffectUse] = {}
         self.inputs: list[EffectUse] = []
         self.exits: list[EffectUse] = []
+        self._are_registers_inputs = False
         self.register_calls: dict[Node, RegisterCall] = {}
         self._by_number, self._all_registers = Data(()), Data(())
         self.read_registers()
@@ -131,13 +132,19 @@ class EffectLowering:
 
     def read_registers(self) -> None:
         """Give each `TLCGet` the value that its register has now. Call it again after a long assumption."""
-        self._by_number.value = make_function({**self._host.registers})
+        self.registers_before_search = {**self._host.registers}
+        self._by_number.value = make_function(self.registers_before_search)
         self._all_registers.value = self._host.tlc_get(ALL_REGISTERS_KEY)
+
+    def treat_registers_as_inputs(self) -> None:
+        """Note that no result depends on the changes of registers. They are then data, and not `volatile`."""
+        self.inputs += self.registers.values()
+        self._are_registers_inputs = True
 
     @property
     def volatile(self) -> list[EffectUse]:
-        """The uses of registers, random values and writes."""
-        return [*self.registers.values(), *self.unrepeatable.values()]
+        """The uses of random values and writes, and of registers unless no result depends on their changes."""
+        return [*(() if self._are_registers_inputs else self.registers.values()), *self.unrepeatable.values()]
 
     @property
     def reads_clock(self) -> bool:

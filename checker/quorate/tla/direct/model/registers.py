@@ -1,7 +1,7 @@
 """The uses of numbered registers that a search allows.
 
 TLC evaluates a formula more or less often than Quorate, and in another order. So a register that a search changes can
-be read only if it is a flag, a maximum or a minimum, and only by its own update or after the search.
+be read only if it is a flag, a maximum, a minimum or a counter, and only by its own update or after the search.
 
 So the evaluator in C needs no changing registers. Each `TLCGet` has the value from before the search, and each `TLCSet`
 only records what it stores. An update that compares with that old value stores more numbers, but the same extreme.
@@ -9,9 +9,11 @@ only records what it stores. An update that compares with that old value stores 
 
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from enum import Enum, auto
+from functools import partial
 from typing import NamedTuple
 
 from quorate.source import Span
+from quorate.tla.direct.model.counters import Increase, find_increase, find_zero_tests, has_negative_count, merge_counts
 from quorate.tla.direct.model.graph import Code, Node, walk_nodes
 from quorate.tla.effects.operators import CACHED_BY_TLC, Effect
 from quorate.tla.errors import Unsupported, UntranslatedEffect
@@ -83,11 +85,17 @@ class _Extreme(Enum):
 
 
 class _Update(NamedTuple):
-    """A `TLCSet` that stores an `operand`, or only the `extreme` of that and the register."""
+    """A `TLCSet` that stores an `operand`, or only the `extreme` of that and the register, or has an `increase`."""
 
     call: RegisterCall
     operand: Node
     extreme: _Extreme | None = None
+    increase: Increase | None = None
+
+    @property
+    def inputs(self) -> Sequence[Node]:
+        """The nodes that it evaluates, apart from the old value of its register."""
+        return self.call.key, *((*self.increase.amounts, *self.increase.keys) if self.increase else [self.operand])
 
 
 class RegisterUpdates:
@@ -95,6 +103,28 @@ class RegisterUpdates:
 
     def __init__(self, updates: Sequence[_Update] = ()) -> None:
         self._updates = updates
+
+    @property
+    def are_all_counts(self) -> bool:
+        return bool(self._updates) and all(each.increase for each in self._updates)
+
+    def reads_counter(self, postconditions: Sequence[Expr]) -> bool:
+        return any(self._counts_of(number) for number in _numbers_read(postconditions))
+
+    def needs_exact_count(self, postconditions: Sequence[Expr], before: Mapping[int, Value]) -> bool:
+        """Whether postconditions depend on more than which counts are above 0. `before` has the first counts."""
+        expressions = [*_expressions_in(postconditions)]
+        zero_tests = {*find_zero_tests(expressions)}
+        for e in expressions:
+            for number in _numbers_read_by(e):
+                if counts := self._counts_of(number):
+                    is_known = number is not None and not has_negative_count(before.get(number, 0))
+                    if not (is_known and e in zero_tests and all(each.is_fixed for each in counts)):
+                        return True
+        return False
+
+    def _counts_of(self, number: int | None) -> list[Increase]:
+        return [each.increase for each in _updates_of(number, self._updates) if each.increase]
 
     def _commutes_with_all(self, update: _Update) -> bool:
         return all(_commute(update, other) for other in _updates_of(update.call.number, self._updates))
@@ -115,19 +145,23 @@ class RegisterUpdates:
         """
         if any(each.call.number is None or each.call.number < 0 for each in self._updates):
             return False
-        if any(n in calls for n in walk_nodes(each.operand for each in self._updates if not each.extreme)):
+        stored = (each.operand for each in self._updates if not (each.extreme or each.increase))
+        if any(n in calls for n in walk_nodes(stored)):
             return False
-        extremes = [each for each in self._updates if each.extreme]
-        if not all(map(self._commutes_with_all, extremes)):
+        readers = [each for each in self._updates if each.extreme or each.increase]
+        if not all(map(self._commutes_with_all, readers)):
             return False
-        return not (_may_name_register(formulas, {x.call.number for x in extremes}) or _may_cache_register(formulas))
+        return not (_may_name_register(formulas, {x.call.number for x in readers}) or _may_cache_register(formulas))
 
     def apply(self, before: Mapping[int, Value], stored_by: Callable[[Node], Sequence[Value]]) -> dict[int, Value]:
         """Return the registers after a search. Those that no postcondition may read keep their values."""
         registers = dict(before)
-        for call, _, extreme in filter(self._commutes_with_all, self._updates):
+        for call, _, extreme, increase in filter(self._commutes_with_all, self._updates):
             assert call.number is not None
-            if values := stored_by(call.node):
+            if increase:
+                if increase.is_fixed and (values := stored_by(call.node)):
+                    registers[call.number] = merge_counts(registers[call.number], values[0])
+            elif values := stored_by(call.node):
                 choose = max if extreme is _Extreme.MAXIMUM else min
                 registers[call.number] = choose(registers[call.number], *values) if extreme else values[0]  # type: ignore[type-var]
         return registers
@@ -155,10 +189,14 @@ class RegisterRules:
                 register = "its register" if read.number is None else f"its register {read.number}"
                 message = f"this `TLCGet` is not supported, because the search changes {register}"
                 raise Unsupported(message, read.span, _HINT)
+        for count in (each for each in updates if each.increase):
+            if other := next((each for each in _updates_of(count.call.number, updates) if not each.increase), None):
+                message = f"this `TLCSet` is not supported, because another one counts in register {count.call.number}"
+                raise Unsupported(message, other.call.span, "give it a register of its own")
         return RegisterUpdates(updates)
 
     def _classify(self, formulas: Sequence[Node]) -> tuple[list[_Update], list[RegisterCall]]:
-        """Return the updates, and the reads other than that of a maximum or a minimum by its own update."""
+        """Return the updates, and the reads other than that of an extreme or a count by its own update."""
         updates, reads = list[_Update](), list[RegisterCall]()
         todo, seen = [*formulas], set[Node]()
         while todo:
@@ -167,7 +205,7 @@ class RegisterRules:
             seen.add(n)
             if update := self._as_update(n):
                 updates.append(update)
-                todo += update.call.key, update.operand
+                todo += update.inputs
             else:
                 reads += [self._calls[n]] if n in self._calls else []
                 todo += n.parts_and_body
@@ -175,7 +213,8 @@ class RegisterRules:
 
     def _as_update(self, n: Node) -> _Update | None:
         if (call := self._calls.get(n)) and call.value:
-            return self._as_extreme(call, _choice_in(call.value)) or _Update(call, call.value)
+            increase = None if call.number is None else find_increase(call.value, partial(self._is_read_of, call))
+            return self._as_extreme(call, _choice_in(call.value)) or _Update(call, call.value, increase=increase)
         if n.code is not Code.CASE or len(n.parts) != 3:
             return None
         test, then, otherwise = n.parts
@@ -187,11 +226,14 @@ class RegisterRules:
                 return self._as_extreme(call, choice)
         return None
 
+    def _is_read_of(self, update: RegisterCall, n: Node) -> bool:
+        return (read := self._calls.get(n)) is not None and not read.value and read.key is update.key
+
     def _as_extreme(self, call: RegisterCall, choice: _Choice | None) -> _Update | None:
         """Return the update for a `TLCSet` that chooses between its own register and another number."""
         if choice:
             for old, new in (choice.operands, choice.operands[::-1]):
-                if (read := self._calls.get(old)) and not read.value and read.key is call.key:
+                if self._is_read_of(call, old):
                     return _Update(call, new, choice.extreme)
         return None
 
@@ -226,7 +268,9 @@ def _updates_of(number: int | None, updates: Iterable[_Update]) -> list[_Update]
 
 
 def _commute(first: _Update, second: _Update) -> bool:
-    """Whether two updates give one result in any order, and however often they are made."""
+    """Whether two updates give one result in any order and however often they are made, or both only count."""
+    if first.increase or second.increase:
+        return bool(first.increase and second.increase)
     is_same_flag = first.operand is second.operand and not first.operand.reads
     return first.extreme is second.extreme and (first.extreme is not None or is_same_flag)
 
@@ -261,10 +305,13 @@ def _may_cache_register(formulas: Sequence[Expr]) -> bool:
 
 def _numbers_read(formulas: Sequence[Expr]) -> Iterator[int | None]:
     """Yield the numbers of the registers that formulas can read, with None for any."""
-    for e in _expressions_in(formulas):
-        if _is_call(e, Effect.GET):
-            key = e.args[0].data if e.args[0].op is Op.LITERAL else ALL_REGISTERS_KEY
-            if key == ALL_REGISTERS_KEY or type(key) is int:
-                yield key if isinstance(key, int) else None
-        elif e.op is Op.UNSUPPORTED and not isinstance(e.data, UntranslatedEffect):
-            yield None  # such as `TLCGet` as an argument, which the reference evaluator has
+    return (number for e in _expressions_in(formulas) for number in _numbers_read_by(e))
+
+
+def _numbers_read_by(e: Expr) -> Iterator[int | None]:
+    if _is_call(e, Effect.GET):
+        key = e.args[0].data if e.args[0].op is Op.LITERAL else ALL_REGISTERS_KEY
+        if key == ALL_REGISTERS_KEY or type(key) is int:
+            yield key if isinstance(key, int) else None
+    elif e.op is Op.UNSUPPORTED and not isinstance(e.data, UntranslatedEffect):
+        yield None  # such as `TLCGet` as an argument, which the reference evaluator has

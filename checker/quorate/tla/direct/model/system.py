@@ -21,7 +21,7 @@ from quorate.tla.effects.operators import RANDOM
 from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
 from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure, is_liveness
-from quorate.tla.resolve.expressions import Level
+from quorate.tla.resolve.expressions import Expr, Level
 from quorate.tla.resolve.initial_claims import INITIAL_KIND
 from quorate.tla.resolve.model import Model
 from quorate.tla.values.forms import LEVEL, State
@@ -196,20 +196,43 @@ class System:
         names = {word.text for word in model.config.properties}
         properties = [each.formula for each in self.claims if each.origin in names]
         properties += (each.formula for each in self.possible)
-        after = [
-            model.formula_named(word).expr for word in model.config.postcondition if word.text not in self._left_out
-        ]
         for n in walk_nodes(map(self.lowering.lower_closure, behaviour.inits)):
             if n.code is Code.EXIT:
                 raise Unsupported("an exit is not supported in the initial predicate", n.span, "move it to `Next`")
         rules = RegisterRules(self.effects.register_calls, self.lowering.values)
         self.register_updates = rules.check([*steps, *self._tests_of_search()], properties)
-        self.register_updates.refuse_reads(after)
+        self.register_updates.refuse_reads(self._postconditions)
         words = [config.specification, config.init, config.next, config.view]
         words += (*config.invariants, *config.possible, *config.constraints, *config.action_constraints)
         written = [model.formula_named(word).expr for word in words if word and word.text not in self._left_out]
         if not self.register_updates.can_be_recorded(written, self.effects.register_calls):
             self.ordered += self.effects.registers.values()
+        elif self.register_updates.are_all_counts and (
+            not self.register_updates.reads_counter(self._postconditions) or self.find_obstacle_to_counts()
+        ):
+            self.effects.treat_registers_as_inputs()
+
+    @property
+    def _postconditions(self) -> list[Expr]:
+        words = self.model.config.postcondition
+        return [self.model.formula_named(word).expr for word in words if word.text not in self._left_out]
+
+    def find_obstacle_to_counts(self) -> str:
+        """Return why the postconditions may see other counts in TLC, or an empty text."""
+        if not self.register_updates.reads_counter(self._postconditions):
+            return ""
+        if self.register_updates.needs_exact_count(self._postconditions, self.effects.registers_before_search):
+            return "TLC's count depends on how often it evaluates a formula; only compare the count with 0"
+        if self.model.config.symmetry:
+            return "TLC counts other states with a `SYMMETRY`; remove it"
+        if self.has_hidden_variable:
+            return "TLC counts other states with a `VIEW`; remove it"
+        return ""
+
+    @property
+    def has_hidden_variable(self) -> bool:
+        """Whether the view is not a tuple with all variables."""
+        return not {*map(self.graph.variable, self.model.variables)} <= {*self.view}
 
     def set_initial_states(self, states: Sequence[State]) -> None:
         """Replace the initial predicate by a list of its states."""

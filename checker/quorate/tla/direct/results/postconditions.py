@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from quorate.interpret.spans import span_place
 from quorate.tla.direct.model.registers import refuse_updates_in_values
+from quorate.tla.direct.model.system import System
 from quorate.tla.effects.host import Host, LogLine
 from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Undefined, Unsupported
 from quorate.tla.loading import LoadedModule
@@ -63,6 +64,7 @@ class Postconditions:
 
     def evaluate(
         self,
+        system: System,
         verdict: Verdict,
         find_deepest: Callable[[], DeepestRun],
         *,
@@ -76,6 +78,9 @@ class Postconditions:
         So TLC may get less far, unless there is only one such state, or a stored state that `has_final_depth` exits.
         Even if these steps lead to no new state, they can change a register.
         """
+        if obstacle := system.find_obstacle_to_counts():  # all stay open, since one can pass a count to the next
+            self._leave_open(f"not checked: {obstacle}")
+            return
         census = verdict.census
         if self._is_volatile and (self._model.config.symmetry or verdict.violations):
             self._leave_open(_AFTER_VIOLATION if verdict.violations else _WITH_SYMMETRY)
