@@ -3,7 +3,8 @@
  * A *colouring* stands for all permutations that take each atom into the cell of its colour (colours.h). The rows of a
  * group with blocks are colourings. Three steps narrow one down to a single permutation, which is a *leaf*:
  *
- * - Cells are split by keys that hash the places of each atom in the values.
+ * - Cells are split by keys that hash the places of each atom in the values. A *column* is a function that gives atoms
+ *   plain words. These are exact keys, so it needs no further look.
  * - If each permutation of a cell keeps the values, its atoms get different colours in any order.
  * - Otherwise each atom of the first cell is singled out in turn, and the least image is taken.
  *
@@ -124,21 +125,56 @@ static inline const uint32_t *summary_of(Machine *m, Value v, Value colours)
 
 /* Splits the cells by keys, and multiplies `orbit` by the number of ways to distribute their atoms to the new cells.
  * Returns whether there are new cells. */
-static bool split_by_places(Machine *m, ValueList list, Colouring *c, uint64_t *orbit)
+static bool split_colouring(Colouring *c, const uint64_t *keys, uint64_t *orbit)
 {
-    uint32_t size = group.size, sums[size];
-    uint64_t keys[size], ways = 1;
-    uint8_t old[size];
-    Value colours = store_colours(m, c->colour);
-    memset(sums, 0, sizeof sums);
-    for (uint32_t i = 0; i < list.count; i++) add_keys_of_item(m, sums, list.values[i], colours, i);
-    for (uint32_t e = 0; e < size; e++) keys[e] = sums[e], old[e] = c->colour[e];
-    split_cells(c->colour, c->at, size, keys);
-    for (uint32_t i = 0; i < size; i++)
+    uint64_t ways = 1;
+    uint8_t old[MAX_MOVED];
+    memcpy(old, c->colour, group.size);
+    split_cells(c->colour, c->at, group.size, keys);
+    for (uint32_t i = 0; i < group.size; i++)
         if (old[c->at[i]] != c->colour[c->at[i]])
             ways = scale_orbit(ways, i + 1 - old[c->at[i]], i + 1 - c->colour[c->at[i]]);
     *orbit = scale_orbit(*orbit, ways, 1);
     return ways > 1;
+}
+
+static bool split_by_places(Machine *m, ValueList list, Colouring *c, uint64_t *orbit)
+{
+    uint32_t sums[group.size];
+    uint64_t keys[group.size];
+    Value colours = store_colours(m, c->colour);
+    memset(sums, 0, sizeof sums);
+    for (uint32_t i = 0; i < list.count; i++) add_keys_of_item(m, sums, list.values[i], colours, i);
+    for (uint32_t e = 0; e < group.size; e++) keys[e] = sums[e];
+    return split_colouring(c, keys, orbit);
+}
+
+/* Whether a value is a function without stored parts, and with moved atoms only as its keys. If so, this writes the
+ * entry of each atom. */
+HOT bool read_column(Value v, uint64_t *entries)
+{
+    if (form_of(v) != FUNCTION) return false;
+    const Value *items = items_of(v), *keys = items_of(items[length_of(v)]);
+    memset(entries, 0, group.size * sizeof *entries);
+    for (uint32_t i = 0; i < length_of(v); i++) {
+        if (keys[i] >= FIRST_STORED || items[i] >= FIRST_STORED || number_of_atom(items[i]) < MAX_MOVED) return false;
+        if (number_of_atom(keys[i]) < MAX_MOVED) entries[number_of_atom(keys[i])] = items[i];
+    }
+    return true;
+}
+
+/* Splits the cells by the columns among some values, and pushes the others. Each permutation within the new cells
+ * keeps the columns. */
+static ValueList split_by_columns(Machine *m, ValueList list, Colouring *c, uint64_t *orbit)
+{
+    uint64_t entries[MAX_MOVED];
+    Value *others = reserve_words(m, list.count);
+    for (const Value *v = list.values; v < list.values + list.count; v++)
+        if (read_column(*v, entries))
+            split_colouring(c, entries, orbit);
+        else
+            push_word(m, *v);
+    return (ValueList){others, (uint32_t)(m->top - others)};
 }
 
 /* --- interchangeable atoms ---------------------------------------------------------------------------------------- */
@@ -147,6 +183,7 @@ static bool split_by_places(Machine *m, ValueList list, Colouring *c, uint64_t *
 static bool is_kept_by_cycle(Machine *m, ValueList list, const uint8_t *atoms, uint32_t length)
 {
     uint8_t to[MAX_MOVED];
+    if (!list.count) return true;
     for (uint32_t e = 0; e < group.size; e++) to[e] = (uint8_t)e;
     for (uint32_t i = 0; i < length; i++) to[atoms[i]] = atoms[i + 1 < length ? i + 1 : 0];
     Value cycle = store_colours(m, to);
@@ -236,7 +273,7 @@ static Branch search_leaves(Machine *m, ValueList list, Colouring *c, bool takes
     uint32_t first = 0;
     check_depth(m);
     for (bool is_finer = true; is_finer && !all_differ(c->colour, c->at, group.size);) {
-        is_finer = split_by_places(m, list, c, &orbit);
+        is_finer = list.count && split_by_places(m, list, c, &orbit);
         order_interchangeable(m, list, c);
     }
     while (first < group.size && end_of_cell(c->colour, c->at, group.size, first) == first + 1) first++;
@@ -261,7 +298,12 @@ static __attribute__((noinline)) Canonical refine_rows(Machine *m, ValueList lis
             uint8_t colour = c.colour[e] = (uint8_t)number_of_atom(renamed_word(group.atoms[e], *row));
             c.at[colour + filled[colour]++] = (uint8_t)e;
         }
-        keep_lesser_image(m, list, search_leaves(m, list, &c, false).least, &least, &equals);
+        uint64_t orbit = 1;
+        ValueList others = split_by_columns(m, list, &c, &orbit);
+        Canonical found = search_leaves(m, others, &c, false).least;
+        m->top -= others.count;
+        found.orbit = scale_orbit(found.orbit, orbit, 1);
+        keep_lesser_image(m, list, found, &least, &equals);
     }
     least.orbit = scale_orbit(least.orbit, length_of(group.all), equals);
     return least;
