@@ -48,7 +48,7 @@ LARGE_CONSTANTS = [
     "Node = {a, b, c, d, e, f} Quorum = {{a, b}, {c, d}, {e, f}}",
     "Node = {a, b, c, d, e, f, g} Quorum = {{a, b, c, d, e}, {f}}",
 ]
-"""Their groups are too large to be listed."""
+"""Their groups have from 48 to 720 permutations."""
 VIEWS = [
     "<<up, count, boss, sent>>",
     "<<up, count, boss>>",

@@ -133,6 +133,7 @@ def test_states_that_are_too_many_to_count_are_counted_up_to_symmetry(tmp_path):
 
 @pytest.mark.slow
 def test_random_modules_with_a_large_group_have_the_results_of_a_plain_search(tmp_path, monkeypatch):
+    monkeypatch.setattr(groups, "MAX_LISTED", 1)
     kinds = Counter()
     for seed in _SEEDS:
         monkeypatch.setattr(orbits, "MIN_STATES", [0, 3, 20][seed % 3])

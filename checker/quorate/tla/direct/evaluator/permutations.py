@@ -10,7 +10,7 @@ from quorate.tla.values.forms import Atom, Function, ModelValue, Value
 type Permutation = tuple[Atom, ...]
 """The image of each atom of some list. That list is the identity."""
 
-MAX_LISTED = 24
+MAX_LISTED = 48
 """A search tries each permutation of a group that has no more. That is faster than to refine colours."""
 _MAX_MOVED = 255  # as in permutations.h
 
