@@ -92,11 +92,29 @@ def test_structures_have_their_known_numbers(name, tmp_path):
         (r"Permutations(S) \cup Permutations(T)", 11),
         ("UNION {Permutations(S), Permutations(T)}", 11),
         (r"LET Of(U) == Permutations(U) IN Of(S \cup T)", 11),
+        (r"LET Both(F(_)) == F(S) \cup F(T) IN Both(Permutations)", 11),
+        (r"LET Both(F(_)) == F(S) \cup F(T) IN Both(LAMBDA U : Permutations(U))", 11),
     ],
 )
 def test_a_declared_union_is_not_listed(symmetry, states, tmp_path):
     step = r"a = b /\ \E t \in T : {a, t} \cap UNION x = {} /\ x' = x \cup {{a, t}}"
     assert result_of(direct_verdict_of(module(tmp_path, "{}", step, 10, "SYMMETRY Swaps", symmetry))) == str(states)
+
+
+@pytest.mark.parametrize(
+    "symmetry",
+    [
+        r"UNION {Permutations(U) : U \in {S, T}}",
+        r"IF S = {} THEN {} ELSE Permutations(S)",
+        r"LET RECURSIVE Of(_) Of(n) == Permutations(S) \cup (IF n = 0 THEN {} ELSE Of(n - 1)) IN Of(2)",
+        r"LET of[U \in {S, T}] == Permutations(U) IN of[S]",
+        r"Permutations({}) \cup Permutations(S)",
+    ],
+)
+def test_any_other_formula_for_a_symmetry_is_evaluated(symmetry, tmp_path):
+    assert (
+        result_of(direct_verdict_of(module(tmp_path, "{}", r"x' = x \cup {a}", 5, "SYMMETRY Swaps", symmetry))) == "6"
+    )
 
 
 @pytest.mark.parametrize("symmetry", ["Permutations(1..3)", r"Permutations(S) \cup {1}", r"Permutations(S \cup {{}})"])

@@ -20,6 +20,7 @@ from quorate.tla.values.forms import Atom, Function, ModelValue, Value, is_same
 
 _MAX_ROWS = 50_000
 """The limit for a group that is listed. A block of values that can be permuted freely needs no rows."""
+_MAX_EVALUATED_BLOCK = 10  # for a larger set, `Permutations` does not fit into memory
 _COMMUTATIVE = frozenset({Code.PLUS, Code.TIMES, Code.UNION, Code.INTERSECTION, Code.AND, Code.OR})
 _NUMBERS = frozenset({Code.PLUS, Code.MINUS, Code.TIMES, Code.QUOTIENT, Code.REMAINDER, Code.LENGTH, Code.CARDINALITY})
 _SET_BUILDERS = frozenset({
@@ -44,13 +45,15 @@ class Symmetry:
         self._find_group([*self._list_generators(system.model.formula_named(self._word))], listed=False)
 
     def list_permutations(self) -> None:
-        """List the group, in the order that the checkpoints of earlier releases need. This replaces the program."""
+        """List the group, in the order that the checkpoints of earlier releases need. This may replace the program."""
         assert self._system.symmetry is not None
-        self._find_group(self._evaluate_permutations(self._system.symmetry), listed=True)
+        if self._largest_block <= _MAX_EVALUATED_BLOCK:
+            self._find_group(self._evaluate_permutations(self._system.symmetry), listed=True)
 
     def _find_group(self, generators: list[Permutation], *, listed: bool) -> None:
         declared, is_whole = generate_group(self._values, generators, _MAX_ROWS, listed=listed)
         self.group, self.is_partial = declared, not is_whole
+        self._largest_block = max(map(len, declared.blocks), default=0)
         for constant in self._largest_constants(self._roots):
             self.group = self._stabiliser(constant)
         self.is_reduced = self.group.size < declared.size
@@ -86,7 +89,7 @@ class Symmetry:
     def _list_generators(self, formula: Closure) -> Iterator[Permutation]:
         """Yield generators for a set of permutations. A `Permutations(S)` within its unions is not evaluated."""
         lower = self._system.lowering.lower_closure
-        if formula.op is Op.CALL and formula.expr.data.name == "Permutations" and formula.expr.data.span is None:
+        if formula.op is Op.CALL and (called := formula.operator()[0]).name == "Permutations" and not called.span:
             items = self._runtime.evaluate_constant(lower(formula.parts[0]))
             if isinstance(items, frozenset) and len(block := [x for x in self._values if x in items]) == len(items):
                 yield from (swap_atoms(self._values, pair) for pair in pairwise(block))
@@ -161,7 +164,7 @@ def _parts_of_union(formula: Closure) -> list[Closure] | None:
         return formula.parts
     if formula.op is Op.FLATTEN and formula.parts[0].op is Op.SET:
         return formula.parts[0].parts
-    meaning = None if formula.op is Op.CALL and formula.expr.data.facts.recursions else formula.unfold_once()
+    meaning = None if formula.op is Op.CALL and formula.operator()[0].facts.recursions else formula.unfold_once()
     return None if meaning is None else [meaning]
 
 
