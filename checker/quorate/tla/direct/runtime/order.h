@@ -225,13 +225,16 @@ HOT bool is_element(Machine *m, const Node *n, Value set, Value v)
 /* Whether a set within a value has incomparable neighbours. TLC sorts each set of a state, and so stops at these. */
 static bool has_mixed_set(Machine *m, Value v)
 {
-    if (kind_of(v) < SET_KIND) return false;
+    if (v < FIRST_STORED) return false;
+    Value *known = &m->unmixed_values[v % MOVED_VALUES];
+    if (*known == v || kind_of(v) < SET_KIND) return false;
     check_depth(m);
     if (form_of(v) == FUNCTION && has_mixed_set(m, domain_of(m, v))) return true;
     FOR_EACH_ITEM(item, v)
         if (has_mixed_set(m, *item)
             || (form_of(v) == SET && item > items_of(v) && always_incomparable(m, item[-1], *item)))
             return true;
+    *known = v;
     return false;
 }
 
