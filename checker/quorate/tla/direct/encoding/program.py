@@ -4,6 +4,7 @@ from array import array
 from collections.abc import Callable, Sequence
 
 from quorate.tla.direct.encoding.image import Image, Sizes
+from quorate.tla.direct.encoding.tags import find_tag_test
 from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, registers_in
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.direct.model.statements import Mode
@@ -147,6 +148,8 @@ class Program:
         function = self.functions.setdefault(_FUNCTION_NAMES[n.code], len(self.functions))
         is_literal, parts = n.code is Code.LITERAL, self.parts[n]
         detail = n.detail if isinstance(n.detail, int) and not is_literal else 0
+        if tag_test := find_tag_test(n, self.parts):
+            detail = self.numbers[tag_test]
         constant = word_of(n.detail) if is_literal else word_of(n.detail.value) if n.code is Code.DATA else 0
         self.literals += [len(self.code) + 4] * is_literal
         self.code.extend((function, is_statement, register, detail, constant, cost, len(parts), len(keys)))

@@ -193,11 +193,17 @@ HOT bool are_same(Machine *m, const Node *n, Value a, Value b)
     return a == b;
 }
 
+/* Whether two words differ, and need no further comparison: it could not fail or set a flag. */
+HOT bool are_plainly_different(Value a, Value b)
+{
+    return a != b && (a | b) < FIRST_STORED && kind_of(a) == kind_of(b) && !heap.types;
+}
+
 /* Equality, which is undefined for incomparable values. At a node with `detail`, these only get a flag. */
 HOT bool are_equal(Machine *m, const Node *n, Value a, Value b)
 {
     if (a == b) return true;
-    if ((a | b) < FIRST_STORED && kind_of(a) == kind_of(b) && !heap.types) return false;
+    if (are_plainly_different(a, b)) return false;
     compare_different(m, a, b);
     m->has_compared_moved = false;
     if (may_be_undefined(m, n)) require(m, !always_incomparable(m, a, b));
