@@ -60,7 +60,7 @@ def test_a_translation_has_the_same_result_and_warning(model, tmp_path):
 
 @pytest.mark.compiler
 @pytest.mark.every_commit
-def test_a_tie_without_a_warning_repeats_the_search_without_symmetry(tmp_path):
+def test_a_tie_without_a_warning_needs_no_assumption_of_symmetry(tmp_path):
     text = r"""CONSTANT Node
 VARIABLE x
 Init == x = {}
@@ -68,7 +68,7 @@ Next == x # Node /\ x' = x \cup {CHOOSE n \in Node : n \notin x}
 Symmetry == Permutations(Node)
 -- CONSTANT Node = {a, b} SYMMETRY Symmetry"""
     verdict, lines = check_directly(written(tmp_path, text))
-    assert was_repeated(verdict) and not lines
+    assert (result_of(verdict), verdict.assumes_view) == ("3", False) and not lines
 
 
 @pytest.mark.compiler

@@ -15,8 +15,9 @@ replays each counterexample. `importing/comparison.py` tests each translation ag
 
 **Words have the ranks that TLC gives them** (`read/word_order.py`), so `CHOOSE` takes TLC's value. The library has
 other texts than TLC's, so the words of TLC's modules are recorded. A tie makes the result unknown unless its order is
-known (`reporting/soundness.py`). After any tie under a declared symmetry, the search is repeated without it. A view is
-tested by a short search without it (`direct/search/views.py`). `quorate tlc` does neither.
+known (`reporting/soundness.py`). After a tie under a symmetry, the search evaluates the images of the state
+(`direct/search/ties.py`). A view is tested by a short search without it (`direct/search/views.py`). `quorate tlc` does
+neither.
 
 **Guesses cause errors, and not verdicts.** The importer guesses ranges, that arguments are defined, and that no
 `CHOOSE` has a tie. A wrong guess makes the spec undefined in a state. If the reference evaluator has a value there, the

@@ -24,7 +24,8 @@ class Census:
     permutation of their elements count as one.
 
     In a `reduced` search, each state stands for many. It knows no depth and no deadlocks, its runs may not be shortest,
-    and the counts of `actions` and `bounds` are 1 for some and 0 for none.
+    and the counts of `actions` and `bounds` are 1 for some and 0 for none. With `upper_bound`, the counts can include
+    unreachable states and their steps.
     """
 
     states: int = 0
@@ -36,6 +37,7 @@ class Census:
     vacuous: tuple[Clause, ...] = ()
     symmetry: tuple[str, ...] = ()
     reduced: bool = False
+    upper_bound: bool = False
 
 
 @frozen

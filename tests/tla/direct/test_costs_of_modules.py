@@ -13,7 +13,7 @@ from quorate.tla.errors import TooLarge
 from quorate.tla.request import Request
 from quorate.verdict import Status
 
-from tests.tla.importing import direct_verdict_of, result_of, was_repeated, written
+from tests.tla.importing import direct_verdict_of, result_of, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
 
@@ -111,8 +111,8 @@ Next == \E n \in Node : x' = x \cup {{n}}
 Inv == Cardinality(CHOOSE s \in SUBSET {among} : {test}) = Cardinality(x)
 Symmetry == Permutations(Node)
 -- CONSTANT Node = {{a, b, c}} SYMMETRY Symmetry INVARIANT Inv"""
-    verdict = direct_verdict_of(written(tmp_path, text))
-    assert (result_of(verdict), was_repeated(verdict)) == ("8" if is_tie else "4", is_tie)
+    verdict = direct_verdict_of(written(tmp_path, text), replaces_tlc=True)
+    assert (result_of(verdict), verdict.assumes_view) == ("4", is_tie)
 
 
 @pytest.mark.parametrize(

@@ -171,7 +171,8 @@ def test_a_settled_doubt_passes_without_an_assumption(module, config, check):
 
 def test_a_tie_under_symmetry_is_unknown_if_the_second_search_is_cut():
     wide = LOCK.replace("\\E c \\in Client : asked' = {c}", "asked' \\in SUBSET Client")
-    write_model(wide, SYMMETRIC.replace("c1, c2", "a, b, c, d, e, f, g") + "Single")
+    named = 'Named == \\A c \\in owner : ToString(c) # ""\n'
+    write_model(wide + named, SYMMETRIC.replace("c1, c2", "a, b, c, d, e, f, g") + "Single Named")
     verdict = direct_verdict_of("M.tla", Options(states=50, threads=1))
     assert (verdict.cut, verdict.properties[0].status) == ("states", Status.UNKNOWN)
 

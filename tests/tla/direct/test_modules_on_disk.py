@@ -43,11 +43,11 @@ Short == \E n \in Node : Len(log[n]) < 2 \/ log[n][2] = 2
 -- CONSTANT Node = {a, b, c} Most = 3
 """
 TIE = r"""CONSTANT Node
-VARIABLE n
-Init == n = 0
-Next == n < 9 /\ n' = n + 1
+VARIABLES n, first
+Init == n = 0 /\ first = CHOOSE each \in Node : TRUE
+Next == n < 9 /\ n' = n + 1 /\ UNCHANGED first
 Symmetry == Permutations(Node)
-Once == n # 5 \/ (CHOOSE each \in Node : n > 0) \in Node
+Once == n # 5 \/ (CHOOSE each \in Node : n > 0) = first
 -- CONSTANT Node = {a, b} SYMMETRY Symmetry INVARIANT Once"""
 
 

@@ -14,7 +14,7 @@ from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH
 from tests.tla.direct.symmetric_modules import random_symmetric_module, summary
-from tests.tla.importing import direct_verdict_of, result_of, was_repeated, written
+from tests.tla.importing import direct_verdict_of, result_of, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
 
@@ -155,7 +155,7 @@ def test_all_states_are_stored_for_a_dump(tmp_path):
 def test_a_tie_matters_only_if_the_entry_that_is_read_differs(field, is_assumed, tmp_path):
     invariant = rf"(CHOOSE r \in {{[id |-> s, n |-> f[s] \div 9] : s \in S}} : TRUE).{field} # Rows"
     path = counters(tmp_path, invariant + "\nSwaps == Permutations(S)", constants="S = {a, b} Rows = x SYMMETRY Swaps")
-    assert was_repeated(direct_verdict_of(path)) is is_assumed
+    assert direct_verdict_of(path, replaces_tlc=True).assumes_view is is_assumed
 
 
 @pytest.mark.parametrize("order", ["-2000000000, 2000000000, 2000000001", "2000000000, 2000000001, -2000000000"])

@@ -43,7 +43,9 @@ _COUNTER = "VARIABLE x\nNext == x' = x + 1\nSpec == x = 0 /\\ [][Next]_x /\\ WF_
 )
 def test_only_tlc_assumes_a_symmetry_if_order_or_names_can_matter(invariant, states, assumed, tmp_path):
     path = written(tmp_path, _SETS + invariant)
-    assert was_repeated(direct_verdict_of(path)) == bool(assumed)
+    checked, reads_names = direct_verdict_of(path), "ToString(n)" in invariant
+    assert (result_of(checked), checked.assumes_view) == ("8" if reads_names else str(states), False)
+    assert was_repeated(checked) == reads_names
     verdict = direct_verdict_of(path, replaces_tlc=True)
     assert (result_of(verdict), verdict.view, verdict.assumes_view) == (str(states), assumed, bool(assumed))
 

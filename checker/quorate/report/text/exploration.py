@@ -244,7 +244,8 @@ def _exhaustive_scope_text(verdict: Verdict) -> str:
         return "the assumptions are true; the configuration has no behaviour"
     reduced = verdict.census.reduced
     covered = f"every reachable state, covered by {_state_count_text(verdict)}"
-    states = covered if reduced else f"all {_state_count_text(verdict)}, depth {verdict.census.depth:,}"
+    every = "all of" if verdict.census.upper_bound else "all"
+    states = covered if reduced else f"{every} {_state_count_text(verdict)}, depth {verdict.census.depth:,}"
     if verdict.depth_limit:
         states += printable(f", within the depth that `{verdict.depth_limit}` allows")
     is_open = (reduced or verdict.engine == "reduced") and all(p.kind != "deadlock" for p in verdict.properties)
@@ -287,7 +288,8 @@ def _state_count_text(verdict: Verdict, noun: str = "reachable state") -> str:
     sorts = f"{', '.join(others)} and {last}" if others else last
     noun = "reduced state" if verdict.census.reduced else noun
     merged = " and ".join(filter(None, (verdict.view and "the view", sorts and f"symmetry of {sorts}")))
-    return count(verdict.census.states, noun) + (f" up to {merged}" if merged else "")
+    at_most = "at most " * verdict.census.upper_bound
+    return at_most + count(verdict.census.states, noun) + (f" up to {merged}" if merged else "")
 
 
 def _partial_scope_text(verdict: Verdict) -> str:
@@ -551,7 +553,7 @@ def _property_details(word: Word, result: PropertyResult, verdict: Verdict) -> C
 def _property_scope_text(result: PropertyResult, verdict: Verdict) -> str:
     """The scope in which a property holds, to follow its word."""
     census, scope = verdict.source(result).census, scope_of_property(result, verdict)
-    states = "every reachable state" if census.reduced else f"all {count(census.states, 'state')}"
+    states = "every reachable state" if census.reduced or census.upper_bound else f"all {count(census.states, 'state')}"
     match scope, result.kind:
         case Assurance.PROVED | Assurance.INDUCTIVE, _:
             return PROOF_SCOPES[scope]

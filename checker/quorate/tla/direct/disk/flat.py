@@ -19,6 +19,7 @@ from quorate.support.budget import UNLIMITED, Stopped
 from quorate.support.frozen import frozen
 from quorate.tla.direct.encoding.image import SOURCE, Atoms, Evaluator, Image, KnownOrder
 from quorate.tla.direct.evaluator.acceleration import Accelerator
+from quorate.tla.direct.search.ties import TieWatch
 
 ASYMMETRY_KEY = 0
 """The key of the remark that has the bits of `Asymmetry`."""
@@ -51,6 +52,7 @@ class FlatModel:
     has_view: bool
     capacity: int
     is_moved: bytes = b""
+    ties: TieWatch = TieWatch()
 
     @contextmanager
     def open_evaluator(self, memory: int) -> Iterator[FlatEvaluator]:
@@ -121,6 +123,7 @@ class FlatEvaluator:
             evaluator.c.module_set_roots(model.findings)
             if model.permutations:
                 evaluator.set_permutations(model.permutations, len(model.is_moved))
+                model.ties.start(evaluator.c)
             if model.is_moved:
                 evaluator.c.module_merge_orbits(model.is_moved)
         except Stopped:

@@ -44,6 +44,8 @@ class Asymmetry(IntFlag):
     BY_TEXT = 2
     BY_RIVALS = 4
     HUGE_COUNTS = 8
+    BY_OPEN_TIE = 16
+    BY_ADDED_STEP = 32
 
 
 class Sizes(NamedTuple):

@@ -71,6 +71,7 @@ class NodeFlag(IntFlag):
     TAKEN = 8
     AMBIGUOUS = 16
     MISSED_KEY = 32
+    WATCHED = 64
 
 
 class FlaggedPlaces:

@@ -51,12 +51,26 @@ class Group(NamedTuple):
 
     def list_generators(self) -> Iterator[Permutation]:
         """Yield each swap within a block, and one permutation of each row."""
-        blocks = self.blocks
-        for block in blocks:
+        for block in self.blocks:
             yield from (swap_atoms(self.atoms, pair) for pair in combinations(block, 2))
+        yield from map(self._permutation_in, self.rows)
+
+    def list_few_generators(self) -> Iterator[Permutation]:
+        """Yield a swap and a cycle of each block, and a permutation of each row that the earlier rows do not give."""
+        for block in (each for each in self.blocks if len(each) > 1):
+            for cycle in dict.fromkeys([(*block[:2],), (*block,)]):
+                images = dict(zip(cycle, (*cycle[1:], cycle[0]), strict=True))
+                yield tuple(images.get(each, each) for each in self.atoms)
+        mappings, reached = list[dict[Atom, Atom]](), {self.rows[0]: None}
         for row in self.rows:
-            unused = {block[0]: iter(block) for block in blocks}
-            yield tuple(next(unused[first]) for first in row)
+            if row not in reached:
+                mappings.append(dict(zip(self.atoms, row, strict=True)))
+                reached = _close_rows(reached, mappings, len(self.rows)) or reached
+                yield self._permutation_in(row)
+
+    def _permutation_in(self, row: Permutation) -> Permutation:
+        unused = {block[0]: iter(block) for block in self.blocks}
+        return tuple(next(unused[first]) for first in row)
 
     def list_all(self) -> Group:
         """Return the same group with a row for each permutation."""

@@ -80,6 +80,7 @@ class Roots(NamedTuple):
     view: Sequence[Node] = ()
     fairness: Sequence[Node] = ()
     actions: Sequence[Node] = ()
+    tied_actions: Sequence[Node] = ()
 
 
 class System:

@@ -8,6 +8,7 @@ the orbits add up to the counts of a plain search.
 An operation can tell values apart in these ways, and a search that meets one of them is repeated without symmetry:
 
 * The result depends on their order, as with a tie of `CHOOSE`, or a sum that may overflow. The evaluator notes this.
+  A tie does not count if ties.py finds that the images of its state agree.
 * It reads the characters of a string.
 * A loop ends early, before an element for which it is undefined. So loops go on, and any error counts.
 * A comparison ends early, before values of different kinds. So any such values count; see reordering.h.
@@ -31,7 +32,8 @@ from quorate.tla.direct.encoding.image import Asymmetry
 from quorate.tla.direct.evaluator.interface import NodeFlag, NoValue, Row, Runtime, Successor
 from quorate.tla.direct.evaluator.permutations import Group, Permutation, generate_group, permute_value, swap_atoms
 from quorate.tla.direct.model.graph import INFINITE, REGISTERS, STATEMENTS, Code, Node, walk_nodes
-from quorate.tla.direct.search.symmetry import is_commutative
+from quorate.tla.direct.search.symmetry import is_safe_in_any_order
+from quorate.tla.direct.search.ties import MAY_TIE, TieRule, Ties
 from quorate.tla.errors import Difference
 from quorate.tla.values.forms import Atom, ModelValue, atom_text, is_same
 
@@ -60,10 +62,6 @@ _BLIND_TO_NAMES = frozenset({
 })  # fmt: skip
 """The operations that tell values apart only in the ways above. `EACH` can assign in the order of its elements, and
 `PRINT` would show only one state of each orbit."""
-_SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION})
-"""A fold of Booleans or intersections can pass over an undefined element, and a product can overflow before a zero."""
-_MAY_TIE = frozenset({Code.CHOOSE, Code.CHOOSE_SUBSET, Code.FOLD})
-"""A resumed search does not know which constants had a value. So it cannot watch these operations within one."""
 _NO_ASYMMETRY = Asymmetry(0)
 
 
@@ -92,7 +90,9 @@ class Orbits:
         may_resume: bool = False,
         is_listed: bool = False,
         counts_twins: bool = True,
+        ties: Ties | None = None,
     ) -> None:
+        self._ties = ties or Ties(runtime, TieRule.UNWATCHED)
         self._runtime, self._fixed, self._may_resume = runtime, fixed, may_resume
         self._is_listed, self.counts_twins = is_listed, counts_twins
         self._terms = terms or runtime.nodes[:1]
@@ -228,7 +228,7 @@ class Orbits:
     def _begin_merging(self) -> None:
         """Find a group, and hand it to the search. The search calls this between two levels, and ignores exceptions."""
         try:
-            if (group := self._find_group().restrict_to_moved()).atoms:
+            if (group := self._find_group().restrict_to_moved()).atoms and self._ties.settle_first_levels(group):
                 done = self._c.module_work() // self._count_stored()
                 self._work_per_state = max(done, _MIN_WORK_PER_STATE)
                 self._group = group
@@ -245,6 +245,7 @@ class Orbits:
         self.is_moved = bytes([False, *(each in self._group.atoms for each in runtime.atoms)])[:width]
         if not self.counts_twins:
             self._c.module_ignore_twins()
+        self._ties.start(self._group)
         self._c.module_merge_orbits(self.is_moved)
 
     def _find_group(self) -> Group:
@@ -253,7 +254,7 @@ class Orbits:
             return Group()
         constants = self._find_constants(self._terms)
         unwatched = self._operations - self._operations_outside_constants() if self._may_resume else set()
-        if any(n.code in _MAY_TIE for n in unwatched):
+        if any(n.code in MAY_TIE for n in unwatched):  # a resumed search does not know which constants had a value
             return Group()
         named = {*self._fixed, *(each.detail for each in constants if each.code is Code.LITERAL)}
         atoms = [each for each in self._atoms_in_states() if each not in named]
@@ -307,12 +308,13 @@ class Orbits:
         """Whether an operation of the search so far may have depended on the order or the names of these values."""
         has_strings = any(isinstance(atom, str) for atom in atoms)
         asymmetries = self._runtime.evaluator.asymmetries | elsewhere
-        if asymmetries & (Asymmetry.BY_ORDER | Asymmetry.BY_RIVALS) or (
+        if asymmetries & (Asymmetry.BY_ORDER | Asymmetry.BY_RIVALS | Asymmetry.BY_OPEN_TIE) or (
             has_strings and Asymmetry.BY_TEXT in asymmetries
         ):
             return True
         return any(n.code not in _BLIND_TO_NAMES for n in self._operations) or any(
-            NodeFlag.INCOMPARABLE in flags or (n in self._operations and _depends_on_order(n, flags))
+            NodeFlag.INCOMPARABLE in flags
+            or (n in self._operations and _depends_on_order(n, flags) and not self._ties.is_settled(n))
             for n, flags in self._runtime.node_flags()
         )
 
@@ -329,7 +331,7 @@ def _is_constant(n: Node) -> bool:
 
 def _depends_on_order(n: Node, flags: NodeFlag) -> bool:
     """Whether a result or an error may depend on the order of a set."""
-    if NodeFlag.ORDER in flags and (not is_commutative(n) or n.parts[-1].code not in _SAFE_IN_ANY_ORDER):
+    if NodeFlag.ORDER in flags and not is_safe_in_any_order(n):
         return True
     return NodeFlag.TIE in flags
 

@@ -22,6 +22,8 @@ _MAX_ROWS = 50_000
 """The limit for a group that is listed. A block of values that can be permuted freely needs no rows."""
 _MAX_EVALUATED_BLOCK = 10  # for a larger set, `Permutations` does not fit into memory
 _COMMUTATIVE = frozenset({Code.PLUS, Code.TIMES, Code.UNION, Code.INTERSECTION, Code.AND, Code.OR})
+_SAFE_IN_ANY_ORDER = frozenset({Code.PLUS, Code.UNION})
+"""A fold of Booleans or intersections can pass over an undefined element, and a product can overflow before a zero."""
 _NUMBERS = frozenset({Code.PLUS, Code.MINUS, Code.TIMES, Code.QUOTIENT, Code.REMAINDER, Code.LENGTH, Code.CARDINALITY})
 _SET_BUILDERS = frozenset({
     Code.NAME, Code.SET, Code.TUPLE, Code.RANGE, Code.SUBSETS, Code.FUNCTIONS, Code.PRODUCT, Code.UNION,
@@ -176,6 +178,11 @@ def is_commutative(fold: Node) -> bool:
     """Whether the form of a fold shows that each order gives the same result."""
     so_far, body = fold.parts[1], fold.parts[-1]
     return body.code in _COMMUTATIVE and [each for each in body.parts if each.reads & so_far.reads] == [so_far]
+
+
+def is_safe_in_any_order(fold: Node) -> bool:
+    """Whether each order also gives the same errors, unless a sum is large."""
+    return is_commutative(fold) and fold.parts[-1].code in _SAFE_IN_ANY_ORDER
 
 
 def _is_permutation(value: Value) -> bool:
