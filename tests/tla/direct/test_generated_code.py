@@ -51,6 +51,7 @@ MAILBOX_STATES = str(5 * 5 * 3)
 _XY = "VARIABLES x, y\nInit == x = 0 /\\ y = 0\n"
 _COUNT = "x' = (x + 1) % 3"
 _COMPOSED = _XY + f"A == {_COUNT} /\\ UNCHANGED y\nB(i) == x' = x /\\ y' = (y + i) % 4\n"
+_LATE_CHOICE = "A \\cdot ((x' = 1 \\/ x' = 2) /\\ x' > 1 /\\ y' = y)"
 _CASES = {
     "clash": _XY + f'Next == {_COUNT} /\\ y\' = IF <<x, x>> = <<1, "a">> \\/ x \\in {{"b"}} \\cap {{}} THEN 1 ELSE 0',
     "clash_of_kept_values": _XY + f"Next == {_COUNT} /\\ (y' = \"a\" \\/ y' = 0) /\\ UNCHANGED y",
@@ -74,6 +75,8 @@ _CASES = {
     "composition": _COMPOSED + "Next == A \\/ \\E i \\in 1..2 : y < 3 /\\ (B(i) \\/ (A \\cdot B(i)))",
     "composition_after_an_assignment": _COMPOSED + "Next == A \\/ (y' = (y + 1) % 4 /\\ (A \\cdot B(1)))",
     "composition_as_a_test": _COMPOSED + "Next == (A \\/ B(2)) /\\ (x' = 1 \\/ y' # y \\/ (A \\cdot A))",
+    "composition_as_a_condition": _COMPOSED + f"Next == IF {_LATE_CHOICE} THEN A ELSE B(1)",
+    "composition_within_enabled": _COMPOSED + f"Next == (A \\/ B(2)) /\\ (x' = x \\/ ~ENABLED ~({_LATE_CHOICE}))",
     "composition_without_a_variable": _COMPOSED + f"Next == A \\/ (x = 2 /\\ (({_COUNT}) \\cdot A))",
     "enabled_composition": _COMPOSED
     + "Next == A \\/ B(1)\nInv == ENABLED (Next \\cdot (y = 0 /\\ A))\n-- INVARIANT Inv",

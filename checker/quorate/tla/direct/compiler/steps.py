@@ -78,7 +78,8 @@ class StepWriter(FormulaWriter):
 
     def _needs_evaluator(self, statement: Term, state: Env) -> bool:
         """Whether the evaluator finishes a step from this statement on. It cannot finish the test of a choice."""
-        if statement.number in self.omissions.nodes:
+        expressions = [each for each in (statement, *statement.parts) if not each.is_statement]
+        if statement.number in self.omissions.nodes or any(each.has_composition_test for each in expressions):
             return True
         is_test = statement.code in (Code.ANY, Code.PICK) and all(k in state for k in self._primes)
         return statement.is_statement and not (statement.has_rule if is_test else statement.is_listed)
