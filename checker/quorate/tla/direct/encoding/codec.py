@@ -12,7 +12,6 @@ from quorate.tla.direct.encoding.image import FALSE, FIRST_ATOM, FIRST_NUMBER, F
 from quorate.tla.errors import TooLarge
 from quorate.tla.values.forms import Atom, Function, InexactNumber, ModelValue, Order, Value, entries
 
-_UNIT = 2  # as in types.h
 _MAX_NESTING = 1000  # reports need several calls of Python for each level
 _MAX_PARTS = 20_000_000  # the heap shares equal parts of a value, but Python visits each of them
 
@@ -40,6 +39,7 @@ class Codec:
     ) -> None:
         self._c, self._atoms, self._order, self._checked = library, atoms, order, checked
         self._words: dict[Value, int] = {atom: word for word, atom in enumerate(atoms, FIRST_ATOM)}
+        self._unit: int = library.module_unit()
         self._inexact: dict[str, InexactNumber] = {}
         self.clear_cache()
 
@@ -78,7 +78,7 @@ class Codec:
 
     def items(self, word: int) -> list[int]:
         """Return the words after the header of a stored value. A function has one more than its length."""
-        heap, start = self._heap or self._locate_heap(), word * _UNIT + 1
+        heap, start = self._heap or self._locate_heap(), word * self._unit + 1
         header = heap[start - 1]
         items: list[int] = heap[start : start + (header >> 3) + (header & 7 == _FUNCTION)]
         return items
@@ -111,7 +111,7 @@ class Codec:
         return self._store(_Form.FUNCTION, [*map(table.__getitem__, self.items(domain)), domain])
 
     def _form_of(self, word: int) -> _Form | None:
-        return _FORMS[(self._heap or self._locate_heap())[word * _UNIT] & 7] if word >= FIRST_STORED else None
+        return _FORMS[(self._heap or self._locate_heap())[word * self._unit] & 7] if word >= FIRST_STORED else None
 
     def _locate_heap(self) -> Any:
         self._heap = self._c.module_header(0)
@@ -125,7 +125,7 @@ class Codec:
             return word - ZERO if word >= FIRST_NUMBER else word > FALSE
         if word not in self._values:
             items = self.items(word)
-            form = _FORMS[self._heap[word * _UNIT] & 7]
+            form = _FORMS[self._heap[word * self._unit] & 7]
             self._values[word] = self._decode_stored(form, items)
             parts = items if form <= _FUNCTION else ()
             self._sizes[word] = 1 + sum(map(self._sizes.get, parts, repeat(1)))

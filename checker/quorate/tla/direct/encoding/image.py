@@ -15,7 +15,13 @@ from quorate.tla.direct.model.graph import Code
 
 SOURCE = Path(__file__).parents[1] / "runtime" / "evaluator.h"
 FIRST_ATOM, FALSE, FIRST_NUMBER, ZERO, FIRST_STORED = 1, (1 << 22) - 2, 1 << 22, 1 << 23, 1 << 24  # as in types.h
+UNIT = 2  # as in types.h
 _SEQUENCE = 2
+
+
+def unit_macros(unit: int) -> tuple[str, ...]:
+    """Return the macros for C whose heap has units of so many words. The usual one needs none, so it is prebuilt."""
+    return () if unit == UNIT else (f"UNIT={unit}",)
 
 
 class Atoms(NamedTuple):
@@ -99,6 +105,7 @@ class Evaluator:
 
     def __init__(self, library: ctypes.CDLL, atoms: Atoms, known_order: KnownOrder) -> None:
         self.c, self.atoms, self.known_order = library, atoms, known_order
+        self.unit: int = library.module_unit()
         self.image: Image | None = None
         self._generated: tuple[Image, ctypes.CDLL] | None = None
         self._lock = threading.RLock()  # another thread calls `install`
@@ -135,6 +142,8 @@ class Evaluator:
 
     def install(self, image: Image, library: ctypes.CDLL) -> None:
         """Uses the generated code for an image whenever that is loaded. Any thread may call it at any time."""
+        if self.unit != UNIT:  # the code is compiled for the usual unit
+            return
         with self._lock:
             self._generated = image, library
             if self.has_generated_code:

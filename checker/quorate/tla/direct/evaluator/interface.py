@@ -27,10 +27,12 @@ from quorate.tla.direct.encoding.image import (
     Evaluator,
     Image,
     KnownOrder,
+    unit_macros,
 )
 from quorate.tla.direct.encoding.program import Program
 from quorate.tla.direct.evaluator.acceleration import Accelerator, estimate_share_left
 from quorate.tla.direct.evaluator.permutations import Permutation
+from quorate.tla.direct.evaluator.widening import HeapPlan, heap_plan
 from quorate.tla.direct.model.graph import Code, Node
 from quorate.tla.direct.model.lowering import Lowering
 from quorate.tla.effects.printing import Printer, describe_unprinted, format_line, on_print
@@ -113,9 +115,10 @@ def open_runtime(
     Each program adds its flags to `flagged` when it is replaced.
     """
     file, defines = kernel.value
+    unit = (heap_plan.get() or HeapPlan()).unit
     with (
         compile_errors_as_unavailable(),
-        private_library(include_line(SOURCE), defines, "-O2", file, budget) as library,
+        private_library(include_line(SOURCE), (*defines, *unit_macros(unit)), "-O2", file, budget) as library,
     ):
         try:
             yield Runtime(library, kernel, lowering, order, budget, flagged)
@@ -313,11 +316,15 @@ class Runtime:
             return share if max_states is None else min(share, max_states / max(counts.states, 1) - 1)
 
         self._c.module_follow(search.handle)
+        self._c.module_keep_last_units(True)
         try:
             with self._garbage_collection(search), self.accelerator.compile_in_background(share_left):
                 yield
         finally:
             self._c.module_follow(None)
+            self._c.module_keep_last_units(False)
+            if (plan := heap_plan.get()) and self._c.module_is_heap_outgrown():
+                plan.note_outgrown_heap(self._budget)
 
     @contextmanager
     def _garbage_collection(self, search: Search | None) -> Iterator[None]:
