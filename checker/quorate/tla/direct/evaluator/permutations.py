@@ -11,7 +11,7 @@ type Permutation = tuple[Atom, ...]
 """The image of each atom of some list. That list is the identity."""
 
 MAX_LISTED = 48
-"""A search tries each permutation of a group that has no more. That is faster than to refine colours."""
+"""A search tries each permutation of a group that has no more, because refining colours would be slower."""
 _MAX_MOVED = 255  # as in permutations.h
 
 

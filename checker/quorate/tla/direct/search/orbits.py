@@ -14,7 +14,7 @@ An operation can tell values apart in these ways, and a search that meets one of
 * A comparison ends early, before values of different kinds. So any such values count; see reordering.h.
 
 A `VIEW` is one more term, so the view of an image is the image of the view. A plain search keeps the first state that
-it meets for each view. That depends on its order only if there are *rivals*: different states with one view, in the
+it meets for each view. Its order matters only if there are *rivals*: different states with one view, in the
 first level that has this view. Without rivals, each order stores the same states, so each level again consists of whole
 orbits, even if the view hides behaviour. The search watches for rivals from its start, and they end the symmetry too.
 Among orbits they show in two ways: two states of one level have the same canonical view and different images with it,
