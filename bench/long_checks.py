@@ -51,7 +51,7 @@ class Model(NamedTuple):
     next: str = "Next"
 
 
-class Measured(NamedTuple):
+class Measurement(NamedTuple):
     """The distinct states and the CPU seconds of one command."""
 
     states: int
@@ -91,14 +91,14 @@ def prepare_copy(model: Model, checkouts: Path, home: Path) -> None:
         write("Cut", body, f"INIT {model.init}\nNEXT CutNext\n{rest}")
 
 
-def run_quorate(model: Model, home: Path, *, with_disk: bool = False) -> Measured:
+def run_quorate(model: Model, home: Path, *, with_disk: bool = False) -> Measurement:
     with TemporaryDirectory() as scratch:
         report = Path(scratch) / "report.json"
         options = ["--jobs=1", "--no-deadlock", f"--json={report}", *[f"--disk={scratch}/states"] * with_disk]
         options += [f"--depth={model.depth}"] * (model.depth is not None)
         done = first_run(["check", "Whole.tla", *options], home, (0, _UNKNOWN))
         (verdict,) = json.loads(report.read_bytes())["verdicts"]
-    return Measured(verdict["census"]["states"], done.cpu, done.code == _UNKNOWN)
+    return Measurement(verdict["census"]["states"], done.cpu, done.code == _UNKNOWN)
 
 
 def run_peer(home: Path, start: Sequence[str], module: str = "Cut") -> Finished:
@@ -106,16 +106,16 @@ def run_peer(home: Path, start: Sequence[str], module: str = "Cut") -> Finished:
     return run([*start, "-deadlock", "-config", f"{module}.cfg", f"{module}.tla"], home)
 
 
-def parse_peer(done: Finished) -> Measured:
+def parse_peer(done: Finished) -> Measurement:
     counts = re.findall(r"(\d+) distinct states found", done.output.replace(",", ""))
     if not counts:
         raise Failed(f"no count of states in: {done.output.strip()[-200:]}")
-    return Measured(int(counts[-1]), done.cpu)
+    return Measurement(int(counts[-1]), done.cpu)
 
 
 def measure_model(
     model: Model, home: Path, jars: Sequence[Path], everystate: Path | None, *, with_disk: bool
-) -> dict[str, Measured]:
+) -> dict[str, Measurement]:
     """Return the result of each tool. A peer that fails is reported and left out."""
     row = {QUORATE: run_quorate(model, home)}
     if with_disk:
@@ -173,7 +173,7 @@ def format_header(tools: Sequence[str]) -> str:
     return f"| model | depth | states | {' | '.join(names)} | same count |\n|---|{'--:|' * (len(names) + 2)}---|"
 
 
-def format_row(model: Model, row: Mapping[str, Measured], tools: Sequence[str]) -> str:
+def format_row(model: Model, row: Mapping[str, Measurement], tools: Sequence[str]) -> str:
     ours = row[QUORATE]
     cells = [model.name + " (unknown)" * ours.is_unknown, "all" if model.depth is None else str(model.depth)]
     cells.append(f"{ours.states:,}")
@@ -186,7 +186,7 @@ def format_row(model: Model, row: Mapping[str, Measured], tools: Sequence[str]) 
     return f"| {' | '.join(cells)} |"
 
 
-def format_summary(peer: str, rows: Sequence[Mapping[str, Measured]]) -> str:
+def format_summary(peer: str, rows: Sequence[Mapping[str, Measurement]]) -> str:
     ratios = [row[peer].seconds / row[QUORATE].seconds for row in rows if peer in row]
     figures = f"median {median(ratios):.1f}, lowest {min(ratios):.1f}" if ratios else "no ratio"
     return f"{peer} over Quorate, in {len(ratios)} of {len(rows)} models: {figures}"
@@ -217,7 +217,7 @@ def main(
         raise click.UsageError("`--estimate` needs `--tlc tla2tools.jar`")
     require_java_operators(jars)
     tools = [QUORATE, *[ON_DISK] * disk, *[TLC] * bool(jars), *[EVERYSTATE] * bool(everystate)]
-    rows = list[dict[str, Measured]]()
+    rows = list[dict[str, Measurement]]()
     has_failed = False
     if not estimate:
         click.echo(format_header(tools))

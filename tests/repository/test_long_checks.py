@@ -7,7 +7,7 @@ import click
 import pytest
 
 from bench import long_checks
-from bench.long_checks import QUORATE, TLC, Measured, Model
+from bench.long_checks import QUORATE, TLC, Measurement, Model
 from bench.measure import Failed
 
 COUNTER = Model("Counter", "some/one", "abc", ".", "Counter", config="Counter.cfg", depth=3)
@@ -43,7 +43,7 @@ def test_an_edit_that_does_not_fit_names_the_commit(checkouts: Path) -> None:
 
 @pytest.mark.parametrize(("states", "remark"), [(4, "yes"), (5, "no: TLC has 5")])
 def test_a_row_has_the_ratio_and_compares_the_counts(states: int, remark: str) -> None:
-    row = {QUORATE: Measured(4, 2.0), TLC: Measured(states, 60.0)}
+    row = {QUORATE: Measurement(4, 2.0), TLC: Measurement(states, 60.0)}
     assert long_checks.format_row(COUNTER, row, [QUORATE, TLC]) == f"| Counter | 3 | 4 | 2.0 | 60.0 | 30.0 | {remark} |"
 
 
