@@ -213,7 +213,7 @@ class DirectCheck:
             return False
         if system.liveness_claims:
             return bool(system.ordered)
-        if system.ordered or not {*map(system.graph.variable, self._model.variables)} <= {*system.view}:
+        if system.ordered or system.has_hidden_variable:
             return True
         try:
             with open_runtime(Kernel.PLAIN, system.lowering, self._model.order, options.budget, self._flagged):
