@@ -6,7 +6,7 @@ import pytest
 from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options
 from quorate.support.budget import Budget
-from quorate.tla.direct.encoding.image import FIRST_STORED
+from quorate.tla.direct.encoding.image import FIRST_STORED, Evaluator
 from quorate.tla.direct.evaluator import acceleration, interface, widening
 from quorate.tla.direct.evaluator.acceleration import CompileMode
 
@@ -51,7 +51,13 @@ def is_repeated(verdict):
 def test_a_search_that_outgrows_the_heap_has_all_states_and_runs(mode, units, tmp_path, monkeypatch):
     monkeypatch.setattr(acceleration, "COMPILE_MODE", mode)
     monkeypatch.setattr(interface, "MIN_GROWTH_TO_COLLECT", 1 << 18)
-    options = replace(_OPTIONS, stop_at_first=False)
+    options, install, compiled_units = replace(_OPTIONS, stop_at_first=False), Evaluator.install, set()
+
+    def note_and_install(evaluator, *code):
+        install(evaluator, *code)
+        compiled_units.update([evaluator.unit] * evaluator.has_generated_code)
+
+    monkeypatch.setattr(Evaluator, "install", note_and_install)
     verdict = direct_verdict_of(written(tmp_path, _TREE + "INVARIANTS Paired NotLast NotEarly"), options)
     assert [(each.status.value, each.trace and len(each.trace.steps)) for each in verdict.properties] == [
         ("holds", None),
@@ -59,6 +65,7 @@ def test_a_search_that_outgrows_the_heap_has_all_states_and_runs(mode, units, tm
         ("violated", 2),
     ]
     assert verdict.census.states == _STATES and is_repeated(verdict) and units == ["usual", "UNIT=32"]
+    assert compiled_units == ({2, 32} if mode is CompileMode.AT_ONCE else set())
 
 
 def test_liveness_gets_the_larger_heap(units, tmp_path):

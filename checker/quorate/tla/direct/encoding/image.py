@@ -142,8 +142,6 @@ class Evaluator:
 
     def install(self, image: Image, library: ctypes.CDLL) -> None:
         """Uses the generated code for an image whenever that is loaded. Any thread may call it at any time."""
-        if self.unit != UNIT:  # the code is compiled for the usual unit
-            return
         with self._lock:
             self._generated = image, library
             if self.has_generated_code:

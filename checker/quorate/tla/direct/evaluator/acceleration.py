@@ -22,7 +22,7 @@ from quorate.native.build import BuildError, Compilation, CompileJob, build, cac
 from quorate.native.kernels import QUICK, include_line
 from quorate.support.budget import Stopwatch
 from quorate.support.digests import digest, source_digest
-from quorate.tla.direct.encoding.image import NO_OMISSIONS, SOURCE, Atoms, CallCounts, Evaluator, Image, Omissions
+from quorate.tla.direct.encoding.image import NO_OMISSIONS, SOURCE, CallCounts, Evaluator, Image, Omissions, unit_macros
 
 if TYPE_CHECKING:
     from quorate.tla.direct.compiler.profile import Profiler
@@ -109,8 +109,8 @@ class Accelerator:
             from quorate.tla.direct.compiler.entries import write_source
 
             source = write_source(image, evaluator.atoms, lambda _: None)
-            library = build(_build_request(source))
-            _libraries[_cache_key(image, evaluator.atoms)] = _Code(library, NO_OMISSIONS)
+            library = build(_build_request(source, evaluator.unit))
+            _libraries[_cache_key(image, evaluator)] = _Code(library, NO_OMISSIONS)
             evaluator.install(image, library)
         if COMPILE_MODE is not CompileMode.IF_IT_PAYS or image is None:
             yield
@@ -132,7 +132,7 @@ class Accelerator:
         evaluator, image = self._evaluator, self._evaluator.image
         if not _libraries or COMPILE_MODE is CompileMode.NEVER or image is None:
             return
-        if (code := _libraries.get(_cache_key(image, evaluator.atoms))) is not None:
+        if (code := _libraries.get(_cache_key(image, evaluator))) is not None:
             evaluator.install(image, code.library)
 
 
@@ -167,7 +167,7 @@ class _CompileJob:
         """Install the known code and then better one, until it is whole, or the job is cancelled or fails."""
         with suppress(_CompilationAbandoned, BuildError, OSError, MemoryError, RecursionError):
             self._sleep_or_abandon()
-            key = _cache_key(self._image, self._evaluator.atoms)
+            key = _cache_key(self._image, self._evaluator)
             if code := _libraries.get(key) or _cached_library(key):
                 self._install(key, code)
             while code is None or code.omissions != NO_OMISSIONS:
@@ -214,11 +214,11 @@ class _CompileJob:
         source = write_source(self._image, self._evaluator.atoms, self._check_line_limit, omissions)
         if not self._wait_until_worthwhile(key, _SECONDS_PER_LINE * source.count("\n"), gain):
             return None
-        with closing(Compilation(_build_request(source))) as compilation:
+        with closing(Compilation(_build_request(source, self._evaluator.unit))) as compilation:
             while not compilation.done:
                 self._sleep_or_abandon()
             library = compilation.result()
-        cache_store().put(f"{key}.json", json.dumps([source, *map(sorted, omissions)]).encode())
+        cache_store().put(f"{key}.json", json.dumps([source, self._evaluator.unit, *map(sorted, omissions)]).encode())
         return _Code(library, omissions)
 
     def _choose_omissions(self, counts: CallCounts, before: Omissions | None) -> tuple[Omissions, float]:
@@ -261,23 +261,24 @@ class _CompileJob:
             raise _CompilationAbandoned
 
 
-def _cache_key(image: Image, atoms: Atoms) -> str:
-    """Return the digest of all that the source for a program depends on."""
+def _cache_key(image: Image, evaluator: Evaluator) -> str:
+    """Return the digest of all that the code for a program depends on."""
     nodes = " ".join(f"{code.name} {reads:x}" for code, reads in image.nodes)
     registers = ascii([(code.name, number, at) for (code, number), at in image.registers.items()])
+    sizes = ascii((image.sizes, evaluator.unit))
     writer = source_digest(Path(__file__).parents[1])
-    return digest(image.code.tobytes(), ascii(image.sizes), nodes, registers, atoms.types, writer)
+    return digest(image.code.tobytes(), sizes, nodes, registers, evaluator.atoms.types, writer)
 
 
 def _cached_library(key: str) -> _Code | None:
     """Return the code of an earlier command. Its source is cached too, since writing it takes time."""
     if (entry := cache_store().get(f"{key}.json")) is None:
         return None
-    source, *omitted = json.loads(entry)
-    library = load_cached(_build_request(source))
+    source, unit, *omitted = json.loads(entry)
+    library = load_cached(_build_request(source, unit))
     return None if library is None else _Code(library, Omissions(*map(frozenset, omitted)))
 
 
-def _build_request(source: str) -> CompileJob:
+def _build_request(source: str, unit: int) -> CompileJob:
     """Return what the C compiler gets. More optimisation takes up to three times as long, and gains nothing."""
-    return CompileJob(include_line(HEADER) + source, (), QUICK, kernel=None)
+    return CompileJob(include_line(HEADER) + source, unit_macros(unit), QUICK, kernel=None)
