@@ -221,6 +221,26 @@ def test_a_view_gets_no_added_steps(tmp_path):
     assert was_repeated(direct_verdict_of(written(tmp_path, text)))
 
 
+@pytest.mark.slow
+def test_a_state_with_too_many_images_leaves_its_tie_open(tmp_path):
+    text = r"""CONSTANT S
+VARIABLES order, left
+Init == order = <<>> /\ left = S
+Next == left # {} /\ LET s == CHOOSE s \in left : TRUE IN order' = Append(order, s) /\ left' = left \ {s}
+Swaps == Permutations(S)
+-- CONSTANT S = {a, b, c, d, e, f, g, h, i} SYMMETRY Swaps"""
+    verdict = direct_verdict_of(written(tmp_path, text))
+    assert result_of(verdict) == "10" and was_repeated(verdict)
+
+
+@pytest.mark.slow
+def test_a_job_with_very_many_ties_forgets_them_all(tmp_path):
+    many = r"(\A i \in 1..70000 : \A t \in S : (CHOOSE s \in idle : i > 0) \in S \cup {t} \cup slow)"
+    invariant = "Cardinality(boss) < 2", many + r" /\ slow \subseteq {CHOOSE s \in idle : TRUE}"
+    text = replaced(LEADER, invariant, (r"Promote \/ ", ""))
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "violated"
+
+
 _TAKE = r"IF T = {} THEN BASE ELSE LET s == CHOOSE s \in T : TRUE r == Reduce(T \ {s}) IN "
 
 

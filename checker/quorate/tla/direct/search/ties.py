@@ -92,7 +92,7 @@ class Ties:
         return {} if self.rule is TieRule.UNWATCHED else _assign_roles(self._runtime, self.rule)
 
     @cached_property
-    def watched(self) -> set[Node]:
+    def watched_nodes(self) -> set[Node]:
         return {n for n, role in self._roles.items() if role & (_Role.HAS_TIES | _Role.REDUCES)}
 
     @property
@@ -105,7 +105,7 @@ class Ties:
         return self.watch.rule in (TieRule.EQUAL_STEPS, TieRule.ADD_STEPS) and bool(self._find_tied())
 
     @property
-    def may_have_false_doubts(self) -> bool:
+    def may_have_false_flags(self) -> bool:
         """Whether a flag that puts the verdict in doubt may come from an unreachable image."""
         has_images = any(self.is_settled(n) and self._roles[n] & _Role.HAS_TIES for n in self._find_tied())
         if not has_images or self.rule is TieRule.EQUAL_STEPS:
@@ -114,7 +114,7 @@ class Ties:
 
     def is_settled(self, n: Node) -> bool:
         """Whether the ties of a node leave the symmetry intact."""
-        return n in self.watched and Asymmetry.BY_OPEN_TIE not in self._runtime.evaluator.asymmetries
+        return n in self.watched_nodes and Asymmetry.BY_OPEN_TIE not in self._runtime.evaluator.asymmetries
 
     def describe_added_steps(self) -> str:
         tied = (n for n in self._find_tied() if self._roles[n] & _Role.HAS_TIES)
@@ -126,7 +126,7 @@ class Ties:
 
     def start(self, group: Group) -> None:
         """Begin to watch. Call it after the permutations of the loaded model are set to this group."""
-        if self.watched:
+        if self.watched_nodes:
             roles = bytes(self._roles.get(n, 0) for n in self._runtime.nodes)
             self.watch = TieWatch(self.rule, roles, *_encode_generators(group, self._runtime))
             self.watch.start(self._runtime.c_library)
@@ -155,7 +155,7 @@ class Ties:
 
     def _find_tied(self) -> set[Node]:
         flagged = self._runtime.node_flags()
-        return {n for n, flags in flagged if flags & (NodeFlag.TIE | NodeFlag.ORDER) and n in self.watched}
+        return {n for n, flags in flagged if flags & (NodeFlag.TIE | NodeFlag.ORDER) and n in self.watched_nodes}
 
 
 def _assign_roles(runtime: Runtime, rule: TieRule) -> dict[Node, int]:
