@@ -5,6 +5,7 @@
 #ifndef TLA_TIES_H
 #define TLA_TIES_H
 
+#include "memos.h"
 #include "refinement.h"
 #include "statements.h"
 
