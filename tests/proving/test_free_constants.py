@@ -29,7 +29,7 @@ Next == \E n, m \in Node : best[m] > best[n] /\ best' = [best EXCEPT ![n] = best
 Inv == \A n \in Node : best[n] >= n /\ best[n] > 0
 -- CONSTANT Node = {1, 2, 5} INVARIANT Inv"""
 VOTES = r"""CONSTANTS Voter, Quorum, Value
-ASSUME \A P, Q \in Quorum : P \cap Q # {}
+ASSUME \A P, Q \in Quorum : P \cap Q # {} /\ P \subseteq Voter
 VARIABLE votes
 Init == votes = {}
 Next == \E a \in Voter, v \in Value : (\A m \in votes : m.by # a) /\ votes' = votes \cup {[by |-> a, for |-> v]}
@@ -72,7 +72,7 @@ Inv == sum >= 0
 Weights == [n \in Node |-> 2 * n]
 -- CONSTANTS Node = {1, 2, 4} Weight <- Weights INVARIANT Inv"""
 RING = r"""CONSTANTS Node, Ring, Boss
-ASSUME \A i \in 1..Len(Ring) : Ring[i] # Boss
+ASSUME Ring \in Seq(Node) /\ Boss \in Node /\ \A i \in DOMAIN Ring : Ring[i] # Boss
 VARIABLE seen
 Init == seen = {}
 Next == \E i \in DOMAIN Ring : seen' = seen \cup {Ring[i]}
@@ -80,7 +80,7 @@ Inv == Boss \notin seen
 Order == <<"b", "c", "b">>
 -- CONSTANTS Node = {"a", "b", "c"} Ring <- Order Boss = "a" INVARIANT Inv"""
 FAULTY = r"""CONSTANTS Faulty, Node, Leader
-ASSUME Faulty \subseteq Node /\ Leader \notin Faulty
+ASSUME Faulty \subseteq Node /\ Leader \in Node /\ Leader \notin Faulty
 VARIABLE down
 Init == down = {}
 Next == \E n \in Node : n \in Faulty /\ down' = down \cup {n}
@@ -231,6 +231,16 @@ VARIABLE x
 Init == x = First
 Next == x' \in Node
 Inv == x \in Node""",
+    "no assumption": r"""CONSTANTS Reader, Writer
+VARIABLE x
+Init == x \in Writer
+Next == UNCHANGED x
+Inv == x \in Reader
+-- CONSTANTS Reader = {"a", "b"} Writer = {"a"} INVARIANT Inv""",
+    "numbers and another value": replaced(
+        NUMBERS, (r"\A n \in Node : n > 0", r'Node \subseteq (Nat \ {0}) \cup {"none"}'), (r" /\ best[n] > 0", "")
+    ),
+    "conditional type": idle_module(r"K = 1 => W \in [Node -> Nat]", ONES, r"x \in DOMAIN W"),
     "one key": idle_module(r"K \in Nat /\ K \in DOMAIN W", "<<3, 4>>", "K >= 1"),
     "enumeration of kinds": idle_module(r'W \in [Node -> {"off", "on", 1}]', ONES, "W[x] = 1"),
     "function on a range": BETWEEN,
@@ -345,7 +355,7 @@ def test_a_setting_that_is_a_formula_of_other_constants_is_printed(tmp_path, cap
 )
 def test_the_initial_states_have_the_numbers_that_only_another_value_has(start, claim, tmp_path):
     text = f"""CONSTANTS Node, Ring
-ASSUME \\A n \\in Node : n < 9
+ASSUME Ring \\in Seq(Int) /\\ \\A n \\in Node : n < 9
 VARIABLE x
 Init == {start}
 Next == x' = x

@@ -85,6 +85,7 @@ _FREE_CHANGES = {
 _FREE_START = r"""CONSTANTS Node, Boss, Team, Rank, Load, After, Cost(_)
 ASSUME \A k \in Node : Cost(k) \in Nat
 ASSUME Load \in [Node -> Int] /\ After \in [Node -> Node] /\ Rank \subseteq Int
+ASSUME Boss \in Node /\ Team \subseteq SUBSET Node
 VARIABLES n, e, r
 Init == n = 0 /\ e = Boss /\ r = {}
 Near == TLCGet("level") < 4

@@ -2,11 +2,8 @@
 
 The model of that proof has only the *value* of such a setting, and not its definition. So the translation cannot read
 more of it than of `N = 3`, and each use of the value is recorded in the same way. The value gives the constant its
-type. The proof covers all finite values of that type that the assumptions allow. The configured value is among them,
-because it is that of the spec's instance, in which the assumptions are tested and the spec is compared with the module.
-
-A type that is narrower than an assumption would leave out values, or limit other constants. So a setting stays fixed
-unless its assumptions have only plain forms, and `Parameters` takes no keys from the configuration alone.
+type, and `stated_types` checks that the assumptions imply it. So the proof covers all finite values that they allow.
+The configured value is that of the spec's instance, in which the spec is compared with the module.
 
 An operator `F(_)` becomes a function on the set over which an assumption quantifies its argument. A proof shows that
 each call whose result matters is within that set, so it covers every operator that extends one of these functions. An
@@ -16,12 +13,12 @@ abstraction gives a default to a call outside of it, so no operator is free besi
 import math
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cache
 from typing import cast
 
+from quorate.tla.proofs.stated_types import find_unstated_settings
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.constants import ConstantEvaluator
-from quorate.tla.resolve.expressions import Definition, Expr, Op, walk_reachable
+from quorate.tla.resolve.expressions import Definition, Expr, walk_reachable
 from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.tables import find_argument_sets
 from quorate.tla.translate.translation import Translation
@@ -30,10 +27,6 @@ from quorate.tla.values.forms import Function, ModelValue, Value, make_function
 from quorate.verdict import Status, Verdict
 
 _MAX_ENTRIES = 1000
-_PLAIN_OPERATORS = frozenset({
-    Op.BOUND, Op.AND, Op.IMPLIES, Op.EQUAL, Op.COMPARE, Op.ARITHMETIC, Op.NEGATIVE, Op.NAT, Op.INT, Op.RANGE,
-    Op.INTERSECTION, Op.DIFFERENCE, Op.CARDINALITY, Op.SUBSETS, Op.SEQUENCES, Op.APPLY, Op.LENGTH,
-})  # fmt: skip
 
 
 def find_freeable_values(translation: Translation) -> dict[str, Value]:
@@ -42,15 +35,11 @@ def find_freeable_values(translation: Translation) -> dict[str, Value]:
     A setting that is a formula of other constants already varies with them. It stays, unless an assumption names it.
     """
     model, values = translation.model, ConstantEvaluator(translation.model.order)
-    if model.has_unread_assumptions:  # an axiom or one of an instance can allow other kinds
-        return {}
     assumed = [part for part in walk_reachable([*model.assumptions]) if isinstance(part, Expr)]
     names = [setting.name for setting in model.settings]
     found: dict[str, Value | None] = {}
     for setting in (setting for setting in model.settings if setting in translation.parameters.fixed):
         if setting in model.replaced_definitions or setting.facts.level or names.count(setting.name) > 1:
-            continue
-        if not _has_plain_assumptions(setting, translation):
             continue
         if setting.parameters:
             domains = _argument_values(setting, model, values)
@@ -60,63 +49,12 @@ def find_freeable_values(translation: Translation) -> dict[str, Value]:
     return {name: value for name, value in found.items() if isinstance(value, str | frozenset | tuple | Function)}
 
 
-def _has_plain_assumptions(setting: Definition, translation: Translation, asking: Sequence[Definition] = ()) -> bool:
-    """Whether all that is assumed about it has forms that offer no other kinds or keys than the configured value's."""
-    model, values = translation.model, ConstantEvaluator(translation.model.order)
-    configured = {x: values.value(Closure(x.body, {})) for x in model.settings if not (x.parameters or x.facts.level)}
-    sets = [value for value in configured.values() if isinstance(value, frozenset)]
-    sort_of = {x: name for name, elements in translation.ty.sorts.items() for x in elements if type(x) is not int}
-
-    def has_one_kind(value: Value | None) -> bool:
-        if isinstance(value, frozenset):
-            return len({sort_of.get(element, type(element)) for element in value}) <= 1
-        return not isinstance(value, ModelValue) or any(value in among for among in sets)
-
-    def keeps_its_kind(other: Definition) -> bool:
-        value = configured.get(other)
-        if other in (setting, *asking) or isinstance(value, int) or value in translation.ty.sorts.values():
-            return True
-        return _has_plain_assumptions(other, translation, (setting, *asking))
-
-    @cache
-    def is_plain(part: Expr, *, is_asserted: bool = False) -> bool:
-        operands = [*part.args]
-        match part.op:
-            case Op.AND if is_asserted:
-                about_it = (x for x in operands if setting in x.facts.settings or x.facts.free)
-                return all(is_plain(x, is_asserted=True) for x in about_it)
-            case Op.FORALL | Op.EXISTS:
-                among, body = operands[0], operands[-1]
-                return is_plain(among) and is_plain(body, is_asserted=is_asserted and part.op is Op.FORALL)
-            case Op.NOT:
-                return is_plain(operands[0], is_asserted=is_asserted and operands[0].op is Op.IN)
-            case Op.EQUAL if is_asserted and not any(x.facts.free for x in operands if x.op is not Op.DOMAIN):
-                operands = [x.args[0] if x.op is Op.DOMAIN else x for x in operands]
-                allowed = sum(x.op is Op.DOMAIN for x in part.args) < 2
-            case Op.IN | Op.SUBSET_EQ:
-                allowed = is_asserted or operands[1].op is Op.BOUND
-            case Op.FUNCTIONS:
-                allowed = not operands[0].facts.free
-            case Op.SET:
-                allowed = len(operands) <= 1 or {type(x.data) for x in operands} in ({int}, {bool})
-            case Op.LITERAL:
-                allowed = isinstance(part.data, int) or part.data in (frozenset(), frozenset([False, True]))
-            case Op.CALL if isinstance(part.data, Definition) and part.data.setting:
-                allowed = has_one_kind(configured.get(part.data)) and keeps_its_kind(part.data)
-            case Op.CALL if isinstance(part.data, Definition):
-                allowed = not part.data.is_recursive and is_plain(part.data.body, is_asserted=is_asserted)
-            case _:
-                allowed = part.op in _PLAIN_OPERATORS
-        return allowed and all(map(is_plain, operands))
-
-    return all(is_plain(x.body, is_asserted=True) for x in model.assumptions if setting in x.body.facts.settings)
-
-
 def name_fixed_settings(translation: Translation) -> set[str]:
-    """Return the constants that are fixed, and the operators that cannot be free because of an abstraction."""
+    """Return the constants that are fixed, or cannot be free because of an abstraction or an unstated type."""
     model = translation.model
     tables = (table for table, meaning in model.free_settings.items() if meaning.parameters and translation.abstracted)
-    return {model.originals[setting][0].name.text for setting in (*translation.parameters.fixed, *tables)}
+    settings = (*translation.parameters.fixed, *tables, *find_unstated_settings(translation))
+    return {model.originals[setting][0].name.text for setting in settings}
 
 
 def propose_limits_of_sets(attempt: Verdict, translation: Translation) -> list[str]:

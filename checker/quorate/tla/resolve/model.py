@@ -89,7 +89,6 @@ class Model(Reader):
         self.free_settings: dict[Definition, Definition] = {}
         self.variables: dict[str, Span] = {}
         self.assumptions: list[Definition] = []
-        self.has_unread_assumptions = False
         self.settings: list[Definition] = []
         self.originals: dict[Definition, tuple[Setting, Meaning]] = {}
         self.library_overrides = dict.fromkeys(overrides_in_any_model(modules))
@@ -426,8 +425,6 @@ class Model(Reader):
         definition = Definition(name, (), lambda: self.read_expr(body, scope), scope.span(node))
         if is_assumed:
             self.assumptions.append(definition)
-        elif node.type == "assumption" and not scope.module.in_library:
-            self.has_unread_assumptions = True
         if names:
             scope.names.setdefault(name, definition)
             self._statements.add(definition_key(definition, name))

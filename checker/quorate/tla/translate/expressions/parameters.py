@@ -53,7 +53,7 @@ class Parameters:
         self.sorts = {sort.word: sort for sort in self._sort_named.values()}
         ty.sorts = {name: sort_elements(sort) for name, sort in self.sorts.items()}
         self._sort_of = {item: sort.word for sort in self._model_value_sorts for item in sort_elements(sort)}
-        self.fix(setting for setting in self._settings if not self._make_parameter(setting))
+        self.fix(setting for setting in self._settings if not self.find_parameter(setting))
 
     @property
     def configured_numbers(self) -> list[int]:
@@ -92,7 +92,7 @@ class Parameters:
     def term(self, definition: Definition) -> Term | None:
         """Return the parameter that a definition is, if any. Other settings in that definition are then fixed."""
         if definition not in self._terms:
-            self._terms[definition] = self._make_parameter(definition)
+            self._terms[definition] = self.find_parameter(definition)
         if (parameter := self._terms[definition]) and not (self.for_proof and self._is_free(definition, parameter)):
             self.fix(setting for setting in self._settings if setting in definition.facts.settings - {definition})
             if parameter.form is Form.WHOLE and definition not in self._sort_named:
@@ -103,7 +103,7 @@ class Parameters:
         """Whether it is a constant that takes any value in a proof, so that the words of its setting do not matter."""
         return definition.setting and (parameter.form is Form.CONSTANT or definition in self._sort_named)
 
-    def _make_parameter(self, definition: Definition) -> Term | None:
+    def find_parameter(self, definition: Definition) -> Term | None:
         """Return the sort or the constant that a definition can become, or None."""
         if definition.parameters or definition.local or definition.facts.level > Level.CONSTANT:
             return None
@@ -119,8 +119,7 @@ class Parameters:
             return _whole_sort(sort)
         type_ = BOOL if isinstance(value, bool) else INT if isinstance(value, int) else self._type_from_sorts(value)
         if definition in self._model.free_settings:
-            is_like_sort = value in self._ty.sorts.values()  # either of two equal sets can be the larger one elsewhere
-            type_ = () if is_like_sort else self._type_of_free_values([value])
+            type_ = self._type_of_free_values([value])
         if value is None or not type_ or not definition.setting:
             return None
         if type_ == BOOL and definition in self._model.replaced_definitions:
@@ -157,30 +156,24 @@ class Parameters:
     def _type_of_free_functions(self, tables: Collection[Mapping[Value, Value]]) -> Type:
         """Return the type of functions on one whole sort or on numbers.
 
-        They are sequences if they have such keys, unless other constants can give them other keys.
+        They are sequences if they have such keys, unless an assumption has a range of keys such as `Lo..Hi`.
         """
         keys = [key for table in tables for key in table]
         value = self._type_of_free_values([entry for table in tables for entry in table.values()])
         match self._type_of_free_values(keys) if value else ():
             case (Sort(name),) as key if all(table.keys() == self._ty.sorts[name] for table in tables):
-                if self._ty.sorts[name] in self._key_sets():
-                    return ()  # these keys are the whole sort only as configured
                 return (self._ty.make_map(key, value, Elements(sorts=frozenset([name]))),)
             case (Integer(),):
                 are_positions = all(table.keys() == {*range(1, len(table) + 1)} for table in tables)
-                is_sequence = are_positions and frozenset(keys) not in (*self._settings.values(), *self._key_sets())
+                is_sequence = are_positions and frozenset(keys) not in (*self._settings.values(), *self._free_ranges())
                 return (Seq(value) if is_sequence else self._ty.make_map(INT, value, None),)
         return ()
 
-    def _key_sets(self) -> Iterator[Value | None]:
-        """Yield the value of each set that an assumption may give as keys, except a sort and a range like `1..N`."""
-        for part in (x for x in walk_reachable([*self._model.assumptions]) if isinstance(x, Expr)):
-            of_domain = part.op in (Op.EQUAL, Op.SUBSET_EQ) and any(x.op is Op.DOMAIN for x in part.args)
-            for among in part.args if of_domain else part.args[:1] if part.op in (Op.FUNCTIONS, Op.FORALL) else ():
-                if not among.facts.free and (keys := Closure(among, {}).unfold(self._settings)).op is not Op.DOMAIN:
-                    starts_at_one = keys.op is Op.RANGE and keys.expr.args[0].op is Op.LITERAL
-                    is_sort = keys.op is Op.CALL and keys.expr.data in self._sort_named
-                    yield None if starts_at_one or is_sort else self.values.value(keys)
+    def _free_ranges(self) -> Iterator[Value | None]:
+        """Yield the value of each range in an assumption whose lower end can be another number."""
+        for part in walk_reachable([*self._model.assumptions]):
+            if isinstance(part, Expr) and part.op is Op.RANGE and part.args[0].facts.settings and not part.facts.free:
+                yield self.values.value(Closure(part, {}))
 
     def fix(self, settings: Iterable[Definition]) -> None:
         """Record that the translation is valid only for the configured values of these settings."""
