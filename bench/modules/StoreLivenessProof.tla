@@ -4,8 +4,7 @@ CONSTANTS Nodes, MaxClock, MaxRestarts, HeartbeatIntervals, MsgHeartbeat, MsgHea
 VARIABLES max_epoch, max_requested, max_withdrawn, support_from, support_for, clocks, network, pc, restarts, msg
 INSTANCE StoreLiveness WITH AllowMsgReordering <- TRUE
 
-\* A step picks any of the intervals, so this set has the runs of each smaller one.
-AllIntervals == 0..(MaxClock - 1)
+ASSUME \A interval \in HeartbeatIntervals : interval >= 0
 
 IsHandling(n) == pc[n] \in {"ReceiveHeartbeat", "ReceiveHeartbeatResp"}
 
