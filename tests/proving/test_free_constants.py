@@ -241,6 +241,35 @@ Inv == x \in Reader
         NUMBERS, (r"\A n \in Node : n > 0", r'Node \subseteq (Nat \ {0}) \cup {"none"}'), (r" /\ best[n] > 0", "")
     ),
     "conditional type": idle_module(r"K = 1 => W \in [Node -> Nat]", ONES, r"x \in DOMAIN W"),
+    "a set that equals a sort": r"""CONSTANTS Node, Voter, W
+ASSUME Voter \subseteq Node /\ W \in [Voter -> Nat]
+VARIABLE x
+Init == x = {}
+Next == \E n \in Node : x' = x \cup {n}
+Inv == x \subseteq DOMAIN W
+Ones == [n \in Voter |-> 1]
+-- CONSTANTS Node = {a, b} Voter = {a, b} W <- Ones INVARIANT Inv""",
+    "some of the arguments": r"""CONSTANTS N, None, Parent(_)
+ASSUME N \in Nat /\ \A i \in 0..N : Parent(i) \in 0..N \cup {None}
+ASSUME \A i \in 1..N : Parent(i) \in 0..N
+VARIABLE x
+Init == x = 0
+Next == \E i \in 0..N : x' = Parent(i)
+Inv == x # None
+Root(i) == 0
+-- CONSTANTS N = 2 None = None Parent <- Root INVARIANT Inv""",
+    "numbers in an instance": r"""CONSTANTS Val, Nil
+VARIABLE x
+INSTANCE Base
+-- CONSTANTS Val = {1, 2} Nil = Nil INVARIANT Inv
+++ Base
+EXTENDS Integers
+CONSTANTS Val, Nil
+ASSUME Val \subseteq Nat \cup {Nil}
+VARIABLE x
+Init == x = 0
+Next == x' \in Val
+Inv == x # Nil""",
     "one key": idle_module(r"K \in Nat /\ K \in DOMAIN W", "<<3, 4>>", "K >= 1"),
     "enumeration of kinds": idle_module(r'W \in [Node -> {"off", "on", 1}]', ONES, "W[x] = 1"),
     "function on a range": BETWEEN,

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_reachable
+from quorate.tla.resolve.tables import find_argument_sets
 from quorate.tla.translate.translation import Translation
 from quorate.tla.translate.typed.terms import Form
 from quorate.tla.translate.typed.types import BOOL, INT, Map, Seq, SetOf, Sort, Type
@@ -67,7 +68,7 @@ class _TypeReader:
                 name, inner = formula.binds[0], (*outer, among)
                 if isinstance(member, SetOf) and subject.matches(among):
                     return self.implies_type(body, _Subject(name), member.item, inner)
-                if isinstance(member, Map | Seq) and self._are_keys(among, member):
+                if isinstance(member, Map | Seq) and self._are_arguments(among, subject, member):
                     call = subject._replace(arguments=(*subject.arguments, name))
                     return self.implies_type(body, call, _entry_type(member), inner)
                 is_inhabited = among.op is Op.CALL and not among.args and any(x.data is among.data for x in outer)
@@ -105,10 +106,17 @@ class _TypeReader:
             return self._has_only(keys, function.key)
         return isinstance(function.key[0], Sort) and self._is_sort(keys) and self._has_only(keys, function.key)
 
+    def _are_arguments(self, among: Expr, subject: _Subject, table: Map | Seq) -> bool:
+        """Whether a set has all keys of an operator's table for its next argument."""
+        if not (isinstance(subject.name, Definition) and self._are_keys(among, table)):
+            return False
+        described = next(filter(None, (find_argument_sets(subject.name, x) for x in self._model.assumptions)), [])
+        return self._is_sort(self._unfold(among)) or among in described[len(subject.arguments) :][:1]
+
     def _is_sort(self, expr: Expr) -> bool:
         is_setting = expr.op is Op.CALL and expr.data in self._model.settings
         parameter = self._parameters.find_parameter(expr.data) if is_setting else None
-        return parameter is not None and parameter.form is Form.WHOLE
+        return parameter is not None and parameter.form is Form.WHOLE and parameter.data.word == expr.data.name
 
     def _unfold(self, expr: Expr) -> Expr:
         """Return the formula behind names without parameters. A setting has its formula only if it is fixed."""
@@ -120,10 +128,11 @@ class _TypeReader:
 
     def _meets_only_numbers(self, setting: Definition) -> bool:
         """Whether all literals in the assumptions that name a setting are made of numbers and Booleans."""
-        bodies = (assumption.body for assumption in self._model.assumptions)
+        bodies = (assumption.body for assumption in (*self._model.assumptions, *self._model.other_assumptions))
         conjuncts = (x for body in bodies for x in (body.args if body.op is Op.AND else [body]))
         parts = walk_reachable([x for x in conjuncts if setting in x.facts.settings])
-        return all(_has_only_numbers(x.data) for x in parts if isinstance(x, Expr) and x.op is Op.LITERAL)
+        values = (x for x in parts if isinstance(x, Expr) and x.op in (Op.LITERAL, Op.STRINGS))
+        return all(_has_only_numbers(x.data) for x in values)
 
 
 def _entry_type(function: Map | Seq) -> Type:

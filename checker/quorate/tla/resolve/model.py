@@ -89,6 +89,8 @@ class Model(Reader):
         self.free_settings: dict[Definition, Definition] = {}
         self.variables: dict[str, Span] = {}
         self.assumptions: list[Definition] = []
+        self.other_assumptions: list[Definition] = []
+        """The axioms, and the assumptions of instances. No check or proof relies on them."""
         self.settings: list[Definition] = []
         self.originals: dict[Definition, tuple[Setting, Meaning]] = {}
         self.library_overrides = dict.fromkeys(overrides_in_any_model(modules))
@@ -425,6 +427,8 @@ class Model(Reader):
         definition = Definition(name, (), lambda: self.read_expr(body, scope), scope.span(node))
         if is_assumed:
             self.assumptions.append(definition)
+        elif node.type == "assumption" and not scope.module.in_library:
+            self.other_assumptions.append(definition)
         if names:
             scope.names.setdefault(name, definition)
             self._statements.add(definition_key(definition, name))
