@@ -13,7 +13,7 @@ from quorate.ci.spec_files import specs_at
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.traverse import walk_parts
-from quorate.prove.options import ProofOptions
+from quorate.prove.options import Audit, ProofOptions
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger
@@ -80,7 +80,8 @@ def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) ->
 @pytest.mark.slow
 def test_cvc5_confirms_all_obligations_of_the_solver(name: str) -> None:
     """`quorate ci` has validated these proofs, and has left their queries in the cache."""
-    proof, options = build_full_plan(loaded(SPECS / f"{name}.spec").spec), ProofOptions(jobs=1)
+    proof = build_full_plan(loaded(SPECS / f"{name}.spec").spec)
+    options = ProofOptions(jobs=1, audit=Audit(recheck=True))
     discharger = Discharger(proof, options, HintCache(directory()))
     results = discharger.run(o for o in proof.obligations if not o.decided)
     confirmed, notes = recheck_with_cvc5(results, discharger.writer, options.timeout, options.jobs)

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 import z3
 from quorate.cli import run
-from quorate.prove.options import ProofOptions
+from quorate.prove.options import Audit, ProofOptions
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver import phases, second_solver
 from quorate.prove.solver.cache import HintCache
@@ -87,7 +87,7 @@ def test_the_cache_has_all_that_repeats_a_search_for_instances(tmp_path, monkeyp
     plan = build_full_plan(spec(TEXT))
     for recalled in (False, True):
         hints = HintCache(tmp_path)
-        (found,) = Discharger(plan, ProofOptions(jobs=1), hints).run(
+        (found,) = Discharger(plan, ProofOptions(jobs=1, audit=Audit(recheck=True)), hints).run(
             o for o in plan.obligations if o.name == "Low by up"
         )
         hints.save()

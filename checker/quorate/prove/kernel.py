@@ -138,7 +138,8 @@ def _premise_subjects(o: Obligation, answer: DischargeResult) -> set[str]:
     """Return the subjects of the obligations on which the proof of this one rests."""
     used = set(answer.used)
     facts = [f for f in o.facts if f.name in used] if used else []
-    _require(bool(o.decided) or answer.script is not None, "no solver has answered it", o.name)
+    is_answered = answer.script is not None or answer.has_known_core
+    _require(bool(o.decided) or is_answered, "no solver has answered it", o.name)
     _require(used <= {f.name for f in facts}, "its proof uses a fact that it does not have", o.name)
     return {*o.rests_on, *(f.source for f in facts if f.source)}
 

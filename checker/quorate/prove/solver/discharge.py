@@ -22,6 +22,7 @@ from quorate.prove.planning.obligations import Obligation, ProofPlan
 from quorate.prove.solver import phases
 from quorate.prove.solver.budget import seconds_to_steps
 from quorate.prove.solver.cache import CachedProofs, HintCache
+from quorate.prove.solver.cores import CachedCores
 from quorate.prove.solver.finite_scope import FiniteModel
 from quorate.prove.solver.grounding import estimate_ground_size
 from quorate.prove.solver.phases import Phase, PhaseAction, Query
@@ -48,6 +49,8 @@ class Discharger:
         self.plan, self.options = plan, options
         self.writer = QueryWriter(plan, options.profile)
         self.cache = CachedProofs(plan, self.writer, hints)
+        needs_text = options.audit.recheck or options.audit.smt2 is not None
+        self.cores = None if needs_text or hints.store.place is None else CachedCores(plan.vocabulary, hints)
         self.earlier_failures = EarlierFailures(
             plan, self.cache, options.recall.failures, options.timeout, options.seed, options.budget, bool(options.only)
         )
@@ -155,6 +158,8 @@ class Discharger:
 
     def recall_result(self, work: ObligationWork, session: QuerySession) -> DischargeResult | None:
         """The earlier proof or failure of the obligation, or a proof by the query that proved an earlier version."""
+        if self.cores and (known := self.cores.find_result(work.obligation)):
+            return known
         proof, is_same = self.cache.find_proof(work.obligation) or (None, False)
         if not is_same and (failed := self.earlier_failures.find_failure(work.obligation)):
             self.on_suspected_failure()
@@ -185,6 +190,8 @@ class Discharger:
             return None
         o = work.obligation
         self.cache.store_proof(o, proof)
+        if self.cores:
+            self.cores.store_core(o, proof)
         how = proof.query.strategy
         return DischargeResult(
             o, "proved", how, proof.used, work.seconds, recalled=recalled, script=proof.script, query=proof.query

@@ -19,6 +19,7 @@ class DischargeResult:
 
     `used`: the facts in the unsat core of the successful query. `failure`: a counterexample. `seconds`: the time that
     solvers worked, without waiting. `script`, `query`: the text and the settings of the successful query.
+    A result that `has_known_core` lacks them: an earlier query has proved the same goal from the same `used` formulas.
     """
 
     obligation: Obligation
@@ -33,6 +34,7 @@ class DischargeResult:
     recalled: bool = False
     script: Script | None = field(default=None, repr=False)
     query: Query | None = field(default=None, repr=False)
+    has_known_core: bool = False
 
 
 def to_obligation_result(r: DischargeResult) -> ObligationResult:
