@@ -1,5 +1,6 @@
 """Loads a spec file: parses, composes, elaborates and checks it."""
 
+from collections import deque
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import cached_property
@@ -24,6 +25,9 @@ from quorate.language.syntax.tree import File
 from quorate.language.types import Type
 from quorate.source import Diagnostic, Severity, Source, SpecError
 from quorate.support.frozen import frozen
+
+_RECENT_TRANSLATIONS = deque[Spec](maxlen=4)
+"""The latest translations of modules for proofs, as they are written. They are large, and read no other file."""
 
 
 @frozen
@@ -58,7 +62,10 @@ def load_source(
     source: Source, network: Literal["declared", "set"] = "declared", read: Reader = read_source
 ) -> LoadedSpec:
     """Like `load`, for a source already in memory. `read` returns the sources that it extends or refines."""
-    return load_composed(*compose(source, read), network, read=read)
+    loaded = load_composed(*compose(source, read), network, read=read)
+    if source.is_for_proof and network == "declared":
+        _RECENT_TRANSLATIONS.append(loaded.written)
+    return loaded
 
 
 def load_composed(
@@ -127,7 +134,10 @@ def requested_invariants(spec: Spec) -> frozenset[str]:
 
 def with_total_maps(spec: Spec) -> Spec:
     """A loaded spec with total maps in place of its sparse ones."""
-    return reload_with_warnings(spec, "declared").written if has_sparse_maps(spec) else spec
+    if not has_sparse_maps(spec):
+        return spec
+    recent = (each for each in _RECENT_TRANSLATIONS.copy() if each.source is spec.source)
+    return next(recent, None) or reload_with_warnings(spec, "declared").written
 
 
 def parse_constant_value(spec: Spec, name: str, text: str) -> Expr | Entries | OfSize:

@@ -146,7 +146,12 @@ def unknown_size(count: Term) -> Term:
     form = t.renumber_bound_variables(
         count, free={x.name: t.var(LogicVariable("p", i), x.sort) for i, x in enumerate(free)}
     )
-    return t.app(CountingSymbol("size", digest(unique_term_text(form))), free, t.INT)
+    return t.app(_size_symbol(form), free, t.INT)
+
+
+@lru_cache(maxsize=256)  # the obligations of one step repeat its counts
+def _size_symbol(form: Term) -> CountingSymbol:
+    return CountingSymbol("size", digest(unique_term_text(form)))
 
 
 def free_variables(x: Term) -> tuple[Term, ...]:

@@ -8,7 +8,7 @@ The prover proves them like any other lemma, so no verdict depends on this analy
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from enum import Enum, auto
-from functools import partial
+from functools import cache, partial
 from typing import NamedTuple
 
 from quorate.tla.translate.behaviour.cases import Case
@@ -71,8 +71,9 @@ def find_membership_lemmas(
     assumptions: Iterable[Term],
 ) -> dict[str, list[Term]]:
     """Return the lemmas for each variable that has some. The statements are not yet scheduled."""
-    values = {name: [(value, _Tracer(ty, {}))] for name, value in start.values.items()}
-    for name, value, tracer in _assignments(ty, actions):
+    outermost = _Tracer(_TypePaths(ty), {})
+    values = {name: [(value, outermost)] for name, value in start.values.items()}
+    for name, value, tracer in _assignments(outermost, actions):
         values.setdefault(name, []).append((value, tracer))
     conditions = (*assumptions, *(condition for condition, _ in start.conditions))
     bounds = dict(bound for condition in conditions for bound in _bounds_in(condition, {}))
@@ -95,12 +96,14 @@ def find_membership_lemmas(
     return lemmas
 
 
-def _assignments(ty: Types, actions: Iterable[tuple[Case, Sequence[Statement]]]) -> Iterator[tuple[str, Term, _Tracer]]:
+def _assignments(
+    outermost: _Tracer, actions: Iterable[tuple[Case, Sequence[Statement]]]
+) -> Iterator[tuple[str, Term, _Tracer]]:
     """Yield each variable that gets a value, that value, and a tracer that knows the choices of its action."""
     for case, block in actions:
         statements = [*walk_statements(block)]
         picks = ((x.name, x.terms[0]) for x in statements if x.verb is Verb.PICK and x.name)
-        tracer = _Tracer(ty, {})
+        tracer = outermost
         for name, among in (*case.parameters, *picks):
             tracer = tracer.with_names([name], [among], (_CollectionPart.ELEMENT,))
         yield from ((x.variable, x.terms[0], tracer) for x in statements if x.verb is Verb.ASSIGN)
@@ -213,35 +216,48 @@ def _place_of_elements(among: Term, bound: Mapping[Local, _Place]) -> _Place | N
     return (place := _place_of(whole, bound)) and _Place(place.owner, (*place.path, step))
 
 
-class _Tracer:
-    """Follows numbers back through a term. Each of its free `names` is at a path within a term that has a tracer."""
+class _TypePaths:
+    """The paths to the numbers in each type. A union of messages has many, and most terms have one of a few types."""
 
-    def __init__(self, ty: Types, names: Mapping[Local, tuple[Term, _Path, _Tracer]]) -> None:
-        self._ty, self._names = ty, names
-        self._known: dict[tuple[Term, _Path], list[_Source]] = {}
+    def __init__(self, ty: Types) -> None:
+        self._ty = ty
+        self.convertible_to = cache(self._find_convertible)
+        self.has_positions = cache(self._has_positions)
 
-    def with_names(self, names: Sequence[Local], values: Sequence[Term], path: _Path = ()) -> _Tracer:
-        bound = {name: (value, path, self) for name, value in zip(names, values, strict=True)}
-        return _Tracer(self._ty, {**self._names, **bound})
-
-    def sources(self, term: Term, path: _Path) -> list[_Source]:
-        """Return the sources of the numbers at a path. The path can be that of a wider type, to which it converts."""
-        if (term, path) not in self._known:
-            paths = [own for own in _paths_to_numbers(self._ty, term.type) if self._may_convert(own, path)]
-            found = [source for own in paths for source in self._sources_at(term, own)]
-            is_position = path[-1:] == (_CollectionPart.KEY,) and self._has_positions(term.type)
-            self._known[term, path] = [None] if is_position else [*dict.fromkeys(found)]
-        return self._known[term, path]
+    def _find_convertible(self, type_: Type, path: _Path) -> list[_Path]:
+        return [own for own in _paths_to_numbers(self._ty, type_) if _may_convert(own, path)]
 
     def _has_positions(self, type_: Type) -> bool:
         """Whether it has tuples or sequences, whose keys are on no path."""
         return any(isinstance(x, Tuple | Seq) and self._ty.value_type(x) for x in self._ty.all_members(type_))
 
-    def _may_convert(self, own: _Path, other: _Path) -> bool:
-        """Whether two paths can lead to the same numbers. A field or a position can become an entry."""
-        return len(own) == len(other) and all(
-            a == b or {a, b} & {*_CollectionPart} == {_CollectionPart.ENTRY} for a, b in zip(own, other, strict=True)
-        )
+
+def _may_convert(own: _Path, other: _Path) -> bool:
+    """Whether two paths can lead to the same numbers. A field or a position can become an entry."""
+    return len(own) == len(other) and all(
+        a == b or {a, b} & {*_CollectionPart} == {_CollectionPart.ENTRY} for a, b in zip(own, other, strict=True)
+    )
+
+
+class _Tracer:
+    """Follows numbers back through a term. Each of its free `names` is at a path within a term that has a tracer."""
+
+    def __init__(self, paths: _TypePaths, names: Mapping[Local, tuple[Term, _Path, _Tracer]]) -> None:
+        self._paths, self._names = paths, names
+        self._known: dict[tuple[Term, _Path], list[_Source]] = {}
+
+    def with_names(self, names: Sequence[Local], values: Sequence[Term], path: _Path = ()) -> _Tracer:
+        bound = {name: (value, path, self) for name, value in zip(names, values, strict=True)}
+        return _Tracer(self._paths, {**self._names, **bound})
+
+    def sources(self, term: Term, path: _Path) -> list[_Source]:
+        """Return the sources of the numbers at a path. The path can be that of a wider type, to which it converts."""
+        if (term, path) not in self._known:
+            paths = self._paths.convertible_to(term.type, path)
+            found = [source for own in paths for source in self._sources_at(term, own)]
+            is_position = path[-1:] == (_CollectionPart.KEY,) and self._paths.has_positions(term.type)
+            self._known[term, path] = [None] if is_position else [*dict.fromkeys(found)]
+        return self._known[term, path]
 
     def _sources_in(self, terms: Iterable[Term], path: _Path) -> list[_Source]:
         return [source for term in terms for source in self.sources(term, path)]
