@@ -22,6 +22,7 @@ from quorate.tla.errors import Difference
 from quorate.tla.importing import samples
 from quorate.tla.importing.comparison import Comparison
 from quorate.tla.importing.importer import Import
+from quorate.tla.proofs.free_constants import find_freeable_values
 from quorate.tla.request import ForProof, Request
 from quorate.verdict import Assurance
 
@@ -108,8 +109,9 @@ Near == low < high + 2
 OPTIONS = ProofOptions(explore=0.0, cache=False, jobs=1)
 
 
+@pytest.mark.parametrize("change", ["+", "-"], ids=["natural", "wrong sign"])
 @pytest.mark.slow
-def test_a_proof_translates_each_step_once(tmp_path, monkeypatch):
+def test_a_proof_translates_each_step_once(change, tmp_path, monkeypatch):
     translated, translate = [], obligations.translate_transition
 
     def record(e, path, *rest):
@@ -117,9 +119,32 @@ def test_a_proof_translates_each_step_once(tmp_path, monkeypatch):
         return translate(e, path, *rest)
 
     monkeypatch.setattr(obligations, "translate_transition", record)
-    verdict = ModuleTranslation(Request(written(tmp_path, LEDGER))).prove(OPTIONS)
+    text = replaced(
+        LEDGER,
+        ("low, high", "low, high, late"),
+        ("high = 0", r"high = 0 /\ late = 0"),
+        ("UNCHANGED low", rf"UNCHANGED low /\ late' = IF low = 999 THEN late {change} 1 ELSE late"),
+        ("UNCHANGED high", "UNCHANGED <<high, late>>"),
+    )
+    translation = ModuleTranslation(Request(written(tmp_path, text)))
+    verdict = translation.prove(OPTIONS)
+    assert ("late: Integer" in translation.spec.source.text) == (change == "-") and translation.is_compared
     assert verdict.assurance is Assurance.PROVED and "Near from Apart" in [o.name for o in verdict.obligations]
     assert translated == ["Up", "Follow"]
+
+
+@pytest.mark.slow
+def test_a_constant_that_stays_fixed_costs_no_further_comparison(tmp_path, monkeypatch):
+    text = r"""CONSTANT Idle
+VARIABLE mode
+Init == mode = Idle
+Next == mode' = IF mode = "idle" THEN "busy" ELSE Idle
+Inv == mode \in {"idle", "busy"}
+-- CONSTANT Idle = "idle" INVARIANT Inv"""
+    translation = ModuleTranslation(Request(written(tmp_path, text)))
+    assert find_freeable_values(translation.runs.translation)
+    monkeypatch.setattr(Comparison, "run", lambda _: pytest.fail("it was compared"))
+    assert translation.with_free_constants() is None
 
 
 @pytest.mark.slow

@@ -11,8 +11,9 @@ from quorate.prove.logic.terms import FALSE
 from quorate.prove.options import DERIVING, FIRST_FAILURE, ProofOptions
 from quorate.prove.planning.assumptions import Assumption
 from quorate.prove.planning.obligations import Obligation
+from quorate.prove.planning.signs import prepare_for_signs
 from quorate.prove.planning.transitions import range_subject
-from quorate.prove.prove import build_full_plan, prepare_spec
+from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.cache import HintCache
 from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.results import DischargeResult
@@ -29,16 +30,15 @@ class ProofPreview:
     """
 
     def __init__(self, spec: ir.Spec, options: ProofOptions, tick: Callable[[], None]) -> None:
-        self.prepared = prepare_spec(spec)
-        self._plan = build_full_plan(spec, wanted=lambda _: False, prepared=self.prepared)
+        self._plan = build_full_plan(spec, wanted=lambda _: False, prepared=prepare_for_signs(spec))
         self._tick = tick
         timeout = min(options.timeout, _SECONDS_PER_OBLIGATION)
         self._options = replace(options, timeout=timeout, only=()).without_explanations().without_stored_failures()
 
     def find_unproved_ranges(self) -> list[str]:
-        """Return the variables that are not evidently within their ranges."""
+        """Return the variables that may get a negative number in place of a natural one."""
         ranges = (o for o in self._plan.obligations if o.kind == "range")
-        hints = HintCache(directory() if self._options.cache else None)  # the proof needs most of these results too
+        hints = HintCache(directory() if self._options.cache else None)
         results = self._discharge(ranges, replace(self._options, effort=FIRST_FAILURE), hints)
         hints.save()
         unproved = {result.obligation.about for result in results if result.status != "proved"}

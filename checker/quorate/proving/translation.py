@@ -6,12 +6,13 @@ A configuration gives the constants their types, and names the behaviour and the
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, replace
+from functools import partial
 
 from quorate.language import ir
 from quorate.prove.options import SHORT_QUERIES, ProofOptions
 from quorate.prove.planning.prepared import PreparedSpec
 from quorate.prove.preview import ProofPreview
-from quorate.prove.prove import ProofProgress, prove
+from quorate.prove.prove import ProofProgress, prepare_spec, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, Observer, Stage
 from quorate.proving.specs import SpecProver
@@ -28,6 +29,7 @@ from quorate.tla.proofs.suggestions import drop_false_suggestions
 from quorate.tla.proofs.verdicts import WRONG_GUESS, ModuleVerdicts
 from quorate.tla.reporting.watching import ModuleWatcher
 from quorate.tla.request import ForProof, Request
+from quorate.tla.translate.translation import Translation
 from quorate.verdict import Assurance, Status, Verdict
 
 _ONE_INSTANCE = "all constants are fixed, so this proof shows no more than a complete `quorate check`"
@@ -47,15 +49,33 @@ def is_refuted(verdict: Verdict) -> bool:
     return any(result.kind != "lemma" for result in verdict.violations)
 
 
+class _StillFixed(Exception):
+    def __init__(self, names: Collection[str]) -> None:
+        self.names = names
+
+
+def _require_free(constants: frozenset[str], translation: Translation) -> None:
+    """Raise _StillFixed if a translation has fixed some of these constants."""
+    if fixed := constants & name_fixed_settings(translation):
+        raise _StillFixed(fixed)
+
+
 class ModuleTranslation:
     """A module with the spec that the prover gets for it. The constructor and the methods raise SpecError.
 
     `watches` are expressions of TLA+ for the states of each counterexample. Liveness is never proved: if the proof
     `has_liveness`, such properties are undecided, and otherwise left out. By default, only a saved proof leaves them
-    out.
+    out. For `screen`, see `Import`.
     """
 
-    def __init__(self, request: Request, watches: Sequence[str] = (), *, has_liveness: bool | None = None) -> None:
+    def __init__(
+        self,
+        request: Request,
+        watches: Sequence[str] = (),
+        *,
+        has_liveness: bool | None = None,
+        screen: Callable[[Translation], None] = lambda _: None,
+    ) -> None:
         self.has_liveness = not request.is_saved if has_liveness is None else has_liveness
         purpose = replace(request.purpose, keeps_limits=False) if isinstance(request.purpose, ForProof) else ForProof()
         self.request = replace(request, purpose=purpose)
@@ -66,13 +86,13 @@ class ModuleTranslation:
         if request.is_saved:
             require_matching_config(request)
         try:
-            self._import = Import(self.request)
+            self._import = Import(self.request, screen)
         except (Unsupported, UnsupportedProperty) as error:
             at = f" at {error.span.place}" if error.span else ""
             self._notes = (f"this is about the finite sets of the configuration, because{at} {error.message}",)
             self.request = replace(request, purpose=replace(purpose, keeps_limits=True))
             try:
-                self._import = Import(self.request)
+                self._import = Import(self.request, screen)
             except SpecError:
                 raise error from None
         ModuleWatcher(self._import.module, watches)
@@ -139,12 +159,15 @@ class ModuleTranslation:
             request = replace(
                 self.request, purpose=ForProof(free=free), assumptions=(*self.request.assumptions, *assumptions)
             )
-            wider = ModuleTranslation(request, has_liveness=self.has_liveness)
-            fixed = name_fixed_settings(wider.runs.translation)
-            if fixed.isdisjoint(free):
-                is_wider = fixed < name_fixed_settings(self.runs.translation)
-                return wider if is_wider and wider._notes == self._notes else None
-            free = {name: value for name, value in free.items() if name not in fixed}
+            screen = partial(_require_free, frozenset(free))
+            try:
+                wider = ModuleTranslation(request, has_liveness=self.has_liveness, screen=screen)
+                screen(wider.runs.translation)
+            except _StillFixed as still:
+                free = {name: value for name, value in free.items() if name not in still.names}
+                continue
+            is_wider = name_fixed_settings(wider.runs.translation) < name_fixed_settings(self.runs.translation)
+            return wider if is_wider and wider._notes == self._notes else None
         return None
 
     def prove(
@@ -203,8 +226,7 @@ class ModuleTranslation:
         """Return whether short queries prove all obligations. This only chooses what to try, and is not a proof."""
         brief = replace(options, only=("*",), effort=SHORT_QUERIES).without_stored_failures()
         with suppress(SpecError), self.errors_in_module():
-            prepared = self.drop_range_guesses(options, observer).prepared
-            brief = replace(brief, recall=replace(brief.recall, prepared=prepared))
+            self.drop_range_guesses(options, observer)
             if (verdict := prove(self.spec, brief, lambda _: observer.tick())).cut == "interrupted":
                 raise KeyboardInterrupt
             return verdict.assurance is Assurance.SELECTED
@@ -216,7 +238,8 @@ class ModuleTranslation:
         """Return the translation, in which a property that follows from others has a `proof` that says so."""
         with observer.stage("translating", options.total), self.errors_in_module():
             preview = self.drop_range_guesses(options, observer)
-            self._prepared = preview.prepared.with_derivations(preview.find_derivable_invariants() if derives else {})
+            derivations = preview.find_derivable_invariants() if derives else {}
+            self._prepared = prepare_spec(self.spec).with_derivations(derivations)
             return self._prepared.declared
 
     def _run_prover(

@@ -14,7 +14,7 @@ from functools import cache, cached_property, partial, reduce
 from typing import Any, assert_never, cast
 
 from quorate.language import types as ty
-from quorate.language.ir import Expr, Spec, UnionDecl
+from quorate.language.ir import Const, Expr, Spec, UnionDecl
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.choices import representative
 from quorate.prove.logic.queues import (
@@ -136,6 +136,8 @@ class RangeEnds(Flag):
     LOW = 1
     HIGH = 2
     BOTH = LOW | HIGH
+    SIGN = 4
+    """Only the lower ends that are literals, and none of a length."""
 
 
 class NotInLogic(Exception):
@@ -605,6 +607,8 @@ class Signature:
         """The formula stating that all integers in the value are within these ends of their ranges."""
         fits = partial(self.within_ranges_formula, ends=ends)
         match type_, value:
+            case ty.Range(low, _), Term() if ends is RangeEnds.SIGN:
+                return t.le(self.bound(low), value) if isinstance(low, Const) else t.TRUE
             case ty.Range(low, high), Term():
                 limits = {RangeEnds.LOW: t.le(self.bound(low), value), RangeEnds.HIGH: t.le(value, self.bound(high))}
                 return t.and_(*(limit for end, limit in limits.items() if end in ends))
@@ -632,7 +636,7 @@ class Signature:
                 p = self.fresh_variable(self.sort(index))
                 zero = self.zero_position(index)
                 inside = t.and_(t.lt(zero, p), t.le(p, length))
-                size = t.and_(t.le(zero, length), fits(index, length))
+                size = t.TRUE if ends is RangeEnds.SIGN else t.and_(t.le(zero, length), fits(index, length))
                 return t.and_(size, t.forall((p,), t.implies(inside, fits(item, place(p)))))
             case ((ty.Bool() | ty.Int() | ty.Sort() | ty.Order() | ty.Quorum() | ty.Enum()), Term()):
                 return t.TRUE
@@ -671,6 +675,14 @@ def has_range(type_: ty.Type, signature: Signature) -> bool:
     """Whether values of the type can contain integers outside their ranges. The keys of a map cannot."""
     parts = (type_.value,) if isinstance(type_, ty.Map) else ty.component_types(type_, signature.spec)
     return isinstance(type_, ty.Range) or any(has_range(part, signature) for part in parts)
+
+
+def has_sign(type_: ty.Type, signature: Signature) -> bool:
+    """Like `has_range`, but only for ranges that begin at a literal."""
+    if isinstance(type_, ty.Range):
+        return isinstance(type_.low, Const)
+    parts = (type_.value,) if isinstance(type_, ty.Map) else ty.component_types(type_, signature.spec)
+    return any(has_sign(part, signature) for part in parts)
 
 
 def _blank_value(sort: Sort) -> Term:

@@ -235,8 +235,11 @@ class TranslatedSteps:
     def translate_path(self, path: Path) -> Transition:
         """Return the transition for one of the `paths`."""
         if id(path) not in self._transitions:
-            self._transitions[id(path)] = translate_transition(self.evaluator, path, self.state, None, self._prefixes)
+            self._transitions[id(path)] = self._translate(path)
         return self._transitions[id(path)]
+
+    def _translate(self, path: Path) -> Transition:
+        return translate_transition(self.evaluator, path, self.state, None, self._prefixes)
 
 
 class _Planner:

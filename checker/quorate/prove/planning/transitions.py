@@ -17,8 +17,16 @@ from quorate.prove.logic.definedness import definedness_conditions
 from quorate.prove.logic.environment import Environment
 from quorate.prove.logic.evaluate import SymbolicEvaluator
 from quorate.prove.logic.symbols import Parameter
-from quorate.prove.logic.terms import Term
-from quorate.prove.logic.values import NotInLogic, RecordV, SymbolicValue, has_range, normalize_union_value
+from quorate.prove.logic.terms import TRUE, Term
+from quorate.prove.logic.values import (
+    NotInLogic,
+    RangeEnds,
+    RecordV,
+    SymbolicValue,
+    has_range,
+    has_sign,
+    normalize_union_value,
+)
 from quorate.prove.planning.assumptions import Assumption, Basis
 from quorate.prove.planning.network import messages_were_sent_formula
 from quorate.source import Diagnostic, Span, SpecError
@@ -114,13 +122,16 @@ def translate_transition(
     state: Mapping[str, SymbolicValue],
     moment: int | None = None,
     prefixes: Prefixes | None = None,
+    *,
+    only_signs: bool = False,
 ) -> Transition:
     """Return the transition for a path from a state.
 
     Its parameters and choices are constants of the `moment` in a run. Calls for the same state and moment can share
-    `prefixes`, because the paths of an action begin alike.
+    `prefixes`, because the paths of an action begin alike. With `only_signs`, its only checks are that natural numbers
+    stay so, and no proof may use it.
     """
-    translator = _PathTranslator(e, moment, Environment({}, state.__getitem__))
+    translator = (_SignTranslator if only_signs else _PathTranslator)(e, moment, Environment({}, state.__getitem__))
     prefixes = {} if prefixes is None else prefixes
     prefix: tuple[int, ...] = ()
     parts: tuple[ir.Binder | Item, ...] = (*path.parameters, *path.items)
@@ -236,9 +247,12 @@ class _PathTranslator:
         value = self.e.value(expr, self.env)
         declared = next(v for v in self.e.spec.variables if v.name == variable)
         if has_range(declared.type, self.e.signature):
-            self.add_check(span, self.e.in_range_formula(declared, value), "range", range_subject(variable))
+            self.add_check(span, self.range_condition(declared, value), "range", range_subject(variable))
         self.latest[variable] = expr, value
         return value
+
+    def range_condition(self, variable: ir.VariableDecl, value: SymbolicValue) -> Term:
+        return self.e.in_range_formula(variable, value)
 
     def add_parameter(self, binder: ir.Binder) -> None:
         """Bind a parameter or a choice to a new constant, and add the facts about its domain."""
@@ -253,3 +267,14 @@ class _PathTranslator:
         if (represented := self.e.representative_hint(binder.type, value)).op != "true":
             self.facts.append(Assumption(f"element for {name}", represented))
         self.env = self.env.bind(binder.uid, value)
+
+
+class _SignTranslator(_PathTranslator):
+    def require_defined(self, expr: ir.Expr, span: Span, is_ghost: bool = False) -> None:
+        pass
+
+    def range_condition(self, variable: ir.VariableDecl, value: SymbolicValue) -> Term:
+        signature = self.e.signature
+        if not has_sign(variable.type, signature):
+            return TRUE
+        return signature.within_ranges_formula(variable.type, value, RangeEnds.SIGN)

@@ -55,11 +55,13 @@ class Import:
     For a proof, a long comparison is postponed until `finish_comparison`. Nothing may be reported as proved before
     `is_compared` is true. If the translation for a proof abstracts some values, the exact spec is compared, but
     `loaded` is the abstract one.
+
+    `screen` gets the first translation, and can end the import by an exception before most of its work.
     """
 
     loaded: LoadedSpec
 
-    def __init__(self, request: Request) -> None:
+    def __init__(self, request: Request, screen: Callable[[Translation], None] = lambda _: None) -> None:
         self._request = request
         self._slack = 0
         self._protocol_texts = list[str]()  # of the exact spec and of its abstraction
@@ -85,6 +87,7 @@ class Import:
             choices = replace(choices, has_identifiers=isinstance(purpose, ForProof) and not purpose.keeps_sets)
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
             self._translation = translate(self._model, self._choices)  # its refusals need no samples
+            screen(self._translation)
             self._samples.explore(request.without)
             self._is_comparison_costly = self._samples.has_costly_state
             self._ranges = self._guess_ranges()
@@ -149,10 +152,13 @@ class Import:
         return warnings
 
     def allow_negative_numbers(self, variables: Iterable[str]) -> None:
-        """Write the spec again, without the guess that these variables have only natural numbers."""
+        """Write the spec again, without the guess that these variables have only natural numbers.
+
+        More signs may follow, so its comparison waits for `finish_comparison`.
+        """
         self._signed_variables.update(variables)
         with self._explaining_failures():
-            self._write_until_agreement()
+            self._write_until_agreement(compares=False)
 
     def finish_comparison(self) -> None:
         """Compare the spec with the module, however long that takes. This can change the spec."""
@@ -248,7 +254,7 @@ class Import:
         )
         return ranges
 
-    def _write_until_agreement(self) -> None:
+    def _write_until_agreement(self, *, compares: bool = True) -> None:
         """Write, load and compare the spec, and correct wrong guesses until it agrees with the module."""
         while True:
             for row in self._outliers:
@@ -264,7 +270,9 @@ class Import:
                 with self._errors_in_module():
                     self._load_spec(written, self._translation)
                     self._protocol_texts = [_without_instance(written)]
-                    self._compare(written)
+                    self.is_compared = False
+                    if compares:
+                        self._compare(written)
                     if abstraction := self._translation.abstraction:
                         self._ranges.allow_negative(abstraction.start.signed)
                         self._ranges.allow_any_value(abstraction.picked_types)
@@ -279,7 +287,6 @@ class Import:
     def _compare(self, written: WrittenSpec) -> None:
         """Compare the loaded spec with the module, or postpone that if it is allowed and would take long."""
         compare = partial(Comparison, self.loaded.spec, written, self._translation, self._samples)
-        self.is_compared = False
         if not self._may_postpone:
             compare().run()
             self.is_compared = True

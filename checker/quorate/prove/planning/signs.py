@@ -1,0 +1,31 @@
+"""The steps of a translated module as far as they concern the signs of its numbers.
+
+A translation guesses which numbers are natural, and is written again for each wrong guess. Most of the work of a plan
+is for definedness and for the bounds of unbounded types, so the guesses are tested in a plan without these. Such a plan
+proves nothing: the proof has its own obligations for all ranges.
+"""
+
+from dataclasses import replace
+
+from quorate.language import ir
+from quorate.language.control_paths import Path
+from quorate.language.load import with_total_maps
+from quorate.language.passes.map_changes import with_plain_map_changes
+from quorate.language.passes.unbounded import with_symbolic_bounds
+from quorate.prove.planning.constraints import Constraints
+from quorate.prove.planning.obligations import TranslatedSteps
+from quorate.prove.planning.prepared import PreparedSpec
+from quorate.prove.planning.transitions import Transition, translate_transition
+
+
+def prepare_for_signs(declared: ir.Spec) -> PreparedSpec:
+    """Return the parts of a plan whose steps only have to keep natural numbers from becoming negative."""
+    plain = with_plain_map_changes(with_total_maps(declared))
+    with_assumptions = with_symbolic_bounds(replace(plain, actions=(), procedures=()))
+    spec = replace(with_assumptions, actions=plain.actions, procedures=plain.procedures)
+    return PreparedSpec(declared, spec, Constraints(), _SignSteps(spec))
+
+
+class _SignSteps(TranslatedSteps):
+    def _translate(self, path: Path) -> Transition:
+        return translate_transition(self.evaluator, path, self.state, None, self._prefixes, only_signs=True)
