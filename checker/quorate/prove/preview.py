@@ -32,15 +32,15 @@ class ProofPreview:
     def __init__(self, spec: ir.Spec, options: ProofOptions, tick: Callable[[], None]) -> None:
         self._plan = build_full_plan(spec, wanted=lambda _: False, prepared=prepare_for_signs(spec))
         self._tick = tick
+        self._hints = HintCache(directory() if options.cache else None)
         timeout = min(options.timeout, _SECONDS_PER_OBLIGATION)
         self._options = replace(options, timeout=timeout, only=()).without_explanations().without_stored_failures()
 
     def find_unproved_ranges(self) -> list[str]:
         """Return the variables that may get a negative number in place of a natural one."""
         ranges = (o for o in self._plan.obligations if o.kind == "range")
-        hints = HintCache(directory() if self._options.cache else None)
-        results = self._discharge(ranges, replace(self._options, effort=FIRST_FAILURE), hints)
-        hints.save()
+        results = self._discharge(ranges, replace(self._options, effort=FIRST_FAILURE))
+        self._hints.save()
         unproved = {result.obligation.about for result in results if result.status != "proved"}
         return [variable.name for variable in self._plan.spec.variables if range_subject(variable.name) in unproved]
 
@@ -57,6 +57,7 @@ class ProofPreview:
             goals = [self._derivation_obligation(fact, others) for fact in facts if fact.source == name]
             if others and goals and (used := self._find_used_facts(goals)):
                 derivations[name] = [*dict.fromkeys(fact.source for fact in others if fact.name in used)]
+        self._hints.save()
         return {name: premises for name, premises in derivations.items() if premises}
 
     def _filter_likely_derivable(self, names: Sequence[str]) -> list[str]:
@@ -90,10 +91,8 @@ class ProofPreview:
             is_small = discharger.checks[2].is_quick_to_ground((*plan.axioms, *plan.ranges, *plan.invariants), FALSE)
         return self._options if is_small else replace(self._options, effort=DERIVING)
 
-    def _discharge(
-        self, obligations: Iterable[Obligation], options: ProofOptions, hints: HintCache | None = None
-    ) -> tuple[DischargeResult, ...]:
-        discharger = Discharger(self._plan, options, hints or HintCache(None))
+    def _discharge(self, obligations: Iterable[Obligation], options: ProofOptions) -> tuple[DischargeResult, ...]:
+        discharger = Discharger(self._plan, options, self._hints)
         results = discharger.run(obligations, waiting=self._tick)
         if discharger.cut:
             raise stop_for(cast(Cause, discharger.cut))

@@ -124,6 +124,13 @@ def with_symbolic_bounds(spec: ir.Spec) -> ir.Spec:
     return _with_equal_bounds(spec) if spec.source.is_for_proof else spec
 
 
+def with_untested_bounds(spec: ir.Spec) -> ir.Spec:
+    """Like `with_symbolic_bounds` for the translation of a module, but its steps can leave the bounds."""
+    plain = with_plain_map_changes(spec)
+    with_assumptions = with_symbolic_bounds(replace(plain, actions=(), procedures=()))
+    return replace(with_assumptions, actions=plain.actions, procedures=plain.procedures)
+
+
 def _with_equal_bounds(spec: ir.Spec) -> ir.Spec:
     """Assume that all bounds are equal, so that a quantifier over one type reaches the values stored in another."""
     names = unbounded_types(spec)

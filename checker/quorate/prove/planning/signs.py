@@ -5,13 +5,10 @@ is for definedness and for the bounds of unbounded types, so the guesses are tes
 proves nothing: the proof has its own obligations for all ranges.
 """
 
-from dataclasses import replace
-
 from quorate.language import ir
 from quorate.language.control_paths import Path
 from quorate.language.load import with_total_maps
-from quorate.language.passes.map_changes import with_plain_map_changes
-from quorate.language.passes.unbounded import with_symbolic_bounds
+from quorate.language.passes.unbounded import with_untested_bounds
 from quorate.prove.planning.constraints import Constraints
 from quorate.prove.planning.obligations import TranslatedSteps
 from quorate.prove.planning.prepared import PreparedSpec
@@ -20,9 +17,7 @@ from quorate.prove.planning.transitions import Transition, translate_transition
 
 def prepare_for_signs(declared: ir.Spec) -> PreparedSpec:
     """Return the parts of a plan whose steps only have to keep natural numbers from becoming negative."""
-    plain = with_plain_map_changes(with_total_maps(declared))
-    with_assumptions = with_symbolic_bounds(replace(plain, actions=(), procedures=()))
-    spec = replace(with_assumptions, actions=plain.actions, procedures=plain.procedures)
+    spec = with_untested_bounds(with_total_maps(declared))
     return PreparedSpec(declared, spec, Constraints(), _SignSteps(spec))
 
 
