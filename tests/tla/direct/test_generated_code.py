@@ -75,6 +75,7 @@ _CASES = {
     "composition": _COMPOSED + "Next == A \\/ \\E i \\in 1..2 : y < 3 /\\ (B(i) \\/ (A \\cdot B(i)))",
     "composition_after_an_assignment": _COMPOSED + "Next == A \\/ (y' = (y + 1) % 4 /\\ (A \\cdot B(1)))",
     "composition_as_a_test": _COMPOSED + "Next == (A \\/ B(2)) /\\ (x' = 1 \\/ y' # y \\/ (A \\cdot A))",
+    "composition_as_a_test_at_the_root": _COMPOSED + "Next == (A \\/ B(1)) /\\ ~(A \\cdot B(1))",
     "composition_as_a_condition": _COMPOSED + f"Next == IF {_LATE_CHOICE} THEN A ELSE B(1)",
     "composition_within_enabled": _COMPOSED + f"Next == (A \\/ B(2)) /\\ (x' = x \\/ ~ENABLED ~({_LATE_CHOICE}))",
     "composition_without_a_variable": _COMPOSED + f"Next == A \\/ (x = 2 /\\ (({_COUNT}) \\cdot A))",

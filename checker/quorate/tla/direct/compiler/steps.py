@@ -68,7 +68,7 @@ class StepWriter(FormulaWriter):
         self.unit.check_size()
         if not todo:
             self._write_step_end(state, aim)
-        elif not aim.found and self._needs_evaluator(todo[0].statement, state):
+        elif not aim.found and self.needs_evaluator(todo[0].statement, state):
             self._write_handover(todo, state)
         elif todo[0].starts_function:
             self._write_as_function([todo[0]._replace(starts_function=False), *todo[1:]], state, aim)
@@ -76,7 +76,7 @@ class StepWriter(FormulaWriter):
             with self.f.block() as blocked:
                 self._write_first(todo, state, aim, blocked)
 
-    def _needs_evaluator(self, statement: Term, state: Env) -> bool:
+    def needs_evaluator(self, statement: Term, state: Env) -> bool:
         """Whether the evaluator finishes a step from this statement on. It cannot finish the test of a choice."""
         expressions = [each for each in (statement, *statement.parts) if not each.is_statement]
         if statement.number in self.omissions.nodes or any(each.has_composition_test for each in expressions):
