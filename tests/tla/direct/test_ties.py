@@ -9,6 +9,8 @@ from quorate.cli import run
 from quorate.native.disk.storage import Storage
 from quorate.search.answer import End
 from quorate.search.options import Options
+from quorate.support.budget import Budget
+from quorate.support.machine import memory_used
 from quorate.tla.direct import searches
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.disk import checkpoints, search
@@ -183,6 +185,34 @@ def test_a_tie_hides_no_deadlock(test, tmp_path):
     assert result_of(direct_verdict_of(written(tmp_path, text))) == "deadlock"
 
 
+TOKEN = r"""EXTENDS Integers, FiniteSets, TLC
+CONSTANT S
+VARIABLES up, token, bad
+Primary == CHOOSE s \in up : TRUE
+Backup == CHOOSE s \in up \ {Primary} : TRUE
+RECURSIVE Mark(_), Differs(_)
+Mark(k) == IF k = 0 THEN bad' = (token # Primary) ELSE Mark(k - 1)
+Differs(k) == IF k = 0 THEN token' = token /\ token # Primary ELSE Differs(k - 1)
+Serve == token = Primary /\ token' \in S /\ UNCHANGED <<up, bad>>
+Forward == token = Backup /\ token' = Primary /\ UNCHANGED <<up, bad>>
+Init == up = S /\ token \in S /\ bad = FALSE
+Next == STEP
+Inv == ~bad
+Swaps == Permutations(S)
+-- CONSTANT S = {a, b, c, d, e} INVARIANT Inv SYMMETRY Swaps CHECK_DEADLOCK TRUE"""
+
+
+@pytest.mark.parametrize("step", ["Mark(Cardinality(up))", "bad' = (ENABLED Differs(Cardinality(up)))"])
+def test_a_tie_in_a_recursive_action_hides_no_violation(step, tmp_path):
+    text = replaced(TOKEN, ("STEP", step + r" /\ UNCHANGED <<up, token>>"))
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "violated"
+
+
+def test_an_image_that_lacks_the_steps_of_two_tied_actions_is_a_deadlock(tmp_path):
+    text = replaced(TOKEN, ("STEP", r"Serve \/ Forward"))
+    assert result_of(direct_verdict_of(written(tmp_path, text))) == "deadlock"
+
+
 @pytest.mark.parametrize("chosen", ["Pick", r"(CHOOSE s \in idle : TRUE)"])
 def test_a_remembered_result_shows_its_tie_again(chosen, tmp_path):
     """The memo of the choice reads only `idle`. Its tie is harmless in the first state, and not later."""
@@ -213,6 +243,14 @@ def test_a_violation_that_only_added_steps_reach_does_not_count(tmp_path):
 def test_added_steps_do_not_make_a_search_endless(tmp_path, monkeypatch):
     monkeypatch.setattr(searches, "_FIRST_PROBE", 100)
     verdict = direct_verdict_of(written(tmp_path, STEADY), Options(threads=1, states=100_000))
+    assert result_of(verdict) == "2" and was_repeated(verdict)
+
+
+@pytest.mark.slow
+def test_a_search_whose_added_steps_fill_the_memory_is_repeated(tmp_path, monkeypatch):
+    monkeypatch.setattr(searches, "_FIRST_PROBE", 1 << 40)
+    options = Options(threads=1, budget=Budget(None, memory_used() + 2**25))
+    verdict = direct_verdict_of(written(tmp_path, STEADY), options)
     assert result_of(verdict) == "2" and was_repeated(verdict)
 
 

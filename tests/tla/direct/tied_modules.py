@@ -55,7 +55,11 @@ def random_tied_module(seed, *, is_declared, size=3):
     def action(name, variable):
         kept = ", ".join(each for each in _UPDATES if each != variable)
         update = fill(chance.choice(_UPDATES[variable]))
-        return f"{name}(n) == {test()} /\\ {variable}' = {update} /\\ UNCHANGED <<{kept}>>"
+        step = f"{test()} /\\ {variable}' = {update} /\\ UNCHANGED <<{kept}>>"
+        if seed % 4 != "ABCD".index(name):
+            return f"{name}(n) == {step}"
+        retry = f"RECURSIVE Retry(_, _)\nRetry(n, tries) == IF tries = 0 THEN {step} ELSE Retry(n, tries - 1)"
+        return f"{retry}\n{name}(n) == Retry(n, count[n])"
 
     actions = "\n".join(map(action, "ABCD", [*_UPDATES, chance.choice([*_UPDATES])]))
     sections = chance.choice(["", "", "CONSTRAINT Few", "PROPERTY Step", "CHECK_DEADLOCK TRUE"])

@@ -210,10 +210,10 @@ static void cover_other_steps(Machine *m, const Orbit *orbit, const Node *next, 
     const Member *own = orbit->members;
     const Value *known = m->top;
     for (const Member *each = own + 1; each < own + orbit->count; each++) {
-        if (each->steps == rename_steps(m, orbit->members[each->parent].steps, each->generator)) continue;
         if (next && !length_of(each->steps) != !length_of(own->steps)
             && is_deadlock(m, next, length_of(own->steps) ? each->state : own->state))
             leave_tie_open();
+        if (each->steps == rename_steps(m, orbit->members[each->parent].steps, each->generator)) continue;
         if (known == m->top)
             FOR_EACH_ITEM(step, own->steps) push_new_step(m, known, own->state, *step);
         FOR_EACH_ITEM(step, each->steps) {

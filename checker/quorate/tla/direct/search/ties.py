@@ -74,6 +74,7 @@ class TieWatch(NamedTuple):
 
 def list_tied_actions(system: System) -> list[Node]:
     """Return the actions that can meet a tie."""
+    system.lowering.statements.finish()  # a recursive action has no body before that
     tying = {n for n in walk_nodes([system.actions.statement]) if n.code in MAY_TIE and n.reads}
     actions = system.steps_by_label(is_simulation=False) if tying else []
     leading = _close(tying, _parents_in(walk_nodes(actions), lambda n: n.parts_and_body).__getitem__)
@@ -121,7 +122,7 @@ class Ties:
         where = min((n.span.place for n in tied if n.span), default="one place")
         return (
             f"the result at {where} distinguishes symmetric values, so each result was followed; "
-            "some of the counted states may be unreachable"
+            "some counted states and steps may be unreachable, and `--no-symmetry` shows which actions are never taken"
         )
 
     def start(self, group: Group) -> None:
