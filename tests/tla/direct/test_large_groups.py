@@ -147,6 +147,7 @@ def test_states_that_are_too_many_to_count_are_counted_up_to_symmetry(tmp_path):
     start, step, *_ = STRUCTURES["queues"]
     verdict = direct_verdict_of(module(tmp_path, start, step, 22))
     assert result_of(verdict) == "23" and verdict.census.symmetry and "too many states to count" in note_of(verdict)
+    assert verdict.census.upper_bound
 
 
 @pytest.mark.slow

@@ -188,7 +188,10 @@ class Orbits:
         stored = self._count_stored() if stored is None else stored
         names = " and ".join(self.moved_sets)
         if not self.counts_twins:
-            return f"the model is symmetric in {names}; it has too many states to count, so only the stored ones count"
+            return (
+                f"the model is symmetric in {names}; it has too many states to count, "
+                "so the search was repeated in memory, and only the stored ones count"
+            )
         return f"the model is symmetric in {names}, so only {stored:,} states were stored; `--no-symmetry` stores all"
 
     def connect_run(

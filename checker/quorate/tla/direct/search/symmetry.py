@@ -42,6 +42,7 @@ class Symmetry:
         self._system, self._runtime, self._roots = system, runtime, [*roots]
         self._operations: set[Node] = set()  # the nodes of the roots that are not within constants
         self._names_values: dict[Node, bool] = {}
+        self._largest_block = 0  # of a `Permutations(S)` that was not evaluated
         assert system.model.config.symmetry is not None
         self._word, self._values = system.model.config.symmetry, (*system.lowering.model_values,)
         self._find_group([*self._list_generators(system.model.formula_named(self._word))], listed=False)
@@ -55,7 +56,6 @@ class Symmetry:
     def _find_group(self, generators: list[Permutation], *, listed: bool) -> None:
         declared, is_whole = generate_group(self._values, generators, _MAX_ROWS, listed=listed)
         self.group, self.is_partial = declared, not is_whole
-        self._largest_block = max(map(len, declared.blocks), default=0)
         for constant in self._largest_constants(self._roots):
             self.group = self._stabiliser(constant)
         self.is_reduced = self.group.size < declared.size
@@ -94,6 +94,7 @@ class Symmetry:
         if formula.op is Op.CALL and (called := formula.operator()[0]).name == "Permutations" and not called.span:
             items = self._runtime.evaluate_constant(lower(formula.parts[0]))
             if isinstance(items, frozenset) and len(block := [x for x in self._values if x in items]) == len(items):
+                self._largest_block = max(self._largest_block, len(block))
                 yield from (swap_atoms(self._values, pair) for pair in pairwise(block))
                 return
         elif (parts := _parts_of_union(formula)) is not None:
