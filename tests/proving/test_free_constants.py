@@ -300,6 +300,36 @@ def test_the_type_of_the_configured_value_excludes_no_allowed_violation(kind, tm
     assert verdict.assurance is not Assurance.PROVED or verdict.size_limit
 
 
+@pytest.mark.parametrize(
+    ("assumption", "claim", "is_free"),
+    [
+        (r"Leader \in Node \cup {Nil}", r"Leader \in Node", False),
+        (r"Leader = Nil \/ Leader \in Node", r"Leader \in Node", False),
+        (r"Leader \in Node \cup {0}", r"Leader \in Node", False),
+        (r"Quorum \subseteq SUBSET (Node \cup Witness)", r"\A Q \in Quorum : Q \subseteq Node", False),
+        (r"\A Q \in Quorum : Q \subseteq Node \cup Witness", r"\A Q \in Quorum : Q \subseteq Node", False),
+        (r"Leader \in Node /\ Leader # Nil", r"Leader \in Node", True),
+        (r"\A P, Q \in Quorum : P \cap Q # {}", r"\A Q \in Quorum : Q # {}", True),
+    ],
+)
+def test_a_constant_that_may_leave_its_sort_stays_as_configured(assumption, claim, is_free, tmp_path):
+    text = f"""CONSTANTS Node, Witness, Nil, Leader, Quorum
+ASSUME {assumption}
+VARIABLE x
+Init == x = 0
+Next == x' = 1 - x
+Inv == x \\in 0..1 /\\ (x = 1 => {claim})
+-- CONSTANTS Node = {{a, b}} Witness = {{w}} Nil = Nil Leader = a Quorum = {{{{a, b}}}} INVARIANT Inv"""
+    verdict = prove(tmp_path, text)
+    assert (verdict.assurance, not verdict.size_limit) == (Assurance.PROVED, is_free)
+
+
+@pytest.mark.parametrize("others", ["BOOLEAN", r"(Nat \X Nat)"])
+def test_a_set_of_numbers_that_may_have_other_values_stays_as_configured(others, tmp_path):
+    text = replaced(NUMBERS, (r"\A n \in Node : n > 0", rf"Node \subseteq (Nat \ {{0}}) \cup {others}"))
+    assert "Node_is_as" in prove(tmp_path, text).size_limit
+
+
 def test_a_function_on_any_range_is_free(tmp_path):
     verdict = prove(tmp_path, replaced(BETWEEN, ("last > 0", r"last >= 0 /\ sum >= 0")))
     assert verdict.assurance is Assurance.PROVED and not verdict.size_limit

@@ -17,6 +17,8 @@ from quorate.tla.translate.typed.terms import Form
 from quorate.tla.translate.typed.types import BOOL, INT, Map, Seq, SetOf, Sort, Type
 from quorate.tla.values.forms import Function, entries
 
+_SETS_OF_STRUCTURES = (Op.PRODUCT, Op.RECORDS, Op.SEQUENCES, Op.FUNCTIONS)
+
 
 def find_unstated_settings(translation: Translation) -> Iterator[Definition]:
     """Yield the free settings whose types the assumptions are not known to imply."""
@@ -130,7 +132,10 @@ class _TypeReader:
         """Whether all literals in the assumptions that name a setting are made of numbers and Booleans."""
         bodies = (assumption.body for assumption in (*self._model.assumptions, *self._model.other_assumptions))
         conjuncts = (x for body in bodies for x in (body.args if body.op is Op.AND else [body]))
-        parts = walk_reachable([x for x in conjuncts if setting in x.facts.settings])
+        parts = [*walk_reachable([x for x in conjuncts if setting in x.facts.settings])]
+        united = (self._unfold(y) for x in parts if isinstance(x, Expr) and x.op is Op.UNION for y in x.args)
+        if any(x.op in _SETS_OF_STRUCTURES or (x.op is Op.LITERAL and not self._has_only(x, INT)) for x in united):
+            return False
         values = (x for x in parts if isinstance(x, Expr) and x.op in (Op.LITERAL, Op.STRINGS))
         return all(_has_only_numbers(x.data) for x in values)
 

@@ -9,6 +9,7 @@ from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op, walk_reachable
 from quorate.tla.resolve.limits import is_fresh_value_setting
 from quorate.tla.resolve.model import Model
+from quorate.tla.translate.expressions.wider_constants import may_leave_sort
 from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Name, Term, boolean, number
@@ -54,6 +55,16 @@ class Parameters:
         ty.sorts = {name: sort_elements(sort) for name, sort in self.sorts.items()}
         self._sort_of = {item: sort.word for sort in self._model_value_sorts for item in sort_elements(sort)}
         self.fix(setting for setting in self._settings if not self.find_parameter(setting))
+        self.fix(setting for setting in self._settings if for_proof and self._may_leave_its_sort(setting))
+
+    def _may_leave_its_sort(self, setting: Definition) -> bool:
+        parameter, type_ = self.find_parameter(setting), self._type_from_sorts(self._settings[setting])
+        if not (type_ and parameter and parameter.form is Form.CONSTANT):
+            return False
+        while isinstance(member := type_[0], SetOf):
+            type_ = member.item
+        assert isinstance(member, Sort)
+        return may_leave_sort(setting, frozenset(self._ty.sorts[member.name]), self._model.assumptions)
 
     @property
     def configured_numbers(self) -> list[int]:
