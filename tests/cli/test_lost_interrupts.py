@@ -49,6 +49,10 @@ def test_a_signal_in_a_callback_is_raised_after_it(name, place):
     assert output_of(f"signal.raise_signal(signal.{name})", place) == ("stopped\n", "")
 
 
+def test_a_limit_that_is_reached_in_a_callback_prints_no_traceback():
+    assert output_of("from quorate.support.budget import Stopped; raise Stopped('time')", "Noisy()") == ("", "")
+
+
 def test_another_error_in_a_callback_is_still_printed():
     printed, errors = output_of("1 / 0", "Noisy()")
     assert not printed and "ZeroDivisionError" in errors

@@ -4,6 +4,7 @@ from quorate.support import machine, processes
 from quorate.support.budget import Budget, Limit, Stopped, Stopwatch
 
 _GRACE_SECONDS = 2.0  # seconds in which the work can end with a partial result
+_GRACE_SHARE = 0.1  # of the time so far, if that is more: a large proof tests its proved properties before it ends
 
 
 class ProofLimits:
@@ -12,7 +13,7 @@ class ProofLimits:
     def __init__(self, budget: Budget) -> None:
         self.budget = budget
         self.reached: Limit | None = None
-        self._since = Stopwatch()
+        self._clock, self._since = Stopwatch(), Stopwatch()
         self._update_reached()
 
     def check(self) -> None:
@@ -25,9 +26,13 @@ class ProofLimits:
         """The callback for a `ResourceGuard`."""
         if self.reached is None:
             self._update_reached()
-        elif self._since.seconds >= _GRACE_SECONDS:
+        elif self._since.seconds >= self._grace_seconds:
             self._since = Stopwatch()
             raise Stopped(self.reached)
+
+    @property
+    def _grace_seconds(self) -> float:
+        return max(_GRACE_SECONDS, _GRACE_SHARE * self._clock.seconds if self.reached == "time" else 0)
 
     def _update_reached(self) -> None:
         self._since = Stopwatch()

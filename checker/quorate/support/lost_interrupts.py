@@ -14,7 +14,7 @@ def repeat_lost_interrupts() -> None:
     def handle_error(lost: sys.UnraisableHookArgs) -> None:
         if issubclass(lost.exc_type, KeyboardInterrupt):
             sys.setprofile(raise_interrupt)
-        else:
+        elif issubclass(lost.exc_type, Exception):  # `Stopped` is none, and the timer of its limit raises it again
             report_error(lost)
 
     def raise_interrupt(frame: FrameType, event: str, _: object) -> None:
