@@ -100,6 +100,7 @@ def everything() -> Verdict:
     result = PropertyResult("P", "step", Status.VIOLATED, place, trace, (clause,), "because", "Q0601", True, True)
     result = dataclasses.replace(result, open_run=result)
     census = Census(2, 1, 1, 1, holding().census.actions, (("crashes", 2),), (clause,), ("Value",), reduced=True)
+    census = dataclasses.replace(census, upper_bound=True)
     expectation = Expectation("violated P", False, "nothing", place, "P")
     failure = InductionFailure(
         trace,

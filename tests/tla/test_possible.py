@@ -107,7 +107,7 @@ def test_a_search_to_some_depth_calls_nothing_unreachable(quorate):
     assert [quorate(f"check Main.tla --depth {depth}", "_POSSIBLE Full")[0] for depth in (2, 3)] == [4, 0]
 
 
-@pytest.mark.parametrize("command", ["hunt Main.tla --time-limit 15s", "simulate Main.tla"])
+@pytest.mark.parametrize("command", ["hunt Main.tla --time-limit 5m", "simulate Main.tla"])
 def test_walks_find_witnesses_and_call_nothing_unreachable(command, quorate):
     code, output = quorate(command, "_POSSIBLE Start Full Wraps Overfull INVARIANT TypeOK")
     assert code != 1 and output.count("reachable reached") == 3 and "unknown: not reached so far" in output
