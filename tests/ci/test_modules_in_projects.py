@@ -365,3 +365,24 @@ def test_changed_follows_a_deleted_configuration_that_hid_the_inner_one(quorate)
     Path("Cup.cfg").unlink()
     code, out, err = quorate("ci --changed HEAD")
     assert code != 0 and "assumption is false" in out + err
+
+
+STABLE = r"""---- MODULE Stable ----
+EXTENDS TLC
+CONSTANT Node
+VARIABLES up, leader, alarm
+Best == CHOOSE n \in up : TRUE
+Init == up = Node /\ leader = (CHOOSE n \in Node : TRUE) /\ alarm = FALSE
+Elect == leader # Best /\ leader' = Best /\ alarm' = TRUE /\ UNCHANGED up
+Next == Elect \/ UNCHANGED <<up, leader, alarm>>
+Inv == alarm => leader \in up
+Swaps == Permutations(Node)
+====
+"""
+
+
+def test_a_tie_under_a_symmetry_hides_no_denied_warning(quorate):
+    write("tla/Stable.tla", STABLE)
+    write("tla/Stable.cfg", "CONSTANT Node = {a, b} INIT Init NEXT Next SYMMETRY Swaps INVARIANT Inv")
+    code, out, err = quorate("ci", 'deny-warnings = true\nskip = ["tla/Tank*"]\n[[module]]\npath = "tla/Stable.tla"\n')
+    assert code != 0 and "Elect is never taken" in out + err and "vacuous" in out + err

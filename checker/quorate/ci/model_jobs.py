@@ -63,7 +63,8 @@ def plan_models(
             and not any(_may_have_changed(Path(file), changed) for file, _ in sources)
         ):
             continue
-        key = cache.key("model", request, limits.depth, limits.hunt, known_patterns, outline.digest)
+        denies = settings.deny_warnings
+        key = cache.key("model", request, limits.depth, limits.hunt, known_patterns, denies, outline.digest)
         job_key = cache.key(key, uuid4()) if has_inputs else key  # no stored verdict has it
         jobs.append(
             Job(
@@ -77,6 +78,7 @@ def plan_models(
                 place,
                 skipped,
                 request=request,
+                denies_warnings=denies,
             )
         )
         is_wanted = saved or request.lemmas or proving.assurance == "proved"
