@@ -130,9 +130,7 @@ def _prove_instance(
 
 def list_obligations(found: LoadedSpecs, only: tuple[str, ...], json: str | None, console: Console) -> None:
     """Prints the obligations, one on each line. Those that need no solver include how they are decided."""
-    from quorate.prove.prove import build_full_plan
-
-    listed = [(prover.path, o) for prover in found.provers for o in build_full_plan(prover.spec, only=only).obligations]
+    listed = [(prover.path, o) for prover in found.provers for o in prover.list_obligations(only)]
     if json is not None:
         rows = [{"file": path, "kind": o.kind, "name": o.name} for path, o in listed]
         save_document({"format": "quorate.obligations", "version": 1, "obligations": rows}, json, console)

@@ -1,5 +1,6 @@
 """The options of a proof: its limits, the variant of the spec that it is about, and how hard it works."""
 
+from collections.abc import Callable
 from dataclasses import field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -100,6 +101,8 @@ class ProofOptions:
     cache: bool = True
     only: tuple[str, ...] = ()
     """Patterns for the obligations to try. With any, no property is proved."""
+    shown_name: Callable[[str], str] = field(default=str, repr=False, compare=False)
+    """The name under which the user knows a label, if the spec is a translation."""
     budget: Budget = field(default_factory=Budget)
     """The work for explaining each counterexample."""
     effort: Effort = FULL

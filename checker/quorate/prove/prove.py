@@ -132,6 +132,7 @@ def _run_proof(
             in_transit=options.variant.in_transit,
             left_out=options.variant.left_out,
             prepared=options.recall.prepared,
+            shown_name=options.shown_name,
         )
     if refused := _refused_results(proof_plan):
         progress(ProofProgress(0, len(proof_plan.obligations) - len(refused), refused=refused))
@@ -343,12 +344,14 @@ def build_full_plan(
     kept_ends: Mapping[str, RangeEnds] | None = None,
     wanted: Callable[[ir.Property], bool] | None = None,
     prepared: PreparedSpec | None = None,
+    shown_name: Callable[[str], str] = str,
 ) -> ProofPlan:
     """Return the plan with all obligations of a spec, without the parts that have an unsupported construct.
 
     For `inherited` and `wanted`, see `plan_obligations`, and for `kept_ends`, `TranslatedSteps`. With `only`, the plan
-    has the obligations that match these patterns. `unbounded`: no order is known to have a last element. `prepared`
-    saves work if it is for this spec. Raises SpecError (Q0901, Q0902, Q0904) if nothing is left to prove.
+    has the obligations that match these patterns, also by their `shown_name`. `unbounded`: no order is known to have a
+    last element. `prepared` saves work if it is for this spec. Raises SpecError (Q0901, Q0902, Q0904) if nothing is
+    left to prove.
     """
     if prepared is not None and prepared.declared is spec and not (in_transit or left_out or kept_ends):
         spec, constraints, steps = prepared.spec, prepared.constraints, prepared.steps
@@ -376,13 +379,13 @@ def build_full_plan(
     if refusals and all(p.name in proof_plan.refused for p in spec.provable_claims):
         raise Untranslatable(dict.fromkeys(refusal.why for refusal in refusals))
     proof_plan = number_repeated_labels(replace(proof_plan, constraints=constraints))
-    return select_obligations(proof_plan, only) if only else proof_plan
+    return select_obligations(proof_plan, only, shown_name) if only else proof_plan
 
 
-def prepare_spec(declared: ir.Spec) -> PreparedSpec:
-    """Return what the plans for a spec can share."""
+def prepare_spec(declared: ir.Spec, cache: Path | None = None) -> PreparedSpec:
+    """Return what the plans for a spec can share. Their goals are kept in the directory `cache`."""
     spec, constraints = spec_for_every_size(declared)
-    return PreparedSpec(declared, spec, constraints, TranslatedSteps(spec))
+    return PreparedSpec(declared, spec, constraints, TranslatedSteps(spec, cache=cache))
 
 
 def _mark_cut_short(outcome: Verdict, cut: Cut) -> Verdict:

@@ -103,8 +103,9 @@ class _Session:
 
     def _translate(self, request: Request) -> ModuleTranslation:
         """Return the translation. With other lemmas, it leaves liveness out, like a saved proof."""
-        is_same = request == self._module.request
-        return self._translate_module() if is_same else ModuleTranslation(request, has_liveness=False)
+        if request == self._module.request:
+            return self._translate_module()
+        return ModuleTranslation(replace(request, has_cache=self._options.cache), has_liveness=False)
 
     def _request_with_guesses(self, guesses: Sequence[Guess]) -> Request:
         request = self._module.request_without_lemmas(self._false_lemmas)

@@ -3,9 +3,11 @@
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from quorate.language import ir
 from quorate.prove.options import ProofOptions
+from quorate.prove.planning.obligations import Obligation
 from quorate.proving.by_search import may_prove_by_search, prove_by_search, search_limits
 from quorate.proving.first_answer import add_first_answer, find_first_answer, may_hide_proof
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOptions, Observer
@@ -49,8 +51,12 @@ class ModuleProver:
 
     @property
     def translation(self) -> ModuleTranslation:
+        return self._translate(has_cache=False)
+
+    def _translate(self, *, has_cache: bool) -> ModuleTranslation:
         if self._translation is None:
-            translation = ModuleTranslation(self.request, self._watches, has_liveness=self._has_liveness)
+            request = replace(self.request, has_cache=has_cache)
+            translation = ModuleTranslation(request, self._watches, has_liveness=self._has_liveness)
             if self._searched and digests(self._searched.sources) != digests(translation.sources):
                 message = f"`{self.path}` or a file that it reads changed while the command was running"
                 raise SpecError([Diagnostic("Q0734", message, hint="run the command again")])
@@ -85,6 +91,9 @@ class ModuleProver:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return self._translation.warnings if self._translation else (*self._module.warnings(),)
 
+    def list_obligations(self, only: Sequence[str] = ()) -> Sequence[Obligation]:
+        return self.translation.list_obligations(only)
+
     def prove(
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER
     ) -> Verdict:
@@ -96,7 +105,7 @@ class ModuleProver:
         if first and first.violations:  # the solver may not find these runs, and its proofs may use a false lemma
             options = replace(options, effort=replace(options.effort, finds_inductive_part=True))
         with observer.stage("translating", options.total):
-            translation = self.translation
+            translation = self._translate(has_cache=options.cache)
         if verdict := prove_by_search(translation, options, observer):
             return verdict
         verdict = prove_with_algorithm(translation, options, diagnosis, observer)
@@ -121,7 +130,8 @@ class ModuleProver:
         if search.guesses is None:
             repair = infer_with_algorithm(self.translation, options, search, observer)
         else:
-            repair = infer_with_guesses(self._module, lambda: self.translation, options, search, observer)
+            translate = partial(self._translate, has_cache=options.cache)
+            repair = infer_with_guesses(self._module, translate, options, search, observer)
         self._refuse_disabled_actions(repair.verdict, options)
         return repair
 

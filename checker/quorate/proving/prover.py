@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from quorate.infer.results import RepairProgress
     from quorate.language import ir
     from quorate.prove.options import ProofOptions
+    from quorate.prove.planning.obligations import Obligation
     from quorate.prove.prove import ProofProgress
 
 type Stage = Literal["testing", "translating", "solving", "guessing", "checking", "searching", "weakening", "proving"]
@@ -113,6 +114,9 @@ class Prover(Protocol):
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """The warnings that depend on the proof. Proving can add some."""
+
+    def list_obligations(self, only: Sequence[str] = ()) -> Sequence[Obligation]:
+        """Return the obligations, or those that `only` selects, under the names that the reports use."""
 
     def prove(
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER

@@ -5,7 +5,8 @@ from collections.abc import Sequence
 from quorate.language import ir
 from quorate.prove.missing_intersections import add_intersection_advice
 from quorate.prove.options import ProofOptions
-from quorate.prove.prove import prove
+from quorate.prove.planning.obligations import Obligation
+from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.proving.false_lemmas import prove_without_false_lemmas
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOptions, Observer
@@ -42,6 +43,9 @@ class SpecProver:
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         return ()  # all warnings about a spec come with its file
+
+    def list_obligations(self, only: Sequence[str] = ()) -> Sequence[Obligation]:
+        return build_full_plan(self.spec, only=only).obligations
 
     def prove(
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER

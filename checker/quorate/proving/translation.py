@@ -10,14 +10,16 @@ from functools import partial
 
 from quorate.language import ir
 from quorate.prove.options import SHORT_QUERIES, ProofOptions
+from quorate.prove.planning.obligations import Obligation
 from quorate.prove.planning.prepared import PreparedSpec
 from quorate.prove.preview import ProofPreview
-from quorate.prove.prove import ProofProgress, prepare_spec, prove
+from quorate.prove.prove import ProofProgress, build_full_plan, prepare_spec, prove
 from quorate.prove.solver.cache import HintCache
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, Observer, Stage
 from quorate.proving.specs import SpecProver
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
+from quorate.support.cache_directory import directory
 from quorate.tla.errors import BadConfiguration, Unsupported, UnsupportedProperty
 from quorate.tla.importing.importer import Import
 from quorate.tla.importing.verdict_mapping import VerdictMapper
@@ -201,6 +203,13 @@ class ModuleTranslation:
         without = ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
         return without.prove(options, diagnosis, observer, hints=hints, derives=derives, shows_failures=shows_failures)
 
+    def list_obligations(self, only: Sequence[str]) -> list[Obligation]:
+        """Return the obligations of this translation, with the names and lines of the module."""
+        shown_name = self.verdict_translator().obligation_name
+        with self.errors_in_module():
+            plan = build_full_plan(self.spec, only=only, shown_name=shown_name)
+        return [replace(o, name=shown_name(o.name)) for o in plan.obligations]
+
     def _find_obstructing_lemmas(self, verdict: Verdict) -> list[str]:
         """Return the translation's own lemmas that have failed, if nothing else has."""
         failed = {obligation.property for obligation in verdict.obligations if obligation.status is not Status.HOLDS}
@@ -239,7 +248,8 @@ class ModuleTranslation:
         with observer.stage("translating", options.total), self.errors_in_module():
             preview = self.drop_range_guesses(options, observer)
             derivations = preview.find_derivable_invariants() if derives else {}
-            self._prepared = prepare_spec(self.spec).with_derivations(derivations)
+            prepared = prepare_spec(self.spec, directory() if options.cache else None)
+            self._prepared = prepared.with_derivations(derivations)
             return self._prepared.declared
 
     def _run_prover(
@@ -258,7 +268,8 @@ class ModuleTranslation:
         explore = 0.0 if self._import.runs.translation.numbers.has_cut_quantifier else options.explore
         with self.errors_in_module():
             recall = replace(options.recall, failures=None, prepared=self._prepared)  # a stored run lacks its instance
-            verdict = prover(prepared, replace(options, explore=explore, recall=recall))
+            shown_name = self.verdict_translator().obligation_name
+            verdict = prover(prepared, replace(options, explore=explore, recall=recall, shown_name=shown_name))
         if any(result.status is Status.HOLDS for result in verdict.properties) and not self.confirm_translation():
             return self._run_prover(self._prepare_spec(options), options, prover, has_liveness=has_liveness)
         with self.errors_in_module():

@@ -41,6 +41,7 @@ from quorate.language.traverse import (
     map_branches,
     rebuild,
     statements,
+    statements_with_callees,
     subterms,
     walk_parts,
     walk_with_callees,
@@ -428,7 +429,7 @@ class _BoundTestInserter:
             part.procedure
             for body in (*(each.body for each in spec.actions), *(each.body for each in spec.procedures))
             for statement in _statements_before_guards(spec, body)
-            for part in walk_with_callees(spec, (statement,))
+            for part in statements_with_callees(spec, (statement,))
             if isinstance(part, ir.Invoke)
         }
         """The procedures after which a guard may still disable the step."""
@@ -483,7 +484,7 @@ class _BoundTestInserter:
         for i, statement in enumerate(body if self.limit is not None else ()):
             picks = (
                 x
-                for x in walk_with_callees(self.spec, statement)
+                for x in statements_with_callees(self.spec, (statement,))
                 if isinstance(x, ir.Pick) and self._ranges_over_whole_type(x.binder)
             )
             rest = body[i + 1 :]

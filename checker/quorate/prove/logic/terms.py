@@ -116,6 +116,9 @@ class Term:
         assert isinstance(self.name, int)
         return self.name
 
+    def __reduce__(self) -> tuple[object, ...]:
+        return _intern_term, (self.op, self.sort, self.name, self.args, self.bound)
+
 
 _NO_NAMES = frozenset[Name]()
 _TERMS = WeakValueDictionary[tuple[object, ...], Term]()

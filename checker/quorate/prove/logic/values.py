@@ -185,8 +185,11 @@ class Signature:
         self._blank_row = cache(lambda type_: tuple(map(_blank_value, self._row_sorts(type_))))
         self._counts = cache(lambda type_: (self._count_shapes(type_, max), self._count_shapes(type_, sum)))
 
+    def fresh_name(self) -> LogicVariable:
+        return LogicVariable("v", next(self.counter))
+
     def fresh_variable(self, sort: Sort) -> Term:
-        return t.var(LogicVariable("v", next(self.counter)), sort)
+        return t.var(self.fresh_name(), sort)
 
     @contextmanager
     def sharing_results(self) -> Iterator[None]:

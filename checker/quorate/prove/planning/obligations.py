@@ -8,7 +8,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import nullcontext
 from dataclasses import field, replace
-from functools import cached_property
+from functools import cached_property, partial
+from pathlib import Path as Directory
 from typing import Literal
 
 from quorate.language import ir
@@ -30,6 +31,7 @@ from quorate.prove.logic.symbols import SpecVariable, Vocabulary
 from quorate.prove.logic.terms import Term
 from quorate.prove.logic.values import NotInLogic, RangeEnds, SymbolicValue, has_range
 from quorate.prove.planning.assumptions import Assumption, Basis
+from quorate.prove.planning.cached_goals import CachedGoals
 from quorate.prove.planning.constraints import Constraints
 from quorate.prove.planning.known_start import is_step_known
 from quorate.prove.planning.network import law_of_outbox, laws_of_queues, messages_were_sent_formula
@@ -199,11 +201,13 @@ class TranslatedSteps:
     """The symbolic state and the transitions of a spec, each translated on first use.
 
     Plans can share them if their specs differ only in their `proofs`. `kept_ends` has the variables whose ranges lack
-    an end.
+    an end. The goals are kept in the directory `cache`, if there is one.
     """
 
-    def __init__(self, spec: ir.Spec, kept_ends: Mapping[str, RangeEnds] | None = None) -> None:
-        self.spec, self._kept_ends = spec, kept_ends
+    def __init__(
+        self, spec: ir.Spec, kept_ends: Mapping[str, RangeEnds] | None = None, cache: Directory | None = None
+    ) -> None:
+        self.spec, self._kept_ends, self._cache = spec, kept_ends, cache
         self.forms: dict[int, tuple[SpecPart, object]] = {}
         """The canonical forms of parts, by their identity. It keeps them alive."""
         self._prefixes: Prefixes = {}
@@ -231,6 +235,10 @@ class TranslatedSteps:
     @cached_property
     def paths(self) -> tuple[Path, ...]:
         return tuple(path for action in self.spec.actions for path in control_paths_of(self.spec, action))
+
+    @cached_property
+    def goals(self) -> CachedGoals | None:
+        return CachedGoals(self._cache, self.evaluator.signature, self.paths) if self._cache else None
 
     def translate_path(self, path: Path) -> Transition:
         """Return the transition for one of the `paths`."""
@@ -311,6 +319,8 @@ class _Planner:
             self.add_step_obligations(step)
         self.add_derivations()
         self.add_inherited_and_refused()
+        if self.steps.goals:
+            self.steps.goals.save()
         return ProofPlan(
             spec=self.spec,
             vocabulary=self.e.vocabulary(),
@@ -624,7 +634,8 @@ class _Planner:
             goal = ClauseGoal(p, i, condition or clause, env if condition is None else step.inside, step)
             untouched = self.is_untouched(p, clause, path)
             with attribute_refusal_to(p), locate_errors_at(clause.span):
-                formula = t.TRUE if untouched else self.e.truth(goal.formula, goal.env)
+                truth = partial(self.e.truth, goal.formula, goal.env)
+                formula = t.TRUE if untouched else self.find_goal("true", p, clause, path, truth)
             o = Obligation(
                 f"{clause_name(p, i)} by {where}", "step" if p.kind == "step" else "kept", clause.span, formula,
                 givens, hypotheses, p.name, i, path, "frame" if untouched else "", rests_on=start,
@@ -709,9 +720,18 @@ class _Planner:
         name = f"{clause_name(p, i)} is defined {when}"
         untouched = path is not None and self.is_untouched(p, clause, path)
         with attribute_refusal_to(p), locate_errors_at(clause.span):
-            goal = t.TRUE if untouched else has_value_condition(clause, env, self.e)
+            condition = partial(has_value_condition, clause, env, self.e)
+            goal = t.TRUE if untouched else self.find_goal("defined", p, clause, path, condition)
         o = Obligation(name, "defined", clause.span, goal, givens, hypotheses, p.name, i, path, initial=path is None)
         self.add_obligation(replace(o, decided="frame") if untouched else o)
+
+    def find_goal(
+        self, kind: str, p: ir.Property, clause: ir.Expr, path: Path | None, translate: Callable[[], Term]
+    ) -> Term:
+        """Return the result of `translate`. It may be cached if it is about the clause after a translated path."""
+        if self.steps.goals is None or path is None or p.asserted or not self.includes(path):
+            return translate()
+        return self.steps.goals.find_goal(kind, clause, path, translate)
 
     def is_untouched(self, p: ir.Property, clause: ir.Expr, path: Path) -> bool:
         """Whether the clause is about one state, and the path writes nothing that it reads."""

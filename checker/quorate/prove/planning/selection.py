@@ -3,7 +3,7 @@
 The hypotheses of these obligations are not proved in the same run, so no property is reported to hold.
 """
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 
@@ -29,17 +29,17 @@ def _normalize_spaces(pattern: str) -> str:
     return " ".join(pattern.split())
 
 
-def select_obligations(plan: ProofPlan, patterns: Sequence[str]) -> ProofPlan:
+def select_obligations(plan: ProofPlan, patterns: Sequence[str], shown_name: Callable[[str], str] = str) -> ProofPlan:
     """Return the plan with only the obligations that match a pattern.
 
-    A pattern with `*` that matches no property is compared with the labels. Raises SpecError (Q0904) for a pattern that
-    selects none.
+    A pattern that matches no property is compared with the `shown_name` of each label. Raises SpecError (Q0904) for a
+    pattern that selects none.
     """
     chosen: set[Obligation] = set()
     for pattern in patterns:
         matching = [o for o in plan.obligations if _matches(_normalize_spaces(pattern), o)]
         label = _normalize_spaces(pattern).replace("[", "[[]")  # the brackets of a label enclose its branch
-        matching = matching or [o for o in plan.obligations if fnmatchcase(o.name, label)]
+        matching = matching or [o for o in plan.obligations if fnmatchcase(shown_name(o.name), label)]
         if not matching:
             raise SpecError([_no_match_diagnostic(plan, pattern)])
         chosen.update(matching)

@@ -4,11 +4,13 @@ It compares the initial states, steps, constraints, view and properties.
 """
 
 import random
-from collections.abc import Callable, Sequence
+import sys
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 from itertools import islice
+from pathlib import Path
 
 from quorate.bounds import Limit
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -16,9 +18,11 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import CutStep, FailedStep, Interpreter, State
 from quorate.interpret.metered import MeteredInterpreter
 from quorate.language import ir
+from quorate.language.canonical import protocol_digest
 from quorate.language.passes.pipelines import prepare_for_fair_graphs, prepare_for_stepping
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.source import Span, SpecError
+from quorate.support.memo import Memo
 from quorate.support.waiting import on_wait
 from quorate.support.work import Meter
 from quorate.tla.errors import Difference, Undefined
@@ -49,6 +53,9 @@ class Comparison:
 
     Raises Difference if they disagree, TranslationMismatch if only the spec is undefined, and Undefined if only the
     module is. With a `meter`, it raises TooCostly when the meter's limit on work is reached.
+
+    The directory `cache` keeps the successors of the spec's states, so the edit of a lemma does not repeat that work.
+    They are still compared each time, and still count as work, so the result does not depend on the cache.
     """
 
     def __init__(
@@ -57,6 +64,7 @@ class Comparison:
         written: WrittenSpec,
         translation: Translation,
         samples: Samples,
+        cache: Path | None = None,
         meter: Meter | None = None,
     ) -> None:
         self._spec, self._written, self._translation, self._samples = spec, written, translation, samples
@@ -66,6 +74,9 @@ class Comparison:
         self._interpreter = Interpreter(instantiate(prepare_for_stepping(spec, self._decl), self._decl))
         if meter is not None:
             self._interpreter = MeteredInterpreter(self._interpreter, meter)
+        self._meter = meter or Meter(sys.maxsize)
+        context = ("steps", protocol_digest(self._interpreter.spec), *sorted(written.types.infinite_types))
+        self._known_steps = Memo(cache, *context, "metered" if meter else "")
         self._decoder = Decoder(written, translation)
         self._states: dict[Row, State] = {}
         variables = self._interpreter.spec.variables
@@ -83,6 +94,12 @@ class Comparison:
 
     def run(self) -> None:
         """Compare the initial states, each sampled state, and the temporal properties on the sampled runs."""
+        try:
+            self._compare_sampled_runs()
+        finally:
+            self._known_steps.save()
+
+    def _compare_sampled_runs(self) -> None:
         run: list[Row] = []
         for longer in self._samples.sample_runs(self._compare_initial_states()):
             if longer[:-1] != run and run:
@@ -191,7 +208,15 @@ class Comparison:
         return f"only the {side} has a step to {text(row)[:2000]}"
 
     def _spec_successors(self, state: State) -> set[Row]:
-        rows = set()
+        if known := self._known_steps.get(state):
+            successors, work = known
+            self._meter.spend(work)
+        else:
+            before, successors = self._meter.spent, [*self._take_steps(state)]
+            self._known_steps.put(state, (successors, self._meter.spent - before))
+        return {*map(self._decode_state, successors)}
+
+    def _take_steps(self, state: State) -> Iterator[State]:
         for step in self._interpreter.steps(state):
             if isinstance(step, FailedStep):
                 raise step.error
@@ -199,8 +224,7 @@ class Comparison:
                 if isinstance(step.bound, Limit) and step.bound.name in self._written.types.infinite_types:
                     continue  # the reference evaluator ends its choices there, too
                 raise EvaluationError(_TOO_SMALL_CODES[-1], "a bound is too small", self._spec.span, "range")
-            rows.add(self._decode_state(step.state))
-        return rows
+            yield step.state
 
     def _compare_in_state(self, row: Row) -> bool:
         """Compare the invariants, steps, constraints and view in a state. Return whether a search would go on."""

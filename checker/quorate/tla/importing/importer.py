@@ -16,6 +16,7 @@ from quorate.language.load import LoadedSpec, load_source
 from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
+from quorate.support.cache_directory import directory
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.tla.direct.assumptions import refuse_false_assumptions
 from quorate.tla.errors import (
@@ -286,7 +287,8 @@ class Import:
 
     def _compare(self, written: WrittenSpec) -> None:
         """Compare the loaded spec with the module, or postpone that if it is allowed and would take long."""
-        compare = partial(Comparison, self.loaded.spec, written, self._translation, self._samples)
+        cache = directory() if self._request.has_cache else None
+        compare = partial(Comparison, self.loaded.spec, written, self._translation, self._samples, cache)
         if not self._may_postpone:
             compare().run()
             self.is_compared = True
