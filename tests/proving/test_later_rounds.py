@@ -128,3 +128,19 @@ def test_listed_labels_have_the_lines_of_the_module_and_select_their_obligations
     assert "defined   Read: line 5 is defined\n" in quorate(text, "--list")[1]
     code, report = quorate(text, "--only 'Read: line 5 is defined'")
     assert code == 4 and "can be undefined" in report
+
+
+def test_no_label_selects_by_a_line_of_the_translation(quorate):
+    """For some number of empty lines, the false assertion is in the line that the true one has in the translation."""
+    step = "Next ==\n /\\ Assert(x >= 0, 1)\n /\\ Assert(x < 50, 2)\n /\\ x' = x + 1\nInv == x >= 0\n-- INVARIANT Inv"
+    for empty in range(8):
+        label = f"Next: the assertion in line {7 + empty} always holds"
+        listed = quorate("VARIABLE x\nInit == x = 0\n" + "\n" * empty + step, f"--list --only '{label}'")
+        assert listed == (0, f"defined   {label}\n")
+
+
+def test_the_list_has_the_derivation_that_the_proof_uses(quorate):
+    listed = quorate(
+        replaced(LEDGER, ("low[n] + Limit(n) + 1 > 0", "low[n] < Limit(n) + 1")), "--lemma Positive --list"
+    )
+    assert "Apart from Positive" in listed[1] and "Apart by" not in listed[1]

@@ -128,9 +128,9 @@ def _prove_instance(
     return verdict
 
 
-def list_obligations(found: LoadedSpecs, only: tuple[str, ...], json: str | None, console: Console) -> None:
+def list_obligations(found: LoadedSpecs, solver: SolverOptions, json: str | None, console: Console) -> None:
     """Prints the obligations, one on each line. Those that need no solver include how they are decided."""
-    listed = [(prover.path, o) for prover in found.provers for o in prover.list_obligations(only)]
+    listed = [(prover.path, o) for prover in found.provers for o in prover.list_obligations(solver.proof_options())]
     if json is not None:
         rows = [{"file": path, "kind": o.kind, "name": o.name} for path, o in listed]
         save_document({"format": "quorate.obligations", "version": 1, "obligations": rows}, json, console)

@@ -91,8 +91,8 @@ class ModuleProver:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return self._translation.warnings if self._translation else (*self._module.warnings(),)
 
-    def list_obligations(self, only: Sequence[str] = ()) -> Sequence[Obligation]:
-        return self.translation.list_obligations(only)
+    def list_obligations(self, options: ProofOptions) -> Sequence[Obligation]:
+        return self.translation.list_obligations(options)
 
     def prove(
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER

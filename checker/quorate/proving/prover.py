@@ -115,8 +115,8 @@ class Prover(Protocol):
     def warnings(self) -> tuple[Diagnostic, ...]:
         """The warnings that depend on the proof. Proving can add some."""
 
-    def list_obligations(self, only: Sequence[str] = ()) -> Sequence[Obligation]:
-        """Return the obligations, or those that `only` selects, under the names that the reports use."""
+    def list_obligations(self, options: ProofOptions) -> Sequence[Obligation]:
+        """Return the obligations, or those that the options select, under the names that the reports use."""
 
     def prove(
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER

@@ -44,8 +44,8 @@ class SpecProver:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return ()  # all warnings about a spec come with its file
 
-    def list_obligations(self, only: Sequence[str] = ()) -> Sequence[Obligation]:
-        return build_full_plan(self.spec, only=only).obligations
+    def list_obligations(self, options: ProofOptions) -> Sequence[Obligation]:
+        return build_full_plan(self.spec, only=options.only).obligations
 
     def prove(
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER

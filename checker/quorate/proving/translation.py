@@ -203,11 +203,11 @@ class ModuleTranslation:
         without = ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
         return without.prove(options, diagnosis, observer, hints=hints, derives=derives, shows_failures=shows_failures)
 
-    def list_obligations(self, only: Sequence[str]) -> list[Obligation]:
+    def list_obligations(self, options: ProofOptions) -> list[Obligation]:
         """Return the obligations of this translation, with the names and lines of the module."""
-        shown_name = self.verdict_translator().obligation_name
+        spec, shown_name = self._prepare_spec(options), self.verdict_translator().obligation_name
         with self.errors_in_module():
-            plan = build_full_plan(self.spec, only=only, shown_name=shown_name)
+            plan = build_full_plan(spec, only=options.only, prepared=self._prepared, shown_name=shown_name)
         return [replace(o, name=shown_name(o.name)) for o in plan.obligations]
 
     def _find_obstructing_lemmas(self, verdict: Verdict) -> list[str]:

@@ -20,6 +20,7 @@ from quorate.language.control_paths import Path
 from quorate.prove.logic.symbols import CollectionSort, LogicVariable, Uninterpreted
 from quorate.prove.logic.terms import Selection, Term
 from quorate.prove.logic.values import Signature
+from quorate.source import Source
 from quorate.support.memo import Memo
 
 
@@ -58,7 +59,9 @@ class _GoalWriter(pickle.Pickler):
     def persistent_id(self, part: Any) -> object:
         if type(part) is LogicVariable and part.series == "v":
             return part.number
-        return part.type if type(part) is CollectionSort else None
+        if type(part) is CollectionSort:
+            return part.type
+        return "source" if type(part) is Source else None  # the end of a range has a position
 
 
 class _GoalReader(pickle.Unpickler):
@@ -69,5 +72,7 @@ class _GoalReader(pickle.Unpickler):
         self._signature = signature
         self._rename = cache(lambda _: signature.fresh_name())
 
-    def persistent_load(self, part: int | ty.Set | ty.Map | ty.Seq) -> object:
+    def persistent_load(self, part: int | str | ty.Set | ty.Map | ty.Seq) -> object:
+        if isinstance(part, str):
+            return self._signature.spec.source
         return self._rename(part) if isinstance(part, int) else self._signature.collection_sort(part)

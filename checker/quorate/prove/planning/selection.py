@@ -35,19 +35,20 @@ def select_obligations(plan: ProofPlan, patterns: Sequence[str], shown_name: Cal
     A pattern that matches no property is compared with the `shown_name` of each label. Raises SpecError (Q0904) for a
     pattern that selects none.
     """
+    labels = {o: shown_name(o.name) for o in plan.obligations}
     chosen: set[Obligation] = set()
     for pattern in patterns:
-        matching = [o for o in plan.obligations if _matches(_normalize_spaces(pattern), o)]
+        matching = [o for o, name in labels.items() if _matches(_normalize_spaces(pattern), o, name)]
         label = _normalize_spaces(pattern).replace("[", "[[]")  # the brackets of a label enclose its branch
-        matching = matching or [o for o in plan.obligations if fnmatchcase(shown_name(o.name), label)]
+        matching = matching or [o for o, name in labels.items() if fnmatchcase(name, label)]
         if not matching:
             raise SpecError([_no_match_diagnostic(plan, pattern)])
         chosen.update(matching)
     return replace(plan, obligations=tuple(o for o in plan.obligations if o in chosen))
 
 
-def _matches(pattern: str, o: Obligation) -> bool:
-    """Whether the pattern is the label of the obligation, or has the form `PROPERTY` or `PROPERTY by STEP`.
+def _matches(pattern: str, o: Obligation, label: str = "") -> bool:
+    """Whether the pattern is the `label` of the obligation, or has the form `PROPERTY` or `PROPERTY by STEP`.
 
     `CLAUSE is defined` selects this claim about the initial states and about each step.
     """
@@ -58,7 +59,7 @@ def _matches(pattern: str, o: Obligation) -> bool:
         not by or any(fnmatchcase(s, step) for s in steps)
     ):
         return True
-    return pattern == o.name or (pattern.endswith(" is defined") and o.name.startswith(f"{pattern} "))
+    return pattern == label or (pattern.endswith(" is defined") and label.startswith(f"{pattern} "))
 
 
 def _no_match_diagnostic(plan: ProofPlan, pattern: str) -> Diagnostic:
