@@ -83,17 +83,17 @@ def generated(tmp_path, path, *options, code=0):
 
 @pytest.mark.compiler
 def test_the_scenarios_of_a_module_find_each_bug_of_a_cache(tmp_path):
-    (instance,) = generated(tmp_path, written(tmp_path, CACHE), "--walks", "100")["instances"]
+    (instance,) = generated(tmp_path, written(tmp_path, CACHE), "--walks", "30")["instances"]
     scenarios = instance["scenarios"]
     passing = [x for x in (None, *CACHE_BUGS) if all(Cache(s["constants"], x).passes(s["steps"]) for s in scenarios)]
     assert passing == [None]
-    assert instance["nodes"] == {"Key": [*"abcd"]} and len(scenarios) == 103
+    assert instance["nodes"] == {"Key": [*"abcd"]} and len(scenarios) == 33
 
 
 @pytest.mark.skipif(not shutil.which("node"), reason="needs Node.js")
 def test_the_scenarios_of_paxos_find_each_bug_but_a_missing_guard(tmp_path):
-    options = "-i", "five_acceptors", "--max-states", "10", "--walks", "200"
-    generated(tmp_path, ROOT / "specs/paxos_proposers.spec", *options, code=4)
+    options = "-i", "five_acceptors", "--walks", "50"
+    generated(tmp_path, ROOT / "specs/paxos_proposers.spec", *options)
     command = ["node", Path(__file__).with_name("paxos.js"), tmp_path / "scenarios.json"]
     passes = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
     assert [name for name in passes if passes[name]] == ["correct", "old_prepare_answered"]

@@ -14,7 +14,6 @@ def test_each_node_comes_once_with_its_depth_and_a_shortest_path() -> None:
             nodes.add(successor, node)
     assert visited == [(0, 0), (6, 0), (1, 1), (2, 1), (4, 1), (3, 2), (5, 3)]
     assert (nodes.path_to(5), nodes.path_to(4), nodes.path_to(6)) == ((0, 1, 3, 5), (6, 4), (6,))
-    assert nodes.level(1) == [1, 2, 4]
 
 
 def test_a_known_node_keeps_its_number_and_its_parent() -> None:

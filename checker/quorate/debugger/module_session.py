@@ -2,7 +2,6 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
 from contextlib import AbstractContextManager, ExitStack
 from dataclasses import replace
 from functools import cached_property
@@ -10,12 +9,12 @@ from itertools import islice
 
 from quorate.bounds import Constraint
 from quorate.check.modules import ModuleInstance
-from quorate.check.steering.saved_runs import SavedRun, run_from_trace
+from quorate.check.steering.module_runs import replay_module_run
+from quorate.check.steering.saved_runs import SavedRun
 from quorate.check.steps.names import matching_indices
 from quorate.check.steps.why import StepReasons
 from quorate.debugger.until import COMPILED_STATES
 from quorate.debugger.walk import DisabledSteps, NamedStep, Walk, command_error
-from quorate.report.formats.step_names import stored_event
 from quorate.report.text.trace import event_text
 from quorate.search.answer import Answer, End, SearchFinding
 from quorate.search.options import Options
@@ -33,8 +32,6 @@ from quorate.tla.reporting.watching import ModuleWatcher
 from quorate.tla.values.forms import State
 from quorate.verdict import Clause, Obstacle, PropertyResult, ShownValue, Status, Step, Trace
 from quorate.verdict.values import sizes_text
-
-_MAX_STARTS = 100_000  # among which the start of a saved run is sought
 
 
 class ModuleSession(Walk[Successor]):
@@ -206,24 +203,6 @@ class ModuleSession(Walk[Successor]):
         return run
 
     def repeat_saved_run(self, run: SavedRun) -> int:
-        traces = self._stepper.replay.traces
-        self._start = self._closest_state(islice(self._stepper.initial_states(), _MAX_STARTS), run.states[0])
-        self._taken, self.position = (), 0
-        for name, saved in zip(run.steps, run.states[1:], strict=True):
-            named = {each.values: each for each, _ in self._all_steps() if stored_event(traces.step(each)) == name}
-            if not named:
-                break
-            self._extend([named[self._closest_state(named, saved)]])
+        self._start, steps = replay_module_run(self._stepper, run)
+        self._taken, self.position = tuple(steps), len(steps)
         return self.position
-
-    def _closest_state(self, rows: Iterable[Row], saved: Mapping[str, object]) -> Row:
-        """The first state with the fewest differences from a saved one."""
-        best: tuple[int, Row] | None = None
-        for row in rows:
-            (own,) = run_from_trace(self._stepper.replay.traces.trace_with_steps([row], ())).states
-            differences = sum(saved.get(name, value) != value for name, value in own.items())
-            best = (differences, row) if best is None or differences < best[0] else best
-            if not differences:
-                break
-        assert best is not None
-        return best[1]

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from itertools import groupby
 from typing import assert_never
 
 from quorate.conform.read.events import Json
@@ -13,8 +14,10 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter, keeps_connections
 from quorate.language import types as ty
-from quorate.scenarios.generation import PathLabels, Scenario, Scenarios, Suite
-from quorate.scenarios.shortest_runs import CoverageGoal
+from quorate.scenarios.generation import Scenarios, Suite
+from quorate.scenarios.path_labels import PathLabels
+from quorate.scenarios.runs import CoverageGoal
+from quorate.scenarios.steps import Scenario
 
 _Goals = Sequence[CoverageGoal]
 
@@ -22,9 +25,8 @@ _Goals = Sequence[CoverageGoal]
 def to_json(found: Scenarios) -> Json:
     """The scenarios of a spec as one JSON value; `docs/scenarios.md` describes it."""
     suites = [_suite_to_json(suite) for suite in found.suites]
-    return document(
-        found.spec.name, suites, found.missed_goals, found.impossible, found.excluded if found.proved else ()
-    )
+    missed = (*found.missed_goals, *(goal for suite in found.suites for goal in suite.unfit))
+    return document(found.spec.name, suites, missed, found.impossible, found.excluded if found.proved else ())
 
 
 def document(name: str, suites: list[Json], missed: _Goals, impossible: _Goals = (), unreachable: _Goals = ()) -> Json:
@@ -109,12 +111,19 @@ class _ScenarioWriter:
         return step
 
     def _sent_messages(self, before: State, done: TakenStep) -> Iterator[tuple[str, Value]]:
-        """The messages that a step sends, in the order of its statements."""
-        for i, message in done.sent:
-            kind = self.spec.variables[i].message
+        """The messages that a step sends, in the order of its statements, and a broadcast in that of the nodes."""
+        domains = self.driver.domains(before)
+
+        def without_receiver(sent: tuple[int, Value]) -> tuple[str | None, list[Value]]:
+            kind = self.spec.variables[sent[0]].message
+            fields = zip(domains.fields(ty.Message(kind)), sent[1], strict=True) if kind else ()
+            return kind, [value for (name, _), value in fields if name != "to"]
+
+        for (kind, _), copies in groupby(done.sent, without_receiver):
             # With other networks, variables of the kind "sent" only support the `sent` operator.
             if kind is not None and self.spec.network_of(kind).kind == "set":
-                yield kind, message
+                messages = sorted((message for _, message in copies), key=domains.optional_sort_key(ty.Message(kind)))
+                yield from ((kind, message) for message in messages)
         writer = TraceWriter(self.driver, before)
         # A crash that keeps its connections puts the old queues back, and holds back what its restart adds to them.
         left = Counter(writer.messages_sent_by(before, done.taken)) if keeps_connections(done.taken) else None

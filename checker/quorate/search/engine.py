@@ -13,7 +13,7 @@ from quorate.search.problem import Goal, Problem
 from quorate.search.progress import OnProgress
 from quorate.support.frozen import frozen
 
-GOALS = constructs_of(Goal, "name clauses", kind="invariant lemma step reachable probe waypoint")
+GOALS = constructs_of(Goal, "name clauses", kind="invariant lemma step reachable probe waypoint coverage")
 """The group of constructs for the goals of a problem."""
 
 

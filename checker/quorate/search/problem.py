@@ -25,13 +25,14 @@ from quorate.verdict.agenda import NO_DEADLOCK
 @frozen
 class Goal:
     """Something to find: a violation of an invariant, lemma or step property, a witness of a `reachable`, a state in
-    which the premise of an implication is true (`probe`), or one that a steered search must pass (`waypoint`).
+    which the premise of an implication is true (`probe`), one that a steered search must pass (`waypoint`), or one
+    for which a scenario is generated (`coverage`).
 
     In a violation some of the `clauses` are false; in the others all are true.
     """
 
     name: str
-    kind: Literal["invariant", "lemma", "step", "reachable", "probe", "waypoint"]
+    kind: Literal["invariant", "lemma", "step", "reachable", "probe", "waypoint", "coverage"]
     clauses: tuple[ir.Expr, ...]
     span: Span
 

@@ -38,10 +38,6 @@ class BreadthFirst[Node: Hashable]:
         self.nodes.append(node)
         return True
 
-    def level(self, depth: int) -> list[Node]:
-        """Return the nodes found so far that have this depth."""
-        return [node for node, own_depth in self if own_depth == depth]
-
     def path_to(self, node: Node) -> tuple[Node, ...]:
         """Return the path by which a node was first found, from its start."""
         path = [node]

@@ -57,6 +57,15 @@ def run_scenarios(
         return tuple(map(runner.decide, scenarios))
 
 
+def scenario_traces(
+    spec: ir.Spec, decl: ir.InstanceDecl, scenarios: Sequence[s.ScenarioBlock], budget: Budget
+) -> list[Trace | None]:
+    """Return a run with the steps of each scenario, or None if the instance has none. Raises Stopped."""
+    with guard_recursion(spec):
+        runner = _Runner(spec, decl, budget)
+        return list(map(runner.first_trace, scenarios))
+
+
 def _unknown(scenario: s.ScenarioBlock, message: str) -> PropertyResult:
     return PropertyResult(
         scenario.name.text, "scenario", Status.UNKNOWN, span_place(scenario.name.span), message=message
@@ -90,6 +99,16 @@ class _Runner:
             if self._decl in self._spec.instances:
                 raise
             return _unknown(scenario, f"it does not fit the changed instance: {error.diagnostics[0].message}")
+
+    def first_trace(self, scenario: s.ScenarioBlock) -> Trace | None:
+        runs = {start: Run(start) for start in islice(self._interpreter.initial(), MAX_STATES)}
+        try:
+            for line in scenario.lines:
+                if isinstance(line, s.StepLine) and not line.is_blocked:
+                    runs, _ = self._take_step(resolve_line(self._interpreter.instance, line), runs, "")
+        except _NotPassed, SpecError:
+            return None
+        return self._trace_of(next(iter(runs.values())))
 
     def _confirm_with_room(self, scenario: s.ScenarioBlock, result: PropertyResult) -> PropertyResult:
         """A quantifier or a choice meets the end of an order without a cut, so only a second run can notice that."""

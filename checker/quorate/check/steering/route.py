@@ -21,7 +21,7 @@ from quorate.search.liveness.results import LivenessResults, undecided_result
 from quorate.search.options import Options
 from quorate.search.problem import Goal, Problem, problem
 from quorate.search.progress import OnProgress
-from quorate.source import Diagnostic, Source, SpecError
+from quorate.source import Source
 from quorate.support.frozen import frozen
 from quorate.support.plurals import count
 from quorate.verdict import PropertyResult, Step, Verdict
@@ -68,7 +68,7 @@ def follow_route(
         search = SteeredSearch(search_problem, waypoints, options, progress, initial_notes)
         saved: tuple[Step, ...] = ()
         if route.start is not None:
-            replayed, run_notes = _replay_saved_run(search_problem.interpreter, route.start)
+            replayed, run_notes = replay_saved_run(search_problem.interpreter, route.start)
             if replayed.is_cut_off:  # the search checks this state again, and must not go on from it
                 replayed = replace(replayed, steps=replayed.steps[:-1])
             saved = trace_of_steps(search_problem.interpreter, replayed.start, replayed.steps).steps
@@ -109,7 +109,7 @@ def interpreter_for(spec: ir.Spec, decl: ir.InstanceDecl, goals: Sequence[Goal])
     return Interpreter(instantiate(replace(finite, properties=original_properties), decl))
 
 
-def _replay_saved_run(interpreter: Interpreter, saved: SavedRun) -> tuple[ReplayedRun, list[str]]:
+def replay_saved_run(interpreter: Interpreter, saved: SavedRun) -> tuple[ReplayedRun, list[str]]:
     """Replay a saved run, and return it with notes about it.
 
     Raises SpecError (Q0742) if it is not a run of the instance.
@@ -130,8 +130,4 @@ def _replay_saved_run(interpreter: Interpreter, saved: SavedRun) -> tuple[Replay
         for n, names in [(n, names) for n, names in enumerate(replayed.differences) if names][:1]:
             notes.append(f"the saved steps now lead to other states: `{names[0]}` differs after step {n}")
         return replayed, notes
-    sizes = dict(instance.sizes)
-    other = ", ".join(f"{name} = {size}" for name, size in saved.sizes if sizes.get(name, size) != size)
-    hint = f"the run was saved with {other}" if other else "`quorate explore SPEC --from FILE` shows how far it fits"
-    message = f"the saved run does not fit the instance `{instance.decl.name}` of `{instance.spec.name}`: {why}"
-    raise SpecError([Diagnostic("Q0742", message, hint=hint)])
+    raise saved.misfit_error(instance.decl.name, instance.spec.name, dict(instance.sizes), why)

@@ -61,6 +61,15 @@ class SavedRun:
             name = self.instance
         return selected_instances(spec, [] if name is None else [name], {**sizes, **overrides})[0]
 
+    def misfit_error(self, instance: str, spec: str, sizes: Mapping[str, str], why: str) -> SpecError:
+        """Return the error (Q0742) for an instance with these sizes that does not have the run."""
+        other = ", ".join(f"{name} = {size}" for name, size in self.sizes if sizes.get(name, size) != size)
+        hint = (
+            f"the run was saved with {other}" if other else "`quorate explore SPEC --from FILE` shows how far it fits"
+        )
+        message = f"the saved run does not fit the instance `{instance}` of `{spec}`: {why}"
+        return SpecError([Diagnostic("Q0742", message, hint=hint)])
+
 
 # --- reading ----------------------------------------------------------------------------------------
 
