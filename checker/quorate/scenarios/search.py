@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from contextlib import suppress
 
-from quorate.check.engines import automatic_engine
+from quorate.check.engines import SMALL_STATES, automatic_engine
 from quorate.conform.stepping.single_step import Driver
 from quorate.hunt.rounds import Hunt, run_rounds
 from quorate.hunt.strategies import PORTFOLIO
@@ -43,7 +43,7 @@ class GoalSearch:
     def run(self, most_states: int, budget: Budget, progress: Counting | None) -> None:
         """Visit about `most_states` states, and take about as many steps in each round of the hunt.
 
-        Raises one of `STOPS`, and keeps the runs so far.
+        A small limit does not justify the compilation of a hunt. Raises one of `STOPS`, and keeps the runs so far.
         """
 
         def report(now: Progress) -> None:
@@ -59,7 +59,7 @@ class GoalSearch:
         answer = automatic_engine().answer(problem, options, report)
         is_confirmed = self._add_runs(answer)
         self.states, self.exhausted = answer.states, answer.end is End.COMPLETE and is_confirmed
-        if answer.end is not End.COMPLETE and answer.end is not End.INTERRUPTED and self._wanted:
+        if answer.end not in (End.COMPLETE, End.INTERRUPTED) and self._wanted and most_states > SMALL_STATES:
             problem = _HuntProblem(self._interpreter, tuple(goals[goal] for goal in self._wanted))
             plan = Hunt(rounds=_HUNT_ROUNDS, steps=most_states, portfolio=tuple(filter(None, PORTFOLIO)))
             with suppress(Unavailable):
