@@ -35,7 +35,14 @@ OPTIONAL_KINDS = ("border", "case")
 MAX_CASES = 200
 """The most goals of the kind `case` in an instance. Each is compiled, and their number grows with that of the paths."""
 
-type _Items = tuple[cp.Item, ...]
+type _Items = tuple[cp.Item | _Guarded, ...]
+
+
+@frozen
+class _Guarded:
+    """A condition that is already guarded against the ends of orders. Each further guard would multiply its size."""
+
+    condition: ir.Expr
 
 
 @frozen
@@ -80,7 +87,7 @@ class Goals:
         formulas = dict[int, ir.Expr]()  # by the number of choices that the step shares with the way
         for step in enabled_steps(driver, state, way.action):
             names = {binder.uid: value for binder, value in step.taken.choices[:count]}
-            picks, items = list(step.taken.choices[count:]), list[cp.Item]()
+            picks, items = list(step.taken.choices[count:]), list[cp.Item | _Guarded]()
             for item in way.items:
                 if isinstance(item, cp.Choose) and picks and picks[0][0].span == item.binder.span:
                     names[item.binder.uid] = picks.pop(0)[1]
@@ -135,7 +142,7 @@ class Goals:
                 supposed.append(replace(guard, condition=build.any_of(effect)))
             rest = self._formula(supposed, is_supposed=True)
             for case in self._conditions.cases(guard.condition, False, names):
-                items = (*before, replace(guard, condition=case.formula), replace(guard, condition=rest))
+                items = (*before, replace(guard, condition=case.formula), _Guarded(rest))
                 yield self._add_case(path, guard, f"except that {case.text}"), items
 
     def _add_case(self, path: str, guard: cp.Guard, text: str) -> CoverageGoal:
@@ -171,29 +178,26 @@ class Goals:
         for i, item in enumerate(items):
             if (value := _evaluated_part(item)) is None:
                 continue
-            passes = [
-                (str(EndOf(order.name)), self._within_orders(value, {order}))
-                for order in sorted(self._passed_orders(value), key=str)
-            ]
+            for order in sorted(self._passed_orders(value), key=str):
+                passes_end = _Guarded(build.not_(self._within_orders(value, {order})))
+                yield CoverageGoal("border", str(EndOf(order.name))), (*items[:i], passes_end)
             if isinstance(item, cp.Bound):
-                passes.append((str(item.bound), item.condition))
-            for name, condition in passes:
-                yield CoverageGoal("border", name), (*items[:i], cp.Guard(build.not_(condition), item.span))
+                yield CoverageGoal("border", str(item.bound)), (*items[:i], cp.Guard(build.not_(value), item.span))
 
     # --- formulas -----------------------------------------------------------------------------------
 
-    def _formula(self, items: Sequence[cp.Item], *, is_supposed: bool = False) -> ir.Expr:
+    def _formula(self, items: Sequence[cp.Item | _Guarded], *, is_supposed: bool = False) -> ir.Expr:
         """The condition that a step passes the items. If the step `is_supposed`, an undefined item passes too."""
         rest = build.boolean(True, self._spec.span)
         for item in reversed(items):
             match item:
-                case cp.Guard(condition) | cp.Bound(condition):
-                    rest = build.all_of([condition, *(() if isinstance(rest, ir.Const) else conjuncts(rest))])
+                case cp.Guard(condition) | cp.Bound(condition) | _Guarded(condition):
+                    rest = build.all_of([condition, *conjuncts(rest)])
                 case cp.Define(binder, value) if binder.uid in free_uids(rest):
                     rest = ir.LetIn(binder, value, rest, type=ty.Bool(), span=item.span)
                 case cp.Choose(binder, where):
                     guards = () if where is None else [cp.Guard(where, item.span)]
-                    inner = self._formula([*guards, cp.Guard(rest, item.span)], is_supposed=is_supposed)
+                    inner = self._formula([*guards, _Guarded(rest)], is_supposed=is_supposed)
                     rest = build.quantified("exists", (binder,), inner)
                 case cp.Define() | cp.Check():
                     pass
@@ -221,7 +225,7 @@ def _is_skipped_branch(guard: cp.Guard) -> bool:
     return isinstance(guard.condition, ir.Not) and guard.condition.span == guard.condition.operand.span
 
 
-def _evaluated_part(item: cp.Item) -> ir.Expr | None:
+def _evaluated_part(item: cp.Item | _Guarded) -> ir.Expr | None:
     match item:
         case cp.Guard(condition) | cp.Bound(condition):
             return condition
@@ -229,5 +233,7 @@ def _evaluated_part(item: cp.Item) -> ir.Expr | None:
             return value
         case cp.Choose(binder):
             return binder.domain
+        case _Guarded():
+            return None
         case _:
             assert_never(item)
