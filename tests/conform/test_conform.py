@@ -553,7 +553,6 @@ def test_a_size_that_is_too_small_is_refused() -> None:
         ({"node": "s9", "action": "start_election"}, "Q1003", "not an element of Server"),
         ({"node": "s0", "aktion": "start_election"}, "Q1001", "no member `aktion`"),
         ({"node": "s0", "seq": "first"}, "Q1001", "must be an integer"),
-        ({"node": "s0", "action": "start_election", "set": {"term": -1}}, "Q1003", "not an element of Term"),
     ],
 )
 def test_invalid_requests_are_refused(follow: Callable[..., Conformance], event: Json, code: str, message: str) -> None:

@@ -285,8 +285,7 @@ def test_a_sequence_cannot_be_longer_than_its_type(tmp_path):
         return verdict(tmp_path, PARTS, [HEAD, {"node": "a", "action": "count", "args": {"batch": [True] * length}}])
 
     assert counted(2) == "yes"
-    with pytest.raises(SpecError, match="allows at most 2"):
-        counted(3)
+    assert counted(3) == "no"
 
 
 CLOCK = """spec Clock

@@ -177,11 +177,9 @@ def _check_whole_trace(job: PieceJob) -> Conformance | None:
 
 def _why_indivisible(job: PieceJob) -> str:
     """The reason why the trace cannot be checked in pieces; empty if it can."""
-    if job.spec.other_networks:
-        return "some messages have a network of their own"
     if any(transit_variables_read(job.spec, action) for action in job.spec.actions):
         return "a step reads the messages in transit"
-    if job.spec.network is not None and job.spec.network.breaking:
+    if any(network.breaking for network in job.spec.networks):
         return "in a `breaking` network, the position of a restart depends on all later events"
     if crashes_at_restart(job.spec):
         return "nodes send messages on restart, so the effect of a `crash` event depends on later events"

@@ -25,12 +25,15 @@ class Obstacle:
 
     `guard`: the `clause` of the action was false. `message`: the message was not available. `effect`: the step was
     enabled, but its result has `differences` from the recorded one. `undefined`: the step contains an undefined
-    operation. `others` is the number of other choices of the action that failed for the same reason. `fields` has
+    operation. `value`: the event has a value outside of its type. `invariant`: the step fits, but then the `clause` of
+    the invariant named in `action` is false.
+
+    `others` is the number of other choices of the action that failed for the same reason. `fields` has
     the names of the fields and messages that differ. `earlier` has the events that it conflicts with.
     """
 
     action: str
-    kind: Literal["guard", "message", "effect", "undefined"]
+    kind: Literal["guard", "message", "effect", "undefined", "value", "invariant"]
     arguments: tuple[tuple[str, ShownValue], ...] = ()
     clause: Clause | None = None
     differences: tuple[str, ...] = ()

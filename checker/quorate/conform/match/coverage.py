@@ -7,9 +7,11 @@ from quorate.conform.match.event_matching import SentMessages
 from quorate.conform.match.messages import UNKNOWN_IDS, Hypothesis
 from quorate.conform.match.partial_order_reduction import Commutativity
 from quorate.conform.match.reported_state import ReportedStates
+from quorate.conform.match.trace_instance import MessageDigest
 from quorate.conform.read.events import Event
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.members import EventForm, unused_members
+from quorate.conform.resolve.patterns import unchecked_end
 from quorate.conform.resolve.places import END, value_at
 from quorate.conform.stepping.action_bodies import pick_binders
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
@@ -36,6 +38,7 @@ class Coverage:
         self._restarted: set[str] = set()  # the roles of the nodes with a `restart` after a `crash`
         self._named: set[str | None] = set()  # the roles with a field in a line of another node, or of none
         self._actions: set[int] = set()  # those that an event can be
+        self._broadcasts = {message.name for message in self._spec.messages if message.receiver is None}
         self._down = set(self._survey.earlier.down)
         self._maybe_down: set[tuple[str, int]] = set()  # no line since the crash has named a step of the node
 
@@ -65,11 +68,13 @@ class Coverage:
         resolved = self._resolver.resolve(event)
         self._actions.update([candidate.action for candidate in resolved.candidates])
         for name in event.heard:
-            content = self._survey.sent.get(name) or self._survey.earlier.sent_among({name: None}).get(name)
-            if content is None:
+            if (content := self._sent_message(name)) is None:
                 self._found[UNKNOWN_IDS] = None
             elif event.node is not None and content.to not in (None, str(event.node)):
                 self._note_unchecked("that a message in `heard` arrived (it was sent to another node)")
+        copy = self._sent_message(event.received_id) if event.received_id and self._broadcasts else None
+        if copy is not None and copy.kind in self._broadcasts and copy.to not in (None, str(event.node)):
+            self._found[unchecked_end("to", copy.kind)] = None
         has_own_ids = self._resolver.trace.translation is None  # a translation derives them from the logged fields
         for id_, pattern in (resolved.sent or ()) if has_own_ids and self._survey.repeated else ():
             size = len(self._resolver.patterns.messages[pattern.kind])
@@ -84,6 +89,9 @@ class Coverage:
         elif resolved.reading is not EventForm.STEP:
             self._note_roleless_crash(event)
         return resolved
+
+    def _sent_message(self, name: str) -> MessageDigest | None:
+        return self._survey.sent.get(name) or self._survey.earlier.sent_among({name: None}).get(name)
 
     def _foreign_roles(self, resolved: ResolvedEvent) -> set[str | None]:
         """The roles of the places that do not belong to the node of the event; None for a variable outside of roles."""

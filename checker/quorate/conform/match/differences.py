@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from quorate.conform.match.event_matching import Difference, EventMatcher, SentMessages, are_copies, differing_parts
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.resolve.patterns import MessagePattern
+from quorate.conform.resolve.patterns import MessagePattern, group_copies
 from quorate.conform.resolve.places import END
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
 from quorate.conform.stepping.single_step import TakenStep
@@ -30,6 +30,7 @@ def differences(
     """The names of the fields and messages in which a step differs from the event, and the differences as
     sentences. Without a step, the event is compared with the state."""
     found = _named_differences(matcher, resolved, before, done)
+    found = list(dict.fromkeys(found))  # the copies of a broadcast differ alike
     sentences = [sentence for _, sentence in found[:_MAX_DIFFERENCES]]
     if len(found) > _MAX_DIFFERENCES:
         sentences.append(f"and {len(found) - _MAX_DIFFERENCES:,} more")
@@ -73,7 +74,8 @@ def _message_differences(
     if next(matcher.assignments(resolved, sent), None) is not None:
         return
     left, missing = list(sent), []
-    for _, pattern in resolved.sent or ():
+    patterns = [pattern for _, pattern in resolved.sent or ()]
+    for pattern in (patterns[copies[0]] for copies in group_copies(patterns)):
         equal = next((m for kind, m in left if pattern.kind == kind and pattern.fits(m)), None)
         if equal is not None:
             _remove_message(left, pattern, equal)

@@ -5,15 +5,16 @@ from functools import cached_property
 
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
-from quorate.conform.resolve.patterns import MessagePattern
+from quorate.conform.resolve.patterns import MessagePattern, group_copies
 from quorate.conform.resolve.places import END, KnownValue, replace_at, value_at
-from quorate.conform.stepping.action_bodies import merged_sends, sent_kinds, written_variables
+from quorate.conform.stepping.action_bodies import merged_sends, parameters_in_messages, sent_kinds, written_variables
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
 from quorate.conform.stepping.single_step import Driver, TakenStep
 from quorate.interpret.display import to_value
 from quorate.interpret.domains import Domains, Value
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import TraceWriter
+from quorate.language import ir
 from quorate.language import types as ty
 from quorate.support.frozen import frozen
 from quorate.verdict import CheckNotDone, show
@@ -47,11 +48,37 @@ class EventMatcher:
         return [sent_kinds(self.driver.spec, action) for action in self.driver.spec.actions]
 
     def possible_candidates(self, resolved: ResolvedEvent, state: State) -> Sequence[Candidate]:
-        """The candidates of an event. Without a name, only those that can make its changes and send its messages."""
-        if resolved.event.action is not None:
-            return resolved.candidates
-        changed, kinds = self.required_effects(resolved, state)
-        return [c for c in resolved.candidates if changed <= self.writes[c.action] and kinds <= self.sends[c.action]]
+        """The candidates of an event, with the parameters that its messages show.
+
+        Without a name, these are only the ones that can make its changes and send its messages.
+        """
+        found: Sequence[Candidate] = resolved.candidates
+        if resolved.event.action is None:
+            changed, kinds = self.required_effects(resolved, state)
+            found = [c for c in found if changed <= self.writes[c.action] and kinds <= self.sends[c.action]]
+        for _, pattern in resolved.sent or ():
+            found = [self.with_shown_parameters(candidate, pattern) for candidate in found]
+        return found
+
+    def with_shown_parameters(self, candidate: Candidate, pattern: MessagePattern) -> Candidate:
+        """The candidate, with the values that its parameters must have if it sends this message."""
+        if not (binders := self._shown[candidate.action].get(pattern.kind)):
+            return candidate
+        shown = {
+            binder.uid: value
+            for i, value in pattern.places
+            if (binder := binders.get(i)) and binder.uid not in candidate.given and self._is_in_range(binder, value)
+        }
+        return Candidate(candidate.action, {**candidate.given, **shown}, candidate.picks) if shown else candidate
+
+    def _is_in_range(self, binder: ir.Binder, value: Value) -> bool:
+        """The range of a field can be wider than that of the parameter."""
+        outside = self.domains.range_checker(binder.type)
+        return outside is None or outside(value) is None
+
+    @cached_property
+    def _shown(self) -> list[dict[str, dict[int, ir.Binder]]]:
+        return [parameters_in_messages(self.driver.spec, action) for action in self.driver.spec.actions]
 
     def required_effects(self, resolved: ResolvedEvent, state: State) -> tuple[set[int], set[str]]:
         """The variables that the step of an event must change, and the kinds of messages that it must send."""
@@ -111,7 +138,8 @@ class EventMatcher:
         """All ways to assign the messages that a step sent to those of the event, with none left over.
 
         Each result has, for each message of the event, the message of the step, or all copies if it went to all nodes.
-        Without `exact`, the event can repeat a message whose kind is only kept in a set.
+        Without `exact`, the event can repeat a message whose kind is only kept in a set. The event's copies of a
+        broadcast can all be one message of the step.
         """
         patterns = [pattern for _, pattern in resolved.sent or ()]
         if len(patterns) == len(sent) == 1 and not patterns[0].to_all:
@@ -119,7 +147,12 @@ class EventMatcher:
                 yield (sent,)
             return
         kinds = frozenset() if exact else self.uncounted_kinds(resolved)
-        yield from self._assignments(resolved, patterns, sent, tuple(each for each in sent if each[0] in kinds))
+        repeatable = tuple(each for each in sent if each[0] in kinds)
+        yield from self._assignments(resolved, patterns, sent, repeatable)
+        if any(each.copy_for for each in patterns) and len(groups := group_copies(patterns)) < len(patterns):
+            numbers = sorted((i, number) for number, group in enumerate(groups) for i in group)
+            for found in self._assignments(resolved, [patterns[group[0]] for group in groups], sent, repeatable):
+                yield tuple(found[number] for _, number in numbers)
 
     def uncounted_kinds(self, resolved: ResolvedEvent) -> frozenset[str]:
         """The kinds whose repetitions the step of an event can lose, because they are only in a set."""

@@ -32,6 +32,8 @@ def rejected_event(steps: Successors, rejection: Rejection) -> EventAtFault:
     obstacles: tuple[Obstacle, ...] = (Obstacle(action, "undefined", differences=tuple(steps.undecided.values())),)
     if rejection.ordered.order_error:
         obstacles = (Obstacle(action, "message", differences=(rejection.ordered.order_error,)),)
+    elif resolved.outside:
+        obstacles = (Obstacle(event.action or "each action", "value", differences=(resolved.outside,)),)
     else:
         with suppress(UndecidedStep):
             obstacles = _obstacles(steps, rejection)
@@ -56,6 +58,8 @@ def summarize_obstacle(obstacle: Obstacle) -> str:
         return f"`{' '.join(obstacle.clause.text.split())}` is false"
     if obstacle.fields:
         return f"differs in {', '.join(obstacle.fields)}"
+    if obstacle.kind == "value":
+        return "a value is outside of its type"
     if obstacle.kind == "guard":
         return obstacle.differences[0]
     return "no such message or step" if obstacle.kind == "message" else "the step cannot be evaluated"

@@ -158,11 +158,14 @@ class BehaviourSearch:
                 self.accepted_count, self.longest = point.accepted_count, point.run
             self.progress(point.accepted_count)
             todo += self._next_points(point)
+            if self.rejection is not None and self.rejection.ordered.resolved.outside:
+                return  # no alternative can help
 
     def blame_event(self) -> Rejection:
         """The rejection after a search without a result. If its event only waits for one that fails, it is that one."""
         assert self.rejection is not None
-        if not self.rejection.is_refuted and not self.commuting.commutes_with_all(self.rejection.ordered.resolved):
+        resolved = self.rejection.ordered.resolved
+        if not (self.rejection.is_refuted or resolved.outside or self.commuting.commutes_with_all(resolved)):
             self.rejection = next((each for each, _ in self._failing_events()), self.rejection)
         return self.rejection
 
@@ -344,7 +347,7 @@ class BehaviourSearch:
 
     def _record_failure(self, point: SearchPoint, place: int, ordered: OrderedEvent, tried: list[Attempt]) -> None:
         """Keep the failed attempts of the longest runs."""
-        if self.rejection is None or point.accepted_count > self.rejection.accepted_count:
+        if self.rejection is None or point.accepted_count > self.rejection.accepted_count or ordered.resolved.outside:
             self.rejection = Rejection(point, place, ordered, [], [])
         if (
             point.accepted_count == self.rejection.accepted_count

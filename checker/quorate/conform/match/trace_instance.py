@@ -49,9 +49,10 @@ def event_kind(spec: ir.Spec, resolved: ResolvedEvent) -> EventKind:
 
 
 class MessageDigest(NamedTuple):
-    """A sent message: a hash of all its members, and its receiver if the trace gives one."""
+    """A sent message: a hash of all its members, its kind, and its receiver if the trace gives one."""
 
     digest: int
+    kind: str
     to: str | None
 
 
@@ -309,7 +310,7 @@ def _note_sent(found: Survey, event: Event) -> None:
             found.anonymous.add(message["type"])
             continue
         to = (message.get("fields") or {}).get("to") if message.get("to") is None else message["to"]
-        content = MessageDigest(hash((event.node, repr(message))), None if to is None else str(to))
+        content = MessageDigest(hash((event.node, repr(message))), message["type"], None if to is None else str(to))
         if name in found.sent:
             found.repeated.add(name)
         if found.sent.setdefault(name, content) != content:

@@ -45,6 +45,8 @@ class RejectionCaveats:
     def why_uncertain(self, rejection: Rejection, deviates: bool) -> str:
         """Why a behaviour that the search did not try can have the rejected event; empty if there is none."""
         survey, driver, resolved = self.steps.survey, self.steps.driver, rejection.ordered.resolved
+        if resolved.outside:
+            return ""
         unknown = (name not in survey.sent and name not in survey.sent_before for name in resolved.event.needed_ids)
         if survey.is_piece and any(unknown):
             return "the event needs a message that was not sent within the `--window`"

@@ -74,8 +74,8 @@ class PieceStart:
                 counts, key = dict(work[i]), messages.matcher.domains.optional_sort_key(variable.type.item)
                 work[i] = tuple((message, counts[message]) for message in sorted(counts, key=key))
         state = tuple(work)
-        if not messages.consumes:
-            for kind, message, _ in (copy for copies in self.named.values() for copy in copies if copy[0]):
+        for kind, message, _ in (copy for copies in self.named.values() for copy in copies):
+            if _stays_receivable(messages.driver.spec, kind):
                 state = messages.transit.add_message(state, kind, message)
         known = AwaitedMessages((name, (messages.count_receipts(name), copies)) for name, copies in self.named.items())
         return Hypothesis(state, known, posted=SentRecord(None, AwaitedMessages(), tuple(self.unread)))
@@ -83,13 +83,18 @@ class PieceStart:
 
 def piece_start(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> PieceStart:
     """The values for a piece. Lost steps get the messages within `near` events of the node's last one."""
-    consumes = spec.network is not None and spec.network.kind != "set"
     named = dict(start.in_transit)
     for mail in start.mail:
         for name in sorted((mail.copies.keys() & survey.receipts.keys()) - start.in_transit.keys()):
             copies = _convert_copies(mail.exporter, mail.copies[name])
-            named[name] = tuple((kind, message, GONE) for kind, message, _ in copies) if consumes else copies
-    return PieceStart(start.state, named, [] if consumes else list(_unread_messages(spec, start, survey, near)))
+            named[name] = tuple((k, message, at if _stays_receivable(spec, k) else GONE) for k, message, at in copies)
+    unread = [each for each in _unread_messages(spec, start, survey, near) if _stays_receivable(spec, each[0])]
+    return PieceStart(start.state, named, unread)
+
+
+def _stays_receivable(spec: ir.Spec, kind: str) -> bool:
+    """Whether a message of this kind is in no bag or queue. The kind of unknown content is empty."""
+    return bool(kind) and spec.network_of(kind).kind == "set"
 
 
 def _unread_messages(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> Iterator[tuple[str, Value]]:
@@ -128,7 +133,7 @@ def make_checkpoint(
     in_transit = {
         name: _convert_copies(exporter, each)
         for name, (_, each) in run.known.items()
-        if messages.consumes and any(place != GONE for _, _, place in each)
+        if any(place != GONE and not _stays_receivable(spec, kind) for kind, _, place in each)
     }
     state = tuple(
         frozenset[Value]() if i in messages.forgettable.values() else value for i, value in enumerate(run.state)
@@ -139,12 +144,14 @@ def make_checkpoint(
 
 def _drop_expired(run: Hypothesis, messages: MessageMatcher, earlier: EarlierPieces) -> tuple[Hypothesis, set[str]]:
     """The run after a lossy bag has lost the messages that have left the window, and their kinds."""
-    network = messages.driver.spec.network
-    if network is None or network.kind != "bag" or not network.lossy or network.synchronous:
+    spec = messages.driver.spec
+    networks = {message.name: spec.network_of(message.name) for message in spec.messages}
+    lossy = {kind for kind, each in networks.items() if each.kind == "bag" and each.lossy and not each.synchronous}
+    if not lossy:
         return run, set()
     work, known, kinds = list(run.state), AwaitedMessages(run.known), set()
     for name in run.known.keys() - earlier.sent_among(run.known).keys():
-        for kind, message, place in known.pop(name)[1]:
+        for kind, message, place in known.pop(name)[1] if known[name][1][0][0] in (*lossy, "") else ():
             if place != GONE and (i := messages.transit.places[kind]) >= 0:
                 work[i] = remove_one_copy(work[i], message)
                 kinds.add(kind)

@@ -352,12 +352,13 @@ class _PieceSearch:
             ends = self.search.find_behaviours(self.search.first_points(self._first_runs(first)), self.unfoldable)
             while (run := next(ends, None)) is None:
                 rejection = self.search.blame_event()
-                if self.larger_slack():
+                is_sure = bool(rejection.ordered.resolved.outside)
+                if not is_sure and self.larger_slack():
                     return None
-                if not self.found.deviates and not self.caveats.earlier:
+                if not (is_sure or self.found.deviates or self.caveats.earlier):
                     self.caveats.earlier = self._limit_caveat(first, rejection)
                 excuse = self.job.guards.first_reason(result for _, result in rejection.tried)
-                if not (excuse or self.found.deviates or self.caveats.earlier):
+                if not (is_sure or excuse or self.found.deviates or self.caveats.earlier):
                     self.caveats.earlier = self._guard_caveat(first, rejection)
                 self.has_rejected = True
                 self._record_rejection(rejection, excuse)
@@ -366,6 +367,7 @@ class _PieceSearch:
                 if (
                     len(rejection.runs) > 1
                     or rejection.is_refuted
+                    or is_sure
                     or self.steps.undecided_since < rejection.accepted_count
                 ):
                     self.caveats.earlier = self.caveats.earlier or UNCHECKED

@@ -11,7 +11,7 @@ from quorate.conform.resolve.members import EventForm, check_members, needs_step
 from quorate.conform.resolve.patterns import MessagePattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
 from quorate.conform.stepping.action_bodies import sent_kinds
-from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, split_place
+from quorate.conform.stepping.trace_values import InvalidValue, OutsideOfType, ValueReader, as_integer, split_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
@@ -29,6 +29,7 @@ class ResolvedEvent(NamedTuple):
     * `nth`: the number of earlier events of the same lane.
     * `killed`: the event is a restart, and the trace does not have the crash.
     * `base`: for some orders, the element up to which the event does not list all entries of maps.
+    * `outside`: a sentence about a value that is outside of its type. Such an event has no candidates.
     """
 
     event: Event
@@ -46,6 +47,7 @@ class ResolvedEvent(NamedTuple):
     killed: bool = False
     reading: EventForm = EventForm.STEP
     base: tuple[tuple[str, int], ...] = ()
+    outside: str = ""
 
     @property
     def place(self) -> EventIndex:
@@ -60,7 +62,7 @@ class ResolvedEvent(NamedTuple):
 class EventResolver:
     """Translates the events of one trace into the terms of one spec.
 
-    Raises SpecError for a name that the spec does not have (Q1002) and for a value of a wrong type (Q1003). The role of
+    Raises SpecError for a name that the spec does not have (Q1002) and for a value of a wrong form (Q1003). The role of
     a node is known from the header, or from the first event whose action belongs to only one role. `down` has the
     nodes that have crashed before the first event, and `running` those that already have a state.
     `not_done` collects what the events leave unchecked; see `Coverage`.
@@ -112,6 +114,10 @@ class EventResolver:
         try:
             return self._resolve(event, nth)
         except InvalidValue as error:
+            if isinstance(error, OutsideOfType) and event.base is None:
+                sent = [each for each in event.sent or () if each["type"] in self.patterns.messages]
+                unknown = tuple((each.get("id"), MessagePattern(each["type"], ())) for each in sent)
+                return ResolvedEvent(event, None, (), sent=unknown, nth=nth, outside=str(error))
             raise event.where.error("Q1003", str(error), error.hint) from None
 
     def resolve_start(self, event: Event) -> ResolvedEvent:

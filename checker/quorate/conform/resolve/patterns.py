@@ -1,6 +1,6 @@
 """The messages that an event sends and receives, as far as it gives their fields."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import replace
 
 from quorate.conform.read.events import Event, Json, TraceFiles, is_node_name
@@ -18,13 +18,15 @@ from quorate.verdict import CheckNotDone
 class MessagePattern:
     """The known fields of a message.
 
-    `full`: the message, if all fields are known; `to_all`: one copy of it goes to each node.
+    `full`: the message, if all fields are known; `to_all`: one copy of it goes to each node. `copy_for`: the receiver
+    in the trace, if the spec declares the message without one.
     """
 
     kind: str
     places: tuple[tuple[int, Value], ...]
     full: Value | None = None
     to_all: bool = False
+    copy_for: str | None = None
 
     def fits(self, message: Value) -> bool:
         if self.full is not None:
@@ -45,6 +47,8 @@ class PatternResolver:
         self.roles = {role.name: role.type for role in spec.roles}
         self.messages = {m.name: dict(m.layout) for m in spec.messages}
         self.not_done: dict[CheckNotDone, None] = {}
+        handlers = [(a.message, a.role) for a in spec.actions if a.kind == "on" and a.role is not None]
+        self._handling = {kind: {role for each, role in handlers if each == kind} for kind in self.messages}
 
     def received_pattern(self, event: Event) -> MessagePattern | None:
         """The known fields of the received message; None if the event gives at most its id."""
@@ -55,9 +59,23 @@ class PatternResolver:
     ) -> tuple[tuple[str | None, MessagePattern], ...] | None:
         if event.sent is None:
             return () if self.trace.headers[event.where.file].messages else None
-        return tuple(
-            (message.get("id"), self._mark_broadcast(self.pattern(event, message, node))) for message in event.sent
-        )
+        patterns = [self._mark_broadcast(self.pattern(event, message, node)) for message in event.sent]
+        for copies in group_copies(patterns):
+            first = patterns[copies[0]]
+            if first.copy_for and not self._are_all_peers({patterns[i].copy_for for i in copies}, first.kind, node):
+                self.not_done[unchecked_end("to", first.kind)] = None
+        return tuple((message.get("id"), pattern) for message, pattern in zip(event.sent, patterns, strict=True))
+
+    def _are_all_peers(self, receivers: Set[str | None], kind: str, sender: tuple[str, int] | None) -> bool:
+        """Whether these are exactly the nodes with a handler for a message, with or without its sender."""
+        if (domains := self.reader.domains) is None:
+            return False
+        peers = {(role, n) for role in self._handling[kind] for n in range(domains.size(self.roles[role]))}
+        nodes = [
+            {(role, self._known_number(self.roles[role], name)) for role in self._handling[kind]} & peers
+            for name in receivers
+        ]
+        return all(nodes) and peers <= {sender}.union(*nodes)
 
     def _mark_broadcast(self, pattern: MessagePattern) -> MessagePattern:
         """The pattern of a sent message. If the trace does not give the receiver, the message goes to all nodes."""
@@ -97,19 +115,23 @@ class PatternResolver:
         for name in given.keys() - {"from", "to"}:
             hint = did_you_mean(name, layout) or f"the fields are {', '.join(layout)}"
             raise event.where.error("Q1002", f"`{kind}` has no field `{name}`", hint)
+        copy_for = str(given.pop("to")) if own == "from" and given.get("to") not in (None, "") else None
         for end in sorted(end for end in given if end != own or str(given[end]) != str(event.node)):
-            self.not_done[CheckNotDone(f"`{end}` of `{kind}` (the spec declares this message without it)")] = None
-        return _pattern(kind, places, len(layout))
+            self.not_done[unchecked_end(end, kind)] = None
+        return _pattern(kind, places, len(layout), copy_for)
 
     def _sender_number(self, event: Event, node: tuple[str, int] | None, type_: ty.Type) -> int | None:
         """The number of the event's node among the senders of this type; None if it is not known as one of them."""
         if node is not None:
             return node[1] if self.roles[node[0]] == type_ else None
-        names, number = self.reader.names, as_integer(event.node)
+        return self._known_number(type_, event.node)
+
+    def _known_number(self, type_: ty.Type, node: str | int | None) -> int | None:
+        names, number = self.reader.names, as_integer(node)
         if isinstance(type_, ty.Order) and type_.name in names.closed:
             return number if names.is_listed(type_.name, number) else None
         known = names.elements.get(sort := ty.show(type_), {})
-        return None if event.node is None else known.get(names.name_of_key(sort, str(event.node)))
+        return None if node is None else known.get(names.name_of_key(sort, str(node)))
 
     def node_number(self, type_: ty.Type, node: str | int) -> int:
         """The number of a node that sends or receives a message."""
@@ -134,6 +156,27 @@ class PatternResolver:
         return _pattern(pattern.kind, {len(layout) - 1: node[1], **dict(pattern.places)}, len(layout))
 
 
-def _pattern(kind: str, places: dict[int, Value], size: int) -> MessagePattern:
+def _pattern(kind: str, places: dict[int, Value], size: int, copy_for: str | None = None) -> MessagePattern:
     known = tuple(sorted(places.items()))
-    return MessagePattern(kind, known, tuple([value for _, value in known]) if len(known) == size else None)
+    full = tuple([value for _, value in known]) if len(known) == size else None
+    return MessagePattern(kind, known, full, copy_for=copy_for)
+
+
+def unchecked_end(end: str, kind: str) -> CheckNotDone:
+    """The check of a `from` or `to` that only the trace has."""
+    return CheckNotDone(f"`{end}` of `{kind}` (the spec declares this message without it)")
+
+
+def group_copies(patterns: Sequence[MessagePattern]) -> list[list[int]]:
+    """The positions of the patterns, in groups: equal copies for different nodes are one broadcast."""
+    groups: list[list[int]] = []
+    for i, pattern in enumerate(patterns):
+        for group in groups if pattern.copy_for else ():
+            first, taken = patterns[group[0]], {patterns[each].copy_for for each in group}
+            is_equal = first.kind == pattern.kind and surely_equal(first.places, pattern.places)
+            if is_equal and taken.isdisjoint((None, pattern.copy_for)):
+                group.append(i)
+                break
+        else:
+            groups.append([i])
+    return groups

@@ -36,8 +36,36 @@ def pick_binders(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.Bin
 
 def sent_kinds(spec: ir.Spec, action: ir.ActionDecl) -> set[str]:
     """The kinds of messages that an action may send."""
+    return {kind for kind, _ in _built_messages(spec, action)}
+
+
+def _built_messages(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[tuple[str, tuple[ir.Expr, ...]]]:
+    """The kind and the fields of each message that an action builds."""
     exprs = (e for s in statements(spec, action.body) if isinstance(s, ir.Assign) for e in traverse.subterms(s.value))
-    return {e.type.name for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message)}
+    return ((e.type.name, e.fields) for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message))
+
+
+def parameters_in_messages(spec: ir.Spec, action: ir.ActionDecl) -> dict[str, dict[int, ir.Binder]]:
+    """By kind and position, the parameter that is this field in each such message that the action sends."""
+    if any(variable.kind == "queued" for variable in spec.variables):  # a step also sends what others have built
+        return {}
+    parameters = {binder.uid: binder for binder in action.parameters}
+    layouts = {message.name: message.layout for message in spec.messages}
+    found: dict[str, dict[int, ir.Binder]] = {}
+    for kind, fields in _built_messages(spec, action):
+        named = {i: parameters[e.uid] for i, e in enumerate(fields) if isinstance(e, ir.Local) and e.uid in parameters}
+        earlier = found.get(kind, named)
+        found[kind] = {
+            i: binder
+            for i, binder in named.items()
+            if earlier.get(i) is binder and _have_same_values(binder.type, layouts[kind][i][1])
+        }
+    return found
+
+
+def _have_same_values(one: ty.Type, other: ty.Type) -> bool:
+    """Whether the values of both types are written alike. They can differ in their ranges."""
+    return one == other or (isinstance(one, ty.Range) and isinstance(other, ty.Range | ty.Int))
 
 
 def merged_sends(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[str]:

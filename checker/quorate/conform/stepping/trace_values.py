@@ -15,6 +15,8 @@ from quorate.interpret.domains import Domains, Value
 from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.unbounded_types import type_bounds_read
+from quorate.language.traverse import walk_with_callees
 from quorate.source import did_you_mean
 from quorate.verdict import Hexadecimal
 
@@ -28,6 +30,10 @@ class InvalidValue(Exception):
     def __init__(self, message: str, hint: str | None = None) -> None:
         super().__init__(message)
         self.hint = hint
+
+
+class OutsideOfType(InvalidValue):
+    """A value is written correctly, but its type does not have it at any size. So no step of the spec has it."""
 
 
 @dataclass
@@ -132,7 +138,7 @@ class ValueReader:
             case ty.Order(name):
                 position = raw if type(raw) is int and not self.names.nodes else self._read_position(type_, raw)
                 if position < 0:
-                    raise InvalidValue(f"{position} is not an element of {name}", "the elements are 0, 1, 2, ...")
+                    raise OutsideOfType(f"{position} is not an element of {name}", "the elements are 0, 1, 2, ...")
                 return self.names.record_number(name, position)
             case ty.Sort(name):
                 if isinstance(raw, bool) or not isinstance(raw, str | int):
@@ -229,8 +235,15 @@ class ValueReader:
         if self.domains is not None:
             low, high = self.domains.bounds(type_)
             if not low <= value <= high:
-                raise InvalidValue(f"{value} is outside {low}..{high}")
+                raise self._range_error(type_, value)(f"{value} is outside {low}..{high}")
         return value
+
+    def _range_error(self, type_: ty.Range, value: int) -> type[InvalidValue]:
+        """A bound that depends on a size or a constant may only be too small in the instance for the trace."""
+        assert self.domains is not None
+        bound = type_.low if value < self.domains.bounds(type_)[0] else type_.high
+        is_fixed = not any(isinstance(part, ir.SizeOf | ir.Binder) for part in walk_with_callees(self.spec, bound))
+        return OutsideOfType if is_fixed and not type_bounds_read(bound) else InvalidValue
 
     def _read_enum(self, name: str, raw: Json) -> int:
         known = self._enums[name]
@@ -319,7 +332,8 @@ class ValueReader:
         if isinstance(type_.index, ty.Order):
             self.names.record_number(type_.index.name, len(items))
         elif self.domains is not None and len(items) > (longest := self.domains.max_length(type_)):
-            raise InvalidValue(f"the sequence has {len(items)} items, but its type allows at most {longest}")
+            error = self._range_error(type_.index, len(items)) if isinstance(type_.index, ty.Range) else InvalidValue
+            raise error(f"the sequence has {len(items)} items, but its type allows at most {longest}")
         return tuple(items)
 
     def _read_map(self, key: ty.Type, item: ty.Type, raw: Mapping[str, Json]) -> Value:

@@ -181,6 +181,8 @@ def obstacle_lines(obstacle: Obstacle, style: Style) -> Iterator[str]:
         "message": "does not match",
         "effect": "has other effects",
         "undefined": "is undefined here",
+        "value": "cannot have this value",
+        "invariant": "is violated",
     }[obstacle.kind]
     more = f" (and for {count(obstacle.others, 'other choice')})" if obstacle.others else ""
     for i, line in enumerate(wrap(printable(f"{who} {head}{more}"), style.width - 4, indent=2)):
