@@ -7,6 +7,7 @@ from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 
+from quorate.conform.invariants import judge_invariants
 from quorate.conform.match.coverage import FIRST_RESTART, LINES_WHILE_DOWN
 from quorate.conform.match.successors import SearchAbandoned
 from quorate.conform.pieces.caveats import CUT_OFF
@@ -14,8 +15,10 @@ from quorate.conform.pieces.piece_check import Findings, PieceJob, TooManyElemen
 from quorate.conform.pieces.splitting import Pieces
 from quorate.conform.read.events import Event, Header, TraceFiles, open_trace
 from quorate.conform.read.formats import adapter_for
+from quorate.conform.read.log_files import LogFile
 from quorate.conform.read.text_logs import open_text
 from quorate.conform.reading import with_reading_warnings
+from quorate.conform.replay import LONG, Replayed, TraceSpec
 from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.first_state import unclear_starts
 from quorate.conform.resolve.map_file import NameMap
@@ -25,7 +28,6 @@ from quorate.conform.stepping.undecided_guards import undecided_guards
 from quorate.interpret.instance import MAX_ELEMENTS
 from quorate.language import ir
 from quorate.language.analyses.first_elements import sorts_ordered_by_choose
-from quorate.language.passes.pipelines import prepare_for_traces
 from quorate.language.passes.transit_reads import transit_variables_read
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Budget
@@ -49,7 +51,8 @@ class ConformanceOptions:
 
     The search may keep one state for each event, plus `most_states` more; `timeout` is in seconds. A trace of more
     than `window` lines is checked in pieces. `follow`: the logs are still being written. `all_deviations`: continue
-    after a rejected event. `ignored`: further members of events that have no meaning.
+    after a rejected event. `ignored`: further members of events that have no meaning. `invariants`: test the
+    invariants on the run.
     """
 
     most_states: int = 10_000
@@ -60,6 +63,7 @@ class ConformanceOptions:
     all_deviations: bool = False
     format: str = "quorate"
     ignored: frozenset[str] = frozenset()
+    invariants: bool = True
 
 
 def conform(
@@ -75,7 +79,19 @@ def conform(
     In a long or followed trace, `announce` is called with the first deviation of each kind as soon as it is found.
     """
     options = options or ConformanceOptions()
-    budget = Budget(options.timeout)
+    return check_logs(TraceSpec(spec, options.invariants), files, renaming, options, progress, announce)[0]
+
+
+def check_logs(
+    prepared: TraceSpec,
+    files: Sequence[str | LogFile],
+    renaming: NameMap | None,
+    options: ConformanceOptions,
+    progress: ProgressCallback | None = None,
+    announce: Callable[[Deviation], None] | None = None,
+) -> tuple[Conformance, Replayed]:
+    """Like `conform`, and also returns the results of the replay."""
+    budget, spec = Budget(options.timeout), prepared.written
     renaming = replace(renaming or NameMap(), used=set())
     opened = _open_logs(spec, files, renaming, options)
     trace = renaming.rename_trace(opened)
@@ -84,7 +100,7 @@ def conform(
         hint = f"pass the file of the spec `{trace.header.spec}`"
         raise SpecError([Diagnostic("Q1005", message, hint=hint)])
     guards = undecided_guards(spec, renaming.undecided)
-    written, spec = spec, prepare_for_traces(spec)
+    written, spec = spec, prepared.searched
     _check_ordered(spec, trace.header)
     job = PieceJob(
         spec,
@@ -99,7 +115,10 @@ def conform(
         options.all_deviations,
         progress,
     )
-    answer = _check_whole_trace(job) or _check_in_pieces(job, announce)
+    answer, replayed = _check_whole_trace(job, prepared) or (
+        _check_in_pieces(job, announce),
+        prepared.not_replayed(LONG),
+    )
     doubts = []
     for each in unclear_starts(trace, renaming):
         file, line = each.where.file, each.where.line
@@ -114,10 +133,9 @@ def conform(
     if answer.answer is Conforms.YES:
         limits = () if trace.translation is None else (trace.translation.limits,)
         not_done = (*answer.not_done, *trace.unchecked.checks_not_done())
-        answer = replace(answer, notes=(*answer.notes, *limits), not_done=not_done)
-    return replace(
-        answer, notes=(*answer.notes, *_unchecked_assertion_notes(written, spec)), seconds=budget.clock.seconds
-    )
+        answer = replace(answer, notes=(*answer.notes, *limits, *prepared.notes(replayed)), not_done=not_done)
+    notes = (*answer.notes, *_unchecked_assertion_notes(written, spec))
+    return replace(answer, notes=notes, seconds=budget.clock.seconds), replayed
 
 
 def _make_inconclusive(answer: Conformance, why: str) -> Conformance:
@@ -127,13 +145,15 @@ def _make_inconclusive(answer: Conformance, why: str) -> Conformance:
     return replace(answer, answer=Conforms.UNKNOWN, reason=reason, deviations=deviations)
 
 
-def _open_logs(spec: ir.Spec, files: Sequence[str], renaming: NameMap, options: ConformanceOptions) -> TraceFiles:
+def _open_logs(
+    spec: ir.Spec, files: Sequence[str | LogFile], renaming: NameMap, options: ConformanceOptions
+) -> TraceFiles:
     if renaming.text is None:
         return open_trace(files, options.follow, adapter_for(options.format, spec, options.follow), options.ignored)
     if options.format != "quorate":
         message = f"`--format {options.format}` cannot be combined with `lines` in a map file"
         raise SpecError([Diagnostic("Q1032", message, hint="remove `--format`")])
-    return open_text(files, renaming.text, options.follow)
+    return open_text([each if isinstance(each, str) else each.name for each in files], renaming.text, options.follow)
 
 
 def _unchecked_assertion_notes(written: ir.Spec, spec: ir.Spec) -> Iterator[str]:
@@ -154,7 +174,7 @@ def _check_ordered(spec: ir.Spec, header: Header) -> None:
             raise SpecError([Diagnostic("Q0616", message, span, hint)])
 
 
-def _check_whole_trace(job: PieceJob) -> Conformance | None:
+def _check_whole_trace(job: PieceJob, prepared: TraceSpec) -> tuple[Conformance, Replayed] | None:
     """The answer for a trace that is short, or that cannot be divided; None for others. Raises SpecError (Q1021)."""
     long = job.trace.follow or job.trace.is_longer(job.window)
     if long and not _why_indivisible(job):
@@ -163,7 +183,9 @@ def _check_whole_trace(job: PieceJob) -> Conformance | None:
         raise _indivisible_error(job, "`--follow` checks a trace in pieces")
     try:
         whole = replace(job, min_margin=0) if _why_indivisible(job) else job
-        answer = _build_result(job, check_piece(whole, Findings()), finished=True)
+        whole = replace(whole, keeps_run=prepared.needs_replay and not long)
+        found, replayed = judge_invariants(whole, prepared, check_piece(whole, Findings()))
+        answer = _build_result(job, found, finished=True)
     except TooManyElements as name:
         if _why_indivisible(job):
             why = f"the trace needs more than {MAX_ELEMENTS:,} elements of {name}, too many for one piece"
@@ -171,8 +193,9 @@ def _check_whole_trace(job: PieceJob) -> Conformance | None:
         return None
     job.trace.check_unchanged()
     if long:
-        return replace(answer, notes=(*answer.notes, f"the trace was not checked in pieces: {_why_indivisible(job)}"))
-    return answer
+        note = f"the trace was not checked in pieces: {_why_indivisible(job)}"
+        return replace(answer, notes=(*answer.notes, note)), prepared.not_replayed(LONG)
+    return answer, replayed
 
 
 def _why_indivisible(job: PieceJob) -> str:
@@ -189,7 +212,9 @@ def _why_indivisible(job: PieceJob) -> str:
 
 
 def _indivisible_error(job: PieceJob, why: str) -> SpecError:
-    hint = "list all elements in `nodes` of the header, or check a short and complete log"
+    hint = "check a short and complete log"
+    if job.foldable.unfoldable_reasons:
+        hint = f"list all elements in `nodes` of the header, or {hint}"
     return SpecError([Diagnostic("Q1021", f"{why}, but {_why_indivisible(job)}", hint=hint)])
 
 

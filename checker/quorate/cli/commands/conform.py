@@ -56,6 +56,7 @@ _WINDOW = 20_000
     "--ignore", multiple=True, metavar="MEMBER", help="Ignore this member of events, which a logger adds; repeatable."
 )
 @click.option("--follow", is_flag=True, help="Keep reading while the logs grow, and report deviations at once.")
+@click.option("--no-invariants", is_flag=True, help="Do not test the invariants on the run.")
 @click.option("--first", is_flag=True, help="Stop at the first deviation.")
 @click.option(
     "--window",
@@ -77,6 +78,7 @@ def command(
     map_file: str | None,
     ignore: tuple[str, ...],
     follow: bool,
+    no_invariants: bool,
     first: bool,
     window: int,
     full: bool,
@@ -106,9 +108,11 @@ def command(
     require_module(choice, [task.path])
     if without:
         raise usage_error(
-            "Q0713", "`--without` has no effect, because `conform` checks no properties", "delete the option"
+            "Q0713",
+            "`--without` has no effect, because `conform` checks no properties of a module",
+            "delete the option",
         )
-    for_specs = {"--format": trace_format != "quorate", "--window": window != _WINDOW}
+    for_specs = {"--format": trace_format != "quorate", "--window": window != _WINDOW, "--no-invariants": no_invariants}
     refuse_for_modules([task.path], for_specs, "delete the option")
     spec = task.load_module(choice, console) if is_module(task.path) else task.load(console, _IRRELEVANT_WARNINGS)
     with ResourceGuard(task.timeout, strict=True):
@@ -123,6 +127,7 @@ def command(
         all_deviations=not first,
         format=trace_format,
         ignored=frozenset(ignore),
+        invariants=not no_invariants,
     )
 
     def announce(deviation: Deviation) -> None:

@@ -54,7 +54,8 @@ def _named_differences(
     with suppress(UndecidedStep):
         for each in matcher.differing_fields(resolved, before, after):
             found.append((each[0].partition("[")[0].rpartition(".")[2], _describe_difference(matcher, each, verb)))
-        if done is not None and resolved.sent is not None:
+        has_sent_all = bool(found) and resolved.core is not None and not resolved.sent  # in earlier steps of an input
+        if done is not None and resolved.sent is not None and not has_sent_all:
             found += _message_differences(matcher, resolved, matcher.sent_messages(before, done))
         if done is not None:
             picks = matcher.mismatched_picks(resolved, done)
@@ -83,10 +84,13 @@ def _message_differences(
             missing.append(pattern)
     if not left and not missing:
         yield "the messages", "it would send these messages in another order, or to other nodes"
+    is_partial = resolved.core is not None and bool(left)  # other steps of an input can send the rest
+    if is_partial:
+        missing.sort(key=lambda each: not any(each.places[-1:] == ((len(m) - 1, m[-1]),) for _, m in left if m))
     for pattern in missing:
-        if (similar := pattern.closest(left)) is None:
+        if (similar := pattern.closest(left)) is None and not is_partial:
             yield pattern.kind, f"it would not send {describe_message(matcher, pattern)}, which the trace has"
-        else:
+        elif similar is not None:
             _remove_message(left, pattern, similar)
             yield from _field_differences(matcher, pattern, similar)
     for kind, message in left:

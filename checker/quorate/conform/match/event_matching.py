@@ -52,6 +52,8 @@ class EventMatcher:
 
         Without a name, these are only the ones that can make its changes and send its messages.
         """
+        if resolved.core is not None:
+            return resolved.core or resolved.candidates
         found: Sequence[Candidate] = resolved.candidates
         if resolved.event.action is None:
             changed, kinds = self.required_effects(resolved, state)
@@ -116,6 +118,11 @@ class EventMatcher:
     def queue_key(self, kind: str, message: Value) -> tuple[int, Value]:
         """A value that is equal for the messages of one queue."""
         return self._routes[kind], message[-2:]
+
+    def may_share_queue(self, one: MessagePattern, other: MessagePattern) -> bool:
+        """Whether two messages of one node have copies in the same queue."""
+        is_same_route = self._routes[one.kind] == self._routes[other.kind]
+        return is_same_route and (one.to_all or other.to_all or one.places[-1][1] == other.places[-1][1])
 
     @cached_property
     def _routes(self) -> dict[str, int]:

@@ -13,6 +13,7 @@ from quorate.conform.match.event_matching import EventMatcher, SentMessages
 from quorate.conform.match.partial_order_reduction import inspected_variables
 from quorate.conform.match.trace_instance import Survey, received_kinds
 from quorate.conform.match.transit import GONE, AwaitedMessages, Copy, Transit, mark_gone
+from quorate.conform.read.events import Event
 from quorate.conform.resolve.actions import Candidate, message_parameter
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.patterns import MessagePattern
@@ -51,12 +52,26 @@ class SentRecord(NamedTuple):
     sent: SentMessages
 
 
+class RunPath(NamedTuple):
+    """A whole run, as a list from its end: its first state, each step, and each event after its steps."""
+
+    before: RunPath | None
+    item: State | ChosenStep | Event
+
+
+class ChosenStep(NamedTuple):
+    """The number of an action, and the values of its parameters and picks."""
+
+    action: int
+    values: tuple[Value, ...]
+
+
 @frozen
 class Hypothesis:
     """A possible state of the run. `past` has the last steps before it, `steps` the number of steps of each action, and
     `unseen` the number of hidden and missing steps. `lost` counts the steps that a kill kept out of the trace. `posted`
     has all sent messages, if a lost step or a later piece can need them. `not_done` is from
-    `Coverage.unconfirmed_claims`.
+    `Coverage.unconfirmed_claims`. It has a `path` only if the run is to be replayed.
     """
 
     state: State
@@ -67,6 +82,7 @@ class Hypothesis:
     lost: int = field(default=0, compare=False)
     posted: SentRecord | None = field(default=None, compare=False, repr=False)
     not_done: frozenset[str] = field(default=frozenset(), compare=False)
+    path: RunPath | None = field(default=None, compare=False, repr=False)
 
     def sent_records(self) -> Iterator[SentRecord]:
         posted = self.posted
@@ -83,7 +99,11 @@ class Hypothesis:
         """The hypothesis after a step. `state` is its result, without the messages that are forgotten."""
         past = (*self.past[1 - KEPT_STEPS :], (self.state, done))
         steps = {**self.steps, done.taken.action: self.steps.get(done.taken.action, 0) + 1}
-        return Hypothesis(state, known, past, steps, self.unseen + unseen, self.lost, posted, self.not_done)
+        path = self.path and RunPath(self.path, ChosenStep(done.taken.action, tuple(v for _, v in done.taken.choices)))
+        return Hypothesis(state, known, past, steps, self.unseen + unseen, self.lost, posted, self.not_done, path)
+
+    def after_event(self, event: Event) -> Hypothesis:
+        return self if self.path is None else replace(self, path=RunPath(self.path, event))
 
 
 class MessageMatcher:
@@ -287,11 +307,31 @@ class MessageMatcher:
         left, copies = known.get(name, (self.count_receipts(name), (copy,)))
         if self._consumes_message(done.taken.action) and copy in copies:
             copies = mark_gone(copies, copy)
-        found = AwaitedMessages(known)
-        found[name] = (left - 1, copies)
-        if left == 1:
-            del found[name]
-        return found
+        return _with_receipts_left(known, name, left - 1, copies)
+
+    def runs_after_ignoring(self, run: Hypothesis, resolved: ResolvedEvent) -> Iterator[Hypothesis]:
+        """The hypotheses after a message has arrived in an input, and no step has handled it.
+
+        For the spec it is still in transit, until it is lost. But its id has been used as by a receipt.
+        """
+        name, node, content = resolved.received, resolved.node, resolved.content
+        assert isinstance(name, str) and node is not None
+        if name not in run.known:
+            if name not in self.survey.sent and len(self.all_sent) < len(self.driver.spec.messages):
+                self.resolver.not_done[UNKNOWN_IDS] = None
+                yield run
+            return
+        left, copies = run.known[name]
+        for copy in distinct(each for each in copies if each[2] == 0):
+            kind, message, _ = copy
+            if self._is_for(node, kind, message) and (not content or (content.kind == kind and content.fits(message))):
+                rest = mark_gone(copies, copy) if kind in self.matcher.transit_kinds else copies
+                known = _with_receipts_left(run.known, name, left - 1, rest)
+                yield replace(run, state=self._forget_messages(run.state, known, copies, ()), known=known)
+
+    def _is_for(self, node: tuple[str, int], kind: str, message: Value) -> bool:
+        receiver = next(each.receiver for each in self.driver.spec.messages if each.name == kind)
+        return receiver is None or (receiver == self.resolver.roles[node[0]] and message[-1] == node[1])
 
     def _awaited_by_id(
         self,
@@ -333,7 +373,7 @@ class MessageMatcher:
         if name not in run.known:
             taken = done and consumed_message(self.driver.spec.actions[done.taken.action], done.taken)
             return self._remove_copy(run, (*taken, 0)) if taken and taken[0] in self.matcher.transit_kinds else run
-        known, (left, copies) = AwaitedMessages(run.known), run.known[name]
+        left, copies = run.known[name]
         own = None
         if resolved.node is not None and any(self._consumes_message(c.action) for c in resolved.candidates):
             there = (c for c in copies if c[2] != GONE and c[0] in self.matcher.transit_kinds)
@@ -345,9 +385,7 @@ class MessageMatcher:
                 ),
                 None,
             )
-        known[name] = (left - 1, copies if own is None else mark_gone(copies, own))
-        if left == 1:
-            del known[name]
+        known = _with_receipts_left(run.known, name, left - 1, copies if own is None else mark_gone(copies, own))
         run = replace(run, state=self._forget_messages(run.state, known, copies, ()), known=known)
         return run if own is None else self._remove_copy(run, own)
 
@@ -396,6 +434,14 @@ def distinct[T](items: Iterable[T]) -> list[T]:
     """The items without repetitions. A single item is not hashed, because states are large."""
     found = list(items)
     return found if len(found) < 2 else list(dict.fromkeys(found))
+
+
+def _with_receipts_left(known: AwaitedMessages, name: str, left: int, copies: tuple[Copy, ...]) -> AwaitedMessages:
+    found = AwaitedMessages(known)
+    found[name] = (left, copies)
+    if not left:
+        del found[name]
+    return found
 
 
 def _merge_awaited(known: AwaitedMessages, new: AwaitedMessages, carried: Collection[str]) -> AwaitedMessages:

@@ -58,7 +58,7 @@ class Footprint:
 class Commutativity:
     """The footprints of all events of one trace."""
 
-    def __init__(self, spec: ir.Spec, found: Survey, hidden: bool) -> None:
+    def __init__(self, spec: ir.Spec, found: Survey, hidden: bool, has_inputs: bool = False) -> None:
         self._spec, self._analysis, self._unnamed = spec, Analysis(spec), found.unnamed
         self._breaks_known = found.breaks_known
         self._never = hidden or (spec.network is not None and spec.network.synchronous)
@@ -71,6 +71,8 @@ class Commutativity:
             for number, action in enumerate(spec.actions):
                 if action.role in (gap.node and gap.node[0], None):
                     self._lanes.setdefault(self._actions[number], set()).add(lane)
+        # Silent steps can also come before a fault, and are not in its footprint.
+        self._never |= has_inputs and not all(self.is_isolated(role.name) for role in spec.roles)
         self._known: dict[tuple[EventKind, EventSource], bool] = {}
 
     def commutes_with_all(self, resolved: ResolvedEvent) -> bool:
@@ -93,6 +95,11 @@ class Commutativity:
         fields = {variable.name for variable in self._spec.variables if variable.role == role}
         used = (each.reads | each.writes for each in (*self._actions, *self._lanes))
         return not self._never and all(map(fields.isdisjoint, used))
+
+    def is_isolated(self, role: str) -> bool:
+        """Whether the nodes of this role have private fields, and use nothing else but their own messages."""
+        own = (each for each, action in zip(self._actions, self._spec.actions, strict=True) if action.role == role)
+        return self.has_private_fields(role) and not any(each.reads or each.writes for each in own)
 
     def _event_footprint(self, kind: EventKind) -> Footprint:
         numbers, own, others = kind

@@ -43,6 +43,8 @@ def rejected_event(steps: Successors, rejection: Rejection) -> EventAtFault:
 
 def _obstacles(steps: Successors, rejection: Rejection) -> tuple[Obstacle, ...]:
     """The obstacles, without repetitions. Attempts that came closest to the event are first."""
+    if (left := steps.left_of_input.get(rejection.ordered.resolved.place)) is not None and left.core is not None:
+        rejection = replace(rejection, ordered=replace(rejection.ordered, resolved=left))
     alike: dict[tuple[object, ...], list[tuple[State, TakenStep | BlockedStep]]] = {}
     for state, result in rejection.tried:
         alike.setdefault(_failure_key(result), []).append((state, result))
@@ -133,7 +135,12 @@ def _not_in_transit_text(matcher: EventMatcher, kind: str) -> str:
 def _no_step_obstacle(matcher: EventMatcher, resolved: ResolvedEvent, state: State, received: str) -> Obstacle:
     """The obstacle if no step could be tried: there is no candidate action, or no such message."""
     names = [matcher.driver.spec.actions[c.action].qualified for c in resolved.candidates]
-    if resolved.idle and (resolved.event.action or not resolved.set):
+    is_input = resolved.core is not None and resolved.received is None
+    if is_input and resolved.sent:
+        unsent = dict.fromkeys(f"none sends {describe_message(matcher, pattern)}" for _, pattern in resolved.sent)
+        fields = tuple(sorted({pattern.kind for _, pattern in resolved.sent}))
+        return Obstacle("each sequence of steps", "effect", differences=tuple(unsent), fields=fields)
+    if is_input or (resolved.idle and (resolved.event.action or not resolved.set)):
         fields, sentences = differences(matcher, resolved, state, None)
         return Obstacle(resolved.event.action or "no step", "effect", differences=sentences, fields=fields)
     if resolved.candidates and not matcher.possible_candidates(resolved, state):

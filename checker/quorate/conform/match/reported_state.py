@@ -72,7 +72,7 @@ class ReportedStates:
         """The run after an event that is not a step. The most similar step supplies what the event does not report."""
         before, done = run.state, self._closest_step(run, resolved)
         base, sent = (before, ()) if done is None else (done.taken.state, self.matcher.sent_messages(before, done))
-        self.guessed |= not self._reports_all_effects(resolved)
+        self.guessed |= resolved.core is not None or not self._reports_all_effects(resolved)
         if done is not None and self.spec.actions[done.taken.action].kind in ("crash", "stop"):
             run = replace(next(self.messages.runs_after_unlogged(run, done, count=False)), steps=run.steps)
         run = self.messages.remove_received(run, resolved, done)

@@ -8,12 +8,14 @@ fails. It visits each point once. So a result is a behaviour, and if there is no
 from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from itertools import product
+from itertools import islice, product
 
 from quorate.conform.match.conflicts import RECENT_STEPS, Trail, cells_at_fault, contradicted_cells, shorten_trail
 from quorate.conform.match.event_order import EventTape, OrderedEvent
+from quorate.conform.match.inputs import InputSteps
 from quorate.conform.match.messages import Hypothesis, distinct
 from quorate.conform.match.partial_order_reduction import Commutativity
+from quorate.conform.match.single_node import refutes_node
 from quorate.conform.match.slices import CellWriters, Slicer
 from quorate.conform.match.successors import MAX_TRIED, Attempt, Successors
 from quorate.conform.match.trace_instance import received_kinds
@@ -84,7 +86,10 @@ class HiddenSteps:
 
 
 class BehaviourSearch:
-    """One search in one instance: the order in which it tries events and their alternatives."""
+    """One search in one instance: the order in which it tries events and their alternatives.
+
+    It has `inputs` if the events are inputs of their nodes.
+    """
 
     def __init__(
         self,
@@ -93,7 +98,9 @@ class BehaviourSearch:
         commuting: Commutativity,
         unseen: HiddenSteps,
         progress: Callable[[int], None],
+        inputs: InputSteps | None,
     ) -> None:
+        self.inputs = inputs
         self.steps, self.tape, self.commuting, self.unseen, self.progress = steps, tape, commuting, unseen, progress
         self.survey, self.spec = steps.survey, steps.driver.spec
         self.rejection: Rejection | None = None
@@ -103,6 +110,11 @@ class BehaviourSearch:
         self._next_round = next((i for i, a in enumerate(self.spec.actions) if a.origin is ir.Origin.NEXT_ROUND), None)
         self._writers: CellWriters | None = None
         self._missing = {lane: gap.node for (lane, _), gap in self.survey.gaps.items()}
+
+    @property
+    def lacks_hidden_steps(self) -> bool:
+        """Whether the limit of the search, and not one that the user has stated, has excluded a run."""
+        return self.hides_more or (self.inputs is not None and self.inputs.needs_more and not self.unseen.is_stated)
 
     def first_points(self, runs: Iterable[Hypothesis]) -> list[SearchPoint]:
         gaps = tuple((lane, gap.size) for (lane, nth), gap in self.survey.gaps.items() if nth == 0)
@@ -173,6 +185,14 @@ class BehaviourSearch:
 
     def _is_refuted(self, first: Sequence[SearchPoint]) -> bool:
         """Whether a slice shows that no behaviour continues these points, which differ only in their states."""
+        if self.inputs is not None:
+            known, runs = self.rejection, [each.run for each in first]
+            if known is None or not refutes_node(
+                self.inputs, self.tape, self.commuting, runs, first[0].is_pending, known.place
+            ):
+                return False
+            self.rejection = replace(known, is_refuted=True)
+            return True
         for wide, (rejection, cells) in product((False, True), self._failing_events()):
             slicer = Slicer(self.steps, self._all_writers(), [each.run.state for each in first], first[0].is_pending)
             if first[0].is_pending(rejection.place) and slicer.refutes(rejection.place, cells, wide):
@@ -187,7 +207,7 @@ class BehaviourSearch:
             return []
         point, found = known.point, [known]
         for place in self.tape.next_positions(point.next, point.ahead):
-            ordered, runs, tried = self._try_event(point, place)
+            ordered, runs, tried, _ = self._try_event(point, place)
             if not runs and place != known.place:
                 found.append(Rejection(point, place, ordered, [point.run], tried))
         found.sort(key=lambda each: bool(self.steps.guards.first_reason(result for _, result in each.tried)))
@@ -219,7 +239,7 @@ class BehaviourSearch:
         unlogged = [
             i
             for i, action in enumerate(self.spec.actions)
-            if self.survey.gaps or action.kind == "lose" or i in (*self.unseen.hidden, self._next_round)
+            if self.survey.gaps or self.inputs or action.kind == "lose" or i in (*self.unseen.hidden, self._next_round)
         ]
         return CellWriters(self.steps, cells, self.tape.read_remaining(), unlogged)
 
@@ -264,8 +284,8 @@ class BehaviourSearch:
         """The alternatives to the event tried `first`: events of other nodes, and steps without an event."""
         if first is not None:
             for place in self.tape.next_positions(point.next, point.ahead):
-                if place != first:
-                    yield from self._points_after_event(point, place)
+                for each in self._points_after_event(point, place) if place != first else ():
+                    yield from (each,) if isinstance(each, SearchPoint) else each
         edge, reached = [point] if may_hide else [], {point}
         while edge:
             following = []
@@ -284,9 +304,9 @@ class BehaviourSearch:
         at_limit = (replace(each, hidden=0) for each in reached if each.hidden == self.unseen.max_steps)
         return any((new.run, new.gaps) not in known for each in at_limit for new in self._points_after_unlogged(each))
 
-    def _points_after_event(self, point: SearchPoint, place: int) -> list[SearchPoint]:
+    def _points_after_event(self, point: SearchPoint, place: int) -> list[SearchPoint | Iterator[SearchPoint]]:
         """The points after the event at a position."""
-        ordered, runs, tried = self._try_event(point, place)
+        ordered, runs, tried, further = self._try_event(point, place)
         if not runs:
             self._record_failure(point, place, ordered, tried)
         if not self.steps.excuse and (excuse := self.steps.guards.first_reason(result for _, result in tried)):
@@ -294,20 +314,33 @@ class BehaviourSearch:
             others = self.tape.next_positions(point.next, point.ahead) if self.survey.open_order else ()
             if runs or not any(self._try_event(point, other)[1] for other in others if other != place):
                 self.steps.excuse = excuse
-        return self._advance_point(point, place, ordered, self._sort_likely_first(distinct(runs)))
+        points = self._advance_point(point, place, ordered, self._sort_likely_first(distinct(runs)))
+        return [*points] if further is None else [*points, self._further_points(point, place, ordered, further)]
 
-    def _try_event(self, point: SearchPoint, place: int) -> tuple[OrderedEvent, list[Hypothesis], list[Attempt]]:
-        """The event at a position, the runs after it, and the failed attempts."""
+    def _further_points(
+        self, point: SearchPoint, place: int, ordered: OrderedEvent, runs: Iterator[Hypothesis]
+    ) -> Iterator[SearchPoint]:
+        while True:
+            self.steps.here = point.accepted_count
+            if (run := next(runs, None)) is None:
+                return
+            yield from self._advance_point(point, place, ordered, [run])
+
+    def _try_event(
+        self, point: SearchPoint, place: int
+    ) -> tuple[OrderedEvent, list[Hypothesis], list[Attempt], Iterator[Hypothesis] | None]:
+        """The event at a position, the runs after it, and the failed attempts. An input has its further runs last."""
         ordered = self.tape.event_at(place)
         assert ordered is not None
         tried: list[Attempt] = []
         self.steps.here = point.accepted_count
         runs: list[Hypothesis] = []
+        found = (self.inputs or self.steps).runs_after_event(point.run, ordered.resolved, tried)
         try:
-            runs += () if ordered.order_error else self.steps.runs_after_event(point.run, ordered.resolved, tried)
+            runs += () if ordered.order_error else islice(found, 1 if self.inputs else None)
         except UndecidedStep as reason:
             self.steps.note_undecided(reason)
-        return ordered, runs, tried
+        return ordered, runs, tried, found if self.inputs and runs else None
 
     def _sort_likely_first(self, runs: list[Hypothesis]) -> list[Hypothesis]:
         """If a guard limits a choice from an order, try the greatest first: programs send and commit all they can."""
@@ -331,7 +364,10 @@ class BehaviourSearch:
             first += 1
         gaps = self._gaps_after_event(point, ordered) if self.survey.gaps else ()
         event = ordered.resolved.event
-        return [SearchPoint(first, ahead, run, 0, gaps, trail=self._extend_trail(point, run, event)) for run in runs]
+        return [
+            SearchPoint(first, ahead, run.after_event(event), 0, gaps, trail=self._extend_trail(point, run, event))
+            for run in runs
+        ]
 
     def _extend_trail(self, point: SearchPoint, run: Hypothesis, event: Event | None = None) -> Trail:
         changed = self.steps.cells.changed_cells(point.run.state, run.state)

@@ -76,7 +76,8 @@ class CellWriters:
 
 def _is_single_step(resolved: ResolvedEvent) -> bool:
     """Whether the event is exactly one step of a candidate, or no step if it is `idle`."""
-    return resolved.received is None and not resolved.restored and resolved.event.action != "crash"
+    is_fault = resolved.restored or resolved.event.action == "crash"
+    return resolved.received is None and resolved.core is None and not is_fault
 
 
 class Slicer:

@@ -22,7 +22,7 @@ from quorate.conform.stepping.undecided_guards import UndecidedGuards
 from quorate.interpret.closures import Env
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluate import OLD
-from quorate.interpret.evaluation_errors import CutOff
+from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.interpreter import State
 from quorate.interpret.replay import consumed_message
 from quorate.language import ir
@@ -75,11 +75,13 @@ class Successors:
         self.undecided_since = self.survey.events  # the least number of events before such a step
         self.here = 0  # the number of events before the event that is tried
         self.assumed: set[EventIndex] = set()
+        self.has_passed_end = False  # of an order, in an `after` block
+        self.left_of_input: dict[EventIndex, ResolvedEvent] = {}  # the part that no run has explained
         self.unnamed = UnnamedChoices(self.matcher.domains, slack)
         self.cells = Cells(self.driver, self.matcher.domains)
         self.reported = ReportedStates(messages)
         self.coverage = Coverage(self.reported)
-        self._lost = LostSteps(messages, self._exact_steps, self._runs_with_losses)
+        self._lost = LostSteps(messages, self._exact_steps, self.runs_with_losses)
         self._choices = [list(self._growing_choices(action, slack.keys())) for action in self.driver.spec.actions]
         spec, transit = self.driver.spec, messages.transit
         lost = {str(action.message) for action in spec.actions if action.kind == "lose"}
@@ -102,10 +104,9 @@ class Successors:
 
     def runs_after_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
         """The runs that the event may lead to. Failed attempts are added to `tried`."""
-        name = resolved.received
         if resolved.is_first_state:
             yield self.coverage.apply_start(run, resolved)
-        elif isinstance(name, str) and (name in self.survey.before_start or run.copies(name) == UNKNOWN_CONTENT):
+        elif self.is_unchecked(run, resolved):
             self.assumed.add(resolved.place)
             yield self.reported.apply_unchecked(run, resolved)
         else:
@@ -116,6 +117,28 @@ class Successors:
                     raise self.too_many_states()
                 if not distance:
                     yield from self._match_event(before, resolved, tried)
+
+    def is_unchecked(self, run: Hypothesis, resolved: ResolvedEvent) -> bool:
+        """Whether the event receives a message whose content is unknown."""
+        name = resolved.received
+        return isinstance(name, str) and (name in self.survey.before_start or run.copies(name) == UNKNOWN_CONTENT)
+
+    def runs_after_step(self, run: Hypothesis, resolved: ResolvedEvent, done: TakenStep) -> list[Hypothesis]:
+        """The runs after one step of an input, if it fits its part of the event."""
+        if (runs := self._match_step(run, resolved, done)) and self.free:
+            self.unnamed.note_step(done, sum(run.steps.values()))
+        return runs
+
+    def runs_with_fields(self, before: State, resolved: ResolvedEvent, run: Hypothesis) -> list[Hypothesis]:
+        """The run at the end of an input, if its state has changed as the event says."""
+        try:
+            if next(self.matcher.differing_fields(resolved, before, run.state), None) is not None:
+                return []
+            claims = self.coverage.unconfirmed_claims(resolved._replace(sent=()), before, run.state, ())
+            return [replace(run, not_done=run.not_done.union(claims))]
+        except UndecidedStep as reason:
+            self.note_undecided(reason)
+            return []
 
     def has_lost_steps(self, run: Hypothesis, resolved: ResolvedEvent) -> bool:
         try:
@@ -129,7 +152,7 @@ class Successors:
         if resolved.idle and self._is_unchanged(run, resolved):
             yield self._note_unconfirmed(run, resolved, run.state, ())
         name = resolved.received if isinstance(resolved.received, str) else None
-        for before in self._runs_with_losses(run, resolved.node, [c.action for c in resolved.candidates], name):
+        for before in self.runs_with_losses(run, resolved.node, [c.action for c in resolved.candidates], name):
             for candidate, given in self.messages.candidates(before, resolved):
                 accepted = None
                 for result in self.attempt(before.state, candidate, given):
@@ -211,8 +234,9 @@ class Successors:
                     self.short.add(result.stop.bound.order)
             elif isinstance(result, BlockedStep) and isinstance(result.stop, UndecidedStep):
                 self.note_undecided(result.stop)
-            elif isinstance(result, BlockedStep) and result.stop is not None:
+            elif isinstance(result, BlockedStep) and isinstance(result.stop, EvaluationError):
                 self.at_bound.update(unbounded_types(self.driver.spec))
+                self.has_passed_end |= result.stop.code == "Q0607"
             elif self.guards.reasons and not self.excuse and (excuse := self.guards.first_reason([result])):
                 others = self.driver.try_action(state, candidate.action, given, self._passes_if_undecided)
                 self.excuse = excuse if any(isinstance(each, TakenStep) or each.stop for each in others) else ""
@@ -229,7 +253,7 @@ class Successors:
     def runs_after_action(self, run: Hypothesis, node: tuple[str, int] | None, number: int) -> Iterator[Hypothesis]:
         action = self.driver.spec.actions[number]
         given = {action.parameters[0].uid: node[1]} if node is not None and action.role is not None else {}
-        for before in self._runs_with_losses(run, node, [number]):
+        for before in self.runs_with_losses(run, node, [number]):
             for step in self._exact_steps(before.state, Candidate(number, given), given):
                 self._note_choices(run, step)
                 yield from self.messages.runs_after_unlogged(before, step, count=True)
@@ -246,7 +270,7 @@ class Successors:
             run, _ = lost
         return run
 
-    def _runs_with_losses(
+    def runs_with_losses(
         self, run: Hypothesis, node: tuple[str, int] | None, actions: Sequence[int], name: str | None = None
     ) -> Iterator[Hypothesis]:
         """The run, and the runs after losses at the head of one queue to the node (None: to any node).

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from quorate.conform.match.event_order import ChannelBreaks
 from quorate.conform.read.events import Event, EventIndex, EventSource, Header, TraceFiles, TraceLine
-from quorate.conform.resolve.actions import message_parameter
+from quorate.conform.resolve.actions import is_free_step, message_parameter
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.resolve.node_names import node_sorts
@@ -167,7 +167,9 @@ class Surveyor:
         self._resolver = EventResolver(spec, trace, ValueReader(spec, names), found.earlier.down, found.earlier.running)
         found.down, found.running = self._resolver.down, self._resolver.running
         breaking = {network.breaking for network in spec.networks} == {True}  # any other message can outlive a crash
-        self._breaks = ChannelBreaks() if breaking and not found.ordered else None
+        self._breaks = ChannelBreaks() if breaking and not (found.ordered or trace.header.inputs) else None
+        if trace.header.inputs:
+            found.unnamed |= received_kinds(filter(is_free_step, spec.actions))
         self._receives = [received_kinds([action]) for action in spec.actions]
         self._unsent: dict[str, set[str]] = {}  # by the id of a needed message that was not sent before: its kinds
         self._early: set[str] = set()  # those that one of the first events of a node needs
@@ -212,7 +214,7 @@ class Surveyor:
         found.lanes[lane] += 1
         found.side_by_side &= self._files.setdefault(lane, event.where.file) == event.where.file
         found.numbered |= event.seq is not None
-        if not found.ordered or (found.is_piece and found.numbered):
+        if not found.ordered or self._header.inputs or (found.is_piece and found.numbered):
             found.kinds.setdefault(event_kind(self._spec, resolved), set()).add(lane)
         if event.missing:
             found.gaps[resolved.place] = Gap(event.missing, resolved.node)

@@ -11,8 +11,9 @@ from dataclasses import field, replace
 from quorate.conform.match.deviations import group_deviations
 from quorate.conform.match.event_matching import EventMatcher
 from quorate.conform.match.event_order import EventTape, events_in_causal_order, piece_in_causal_order, read_events
+from quorate.conform.match.inputs import MAX_SILENT, InputSteps
 from quorate.conform.match.last_steps import last_steps
-from quorate.conform.match.messages import Hypothesis, MessageMatcher, distinct
+from quorate.conform.match.messages import Hypothesis, MessageMatcher, RunPath, distinct
 from quorate.conform.match.partial_order_reduction import Commutativity
 from quorate.conform.match.rejection import rejected_event, summarize_obstacle
 from quorate.conform.match.search import BehaviourSearch, HiddenSteps, Rejection
@@ -39,9 +40,11 @@ from quorate.conform.pieces.caveats import (
 from quorate.conform.pieces.checkpoint import Checkpoint, PieceStart, make_checkpoint, piece_start
 from quorate.conform.pieces.portable_values import ValueExporter, ValueImporter
 from quorate.conform.read.events import Event, TraceFiles
+from quorate.conform.resolve.actions import is_free_step
 from quorate.conform.resolve.events import EventResolver
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.resolve.node_names import declared_node_sorts, node_ambiguity, spelling_warnings
+from quorate.conform.stepping.action_bodies import sent_kinds
 from quorate.conform.stepping.foldable import FoldingAnalysis
 from quorate.conform.stepping.folding import FoldedOrder, UndecidedStep, surely_equal
 from quorate.conform.stepping.single_step import Driver
@@ -83,6 +86,7 @@ class PieceJob:
     all_deviations: bool
     progress: Callable[[int, int], None] | None
     side_by_side: bool = True
+    keeps_run: bool = False  # of a whole trace, for a replay
     min_margin: int = MAX_UNNAMED  # of a folded order; a trace that needs a smaller one is divided
 
     @property
@@ -98,6 +102,17 @@ class ShownRejection:
     accepted: int
     steps: int
     trace: Trace | None
+
+
+@frozen
+class FittingRun:
+    """A run that has all events, and its instance. `forgotten` has the sets of messages that no step needs whole."""
+
+    path: RunPath
+    spec: ir.Spec
+    survey: Survey
+    slack: Mapping[str, int]
+    forgotten: frozenset[str]
 
 
 @frozen
@@ -128,6 +143,8 @@ class Findings:
     ambiguity: str = ""  # these two are as in `node_names`
     spellings: Mapping[str, str] = field(default_factory=dict)
     not_done: tuple[CheckNotDone, ...] = ()
+    run: FittingRun | None = None
+    has_passed_end: bool = False  # as in `Successors`
 
     @property
     def deviates(self) -> bool:
@@ -223,6 +240,11 @@ def _fit_axis(order: str, numbers: Set[int], margin: int, single: Set[int], leas
     return axis
 
 
+def _is_only_in_inputs(spec: ir.Spec, action: ir.ActionDecl) -> bool:
+    """Whether a hidden action is always a silent step. Other hidden steps come between the inputs."""
+    return is_free_step(action) and not sent_kinds(spec, action)
+
+
 class _PieceSearch:
     """The search for the events in one instance. `refused`: it could not be repeated with more of these elements."""
 
@@ -241,18 +263,25 @@ class _PieceSearch:
         named = {name: max(1, made.valuations[0].domains.sizes[name] - more) for name, more in slack.items()}
         self.driver = Driver(made, axes if axes or survey.started else None, branches=False, named=named)
         self.driver.monitor.overrun.update(before.overrun)
-        self.hidden = tuple(self._hidden_action_index(name) for name in job.renaming.hidden)
+        listed = tuple(self._hidden_action_index(name) for name in job.renaming.hidden)
+        has_inputs = job.trace.header.inputs
+        self.hidden = tuple(i for i in listed if not (has_inputs and _is_only_in_inputs(spec, spec.actions[i])))
         reader = ValueReader(spec, survey.names, made.valuations[0].domains)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
         self.states = list(self.driver.initial())
         self.matcher = EventMatcher(self.driver, resolver, first_state(self.driver))
-        commuting = Commutativity(spec, survey, bool(self.hidden))
+        commuting = Commutativity(spec, survey, bool(self.hidden), has_inputs)
         unseen = received_kinds(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
         self.messages = MessageMatcher(self.matcher, survey, self._fully_logged_kinds(), unseen)
         most = job.renaming.most_hidden
-        hidden = HiddenSteps(self.hidden, 1 if most is None else most, most is not None)
+        hidden = HiddenSteps(self.hidden, 1 if most is None else most, most is not None and bool(listed))
         self.steps = Successors(self.messages, job.guards, slack, job.max_states, job.budget)
-        self.search = BehaviourSearch(self.steps, self._make_tape(events), commuting, hidden, self._report_progress)
+        inputs = None
+        if has_inputs:
+            max_silent = hidden.max_steps if hidden.is_stated else MAX_SILENT
+            inputs = InputSteps(self.steps, listed or range(len(spec.actions)), max_silent, self._may_defer(commuting))
+        tape = self._make_tape(events)
+        self.search = BehaviourSearch(self.steps, tape, commuting, hidden, self._report_progress, inputs)
         self.unfoldable = {order for order in axes if 4 * slack[order] <= _MAX_SLACK}
         doubt = division_caveat(survey, before.end, commuting, unseen) if survey.is_piece else ""
         unclear = before.ambiguity or node_ambiguity(survey.names, job.renaming)
@@ -279,6 +308,13 @@ class _PieceSearch:
                 [Diagnostic("Q1004", f"`hidden` names `{name}`, which is not an action of the spec", hint=hint)]
             )
         return names.index(name)
+
+    def _may_defer(self, commuting: Commutativity) -> bool:
+        """Whether neither an event nor a step of another node can tell in which input a silent step is taken."""
+        survey = self.survey
+        has_fields = self.job.trace.header.complete or any(own or others for _, own, others in survey.kinds)
+        is_isolated = all(commuting.is_isolated(role.name) for role in self.job.spec.roles)
+        return is_isolated and not (has_fields or survey.is_piece or survey.gaps)
 
     def _fully_logged_kinds(self) -> frozenset[str]:
         """The kinds of messages that can be received only with an id that the trace has sent."""
@@ -373,14 +409,16 @@ class _PieceSearch:
                     self.caveats.earlier = self.caveats.earlier or UNCHECKED
                 ends = self.search.find_behaviours(self.search.skip_rejected_event(), self.unfoldable)
             end = None if last else self._make_checkpoint(run, ends)
-            return replace(self._findings_with_run(run, self.survey.events), end=end)
+            forgotten = frozenset(self.job.spec.variables[i].name for i in self.messages.forgettable.values())
+            fitting = run.path and FittingRun(run.path, self.job.spec, self.survey, self.slack, forgotten)
+            return replace(self._findings_with_run(run, self.survey.events), end=end, run=fitting)
         except (SearchAbandoned, UndecidedStep, *STOPS) as reason:
             return self._findings_so_far().with_stop_reason(reason)
 
     def _limit_caveat(self, first: PieceStart | None, rejection: Rejection) -> str:
         """A rejection counts if no limit has affected the search, or if a slice confirms it without any limit."""
         sizes = self._sizes_that_matter(first)
-        doubt = HIDDEN if self.search.hides_more else size_caveat(min(sizes)) if sizes else self._bound_caveat()
+        doubt = HIDDEN if self.search.lacks_hidden_steps else size_caveat(min(sizes)) if sizes else self._bound_caveat()
         if doubt and not self.has_rejected:
             other = _PieceSearch(self.job, self.before, self.survey, self.events, self.slack)
             cells = SizelessCells(other.driver, other.matcher.domains, self.slack.keys() | self.bounded, self.given)
@@ -449,7 +487,11 @@ class _PieceSearch:
         if any(start.sent is not None for start in starts) and any(map(self.messages.transit.has_messages, states)):
             left = CheckNotDone("whether the messages of `initially` are still in transit")
             self.matcher.resolver.not_done[left] = None
-        runs = [Hypothesis(state) for state in states]
+        is_exact = not (self.survey.is_piece or self.survey.started or self.survey.names.axes)
+        runs = [
+            Hypothesis(state, path=RunPath(None, state) if self.job.keeps_run and is_exact else None)
+            for state in states
+        ]
         for start in map(self.matcher.resolver.resolve_start, starts):
             runs = [self.steps.coverage.apply_start(run, start) for run in runs]
         return distinct(runs)
@@ -476,6 +518,7 @@ class _PieceSearch:
             sizes=tuple(
                 each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)
             ),
+            has_passed_end=self.steps.has_passed_end,
             overrun=frozenset(self.driver.monitor.overrun),
             margins={order: min(self.slack[order], _MAX_KEPT_MARGIN) for order in axes},
         )
@@ -490,7 +533,7 @@ class _PieceSearch:
         doubt = self.caveats.lasting_caveat() or (
             "" if not unnamed and self._is_only_end_state(run, others) else CUT_OFF
         )
-        limit = HIDDEN if self.search.hides_more else self._bound_caveat()
+        limit = HIDDEN if self.search.lacks_hidden_steps else self._bound_caveat()
         return replace(end, doubt=doubt or self.caveats.lasting_caveat() or limit or self.steps.excuse)
 
     def _is_only_end_state(self, run: Hypothesis, others: Iterable[Hypothesis]) -> bool:
@@ -507,7 +550,7 @@ class _PieceSearch:
     def _record_rejection(self, rejection: Rejection, excuse: str) -> None:
         event, found = rejected_event(self.steps, rejection), self.found
         closest, code = event.obstacles[0], () if event.code is None else (event.code,)
-        action = event.action or "event without a name"
+        action = event.action or ("event without a name" if rejection.ordered.resolved.core is None else "input")
         doubt = excuse or self.caveats.why_uncertain(rejection, found.deviates)
         new = Deviation(action, summarize_obstacle(closest), event, 1, ((event.file, event.line),), code, doubt)
         if found.shown is None or not (new.doubt or found.deviates):

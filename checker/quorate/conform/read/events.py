@@ -36,7 +36,7 @@ _LOGGER_MEMBERS = frozenset(
 _WRAPPED = re.compile(r"""["'](?:action|node|received|sent|set|trace)\\*["']\s*:""")
 
 _START = ("start", "base", "in_transit")
-_HEADER = ("trace", "spec", "nodes", "complete", "messages", "ordered", "features", "constants", *_START)
+_HEADER = ("trace", "spec", "nodes", "complete", "messages", "inputs", "ordered", "features", "constants", *_START)
 _MESSAGE = ("id", "type", "from", "to", "fields")
 
 
@@ -146,6 +146,7 @@ class Header:
     constants: Mapping[str, Json] = field(default_factory=dict)
     where: TraceLine = TraceLine("the trace", 1, "")
     start: tuple[Event, ...] = ()
+    inputs: bool = False
 
     def merge(self, other: Header) -> Header:
         """The combined header of several files. Their events are not in a total order.
@@ -159,6 +160,9 @@ class Header:
         for name in self.constants.keys() & other.constants.keys():
             if self.constants[name] != other.constants[name]:
                 raise other.where.error("Q1001", f"the constant `{name}` has another value in an earlier file")
+        if self.inputs != other.inputs:
+            where = self.where if self.inputs else other.where
+            raise where.error("Q1001", "only some of the files have `inputs`", "put it into the header of each file")
         nodes = {**self.nodes}
         for sort, names in other.nodes.items():
             nodes[sort] = tuple(dict.fromkeys((*nodes.get(sort, ()), *names)))
@@ -173,6 +177,7 @@ class Header:
             constants={**self.constants, **other.constants},
             where=other.where,
             start=self.start if continues else (*self.start, *new),
+            inputs=self.inputs,
         )
 
 
@@ -240,10 +245,10 @@ class TraceFiles:
 
 
 def open_trace(
-    files: Iterable[str], follow: bool = False, adapter: Adapter | None = None, ignored: Iterable[str] = ()
+    files: Iterable[str | LogFile], follow: bool = False, adapter: Adapter | None = None, ignored: Iterable[str] = ()
 ) -> TraceFiles:
     """Open the files of a trace and read their headers. Raises SpecError (Q0701, Q0705, Q1001, Q1020)."""
-    logs = {file: LogFile(file, follow) for file in files}
+    logs = {log.name: log for log in (LogFile(file, follow) if isinstance(file, str) else file for file in files)}
     skipped, unchecked = (_LOGGER_MEMBERS | set(ignored)) - {*MEMBERS, *_HEADER}, UncheckedLines()
 
     def lines(file: str, checks_text: bool = False) -> Iterator[JsonLine | None]:
@@ -416,15 +421,19 @@ def parse_header(where: TraceLine, data: dict[str, Json]) -> Header:
     complete = _typed_member(where, data, "complete", list, [])
     if not all(isinstance(name, str) for name in complete):
         raise where.error("Q1001", "`complete` must be an array of field names")
+    inputs = _typed_member(where, data, "inputs", bool, False)
+    if inputs and data.get("messages") is False:
+        raise where.error("Q1001", "`inputs` needs all messages", "remove `messages`")
     return Header(
         spec=_typed_member(where, data, "spec", str, None),
         nodes={sort: tuple(names) for sort, names in nodes.items()},
         complete=frozenset(complete),
-        messages=_typed_member(where, data, "messages", bool, False),
+        messages=_typed_member(where, data, "messages", bool, inputs),
         ordered=_typed_member(where, data, "ordered", bool, False),
         constants=_typed_member(where, data, "constants", dict, {}),
         where=where,
         start=_start_events(where, data, [name for names in nodes.values() for name in names]),
+        inputs=inputs,
     )
 
 

@@ -3,7 +3,7 @@
 import os
 import select
 import stat
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from quorate import files
@@ -13,14 +13,18 @@ from quorate.files import STANDARD_INPUT, read_error, unreadable_error
 class LogFile:
     """One log. A regular file is read again for each pass. Other logs are read once, except for the lines in memory.
 
-    With `follow`, the end of a regular file is not the end of the log, and None stands for "no new line yet".
+    With `follow`, the end of a regular file is not the end of the log, and None stands for "no new line yet". With
+    `content`, the log has these lines, and there is no file.
     """
 
-    def __init__(self, name: str, follow: bool = False) -> None:
+    def __init__(self, name: str, follow: bool = False, content: Iterable[bytes] | None = None) -> None:
         self.name, self.follow = name, follow
+        self._held = list(content or ())
+        self._rest: Iterator[bytes | None] | None = iter(())
+        if content is not None:
+            return
         self._status = self._stat()
         self._regular = name != STANDARD_INPUT and stat.S_ISREG(self._status.st_mode)
-        self._held: list[bytes] = []
         self._rest = None if self._regular and not follow else self._read()
 
     def lines(self, hold: bool = True) -> Iterator[bytes | None]:

@@ -81,6 +81,13 @@ class ActionResolver:
             self._without_args[key] = found
         return found
 
+    def free_candidates(self, node: tuple[str, int]) -> tuple[Candidate, ...]:
+        """The steps that a node can take in any input."""
+        if node not in self._without_args:
+            own = ((i, a) for i, a in enumerate(self.spec.actions) if a.role == node[0] and is_free_step(a))
+            self._without_args[node] = tuple(Candidate(i, {a.parameters[0].uid: node[1]}) for i, a in own)
+        return self._without_args[node]
+
     def candidate(self, event: Event, node: tuple[str, int] | None, number: int) -> Candidate | None:
         """The action with the choices that the event gives.
 
@@ -128,6 +135,11 @@ class ActionResolver:
             types = {b.name: [*dict.fromkeys(c.type for c in picked if c.name == b.name)] for b in picked}
             known = self._choices[number] = {b.name: b for b in parameters}, types
         return known
+
+
+def is_free_step(action: ir.ActionDecl) -> bool:
+    """Whether a node takes the step by itself: it is neither a handler nor a fault."""
+    return action.role is not None and action.kind in ("action", "timeout")
 
 
 def message_parameter(action: ir.ActionDecl) -> ir.Binder | None:

@@ -29,6 +29,8 @@ class ResolvedEvent(NamedTuple):
     * `nth`: the number of earlier events of the same lane.
     * `killed`: the event is a restart, and the trace does not have the crash.
     * `base`: for some orders, the element up to which the event does not list all entries of maps.
+    * `core`: if the event is an input, the candidates for the step that it names or that receives its message.
+      `candidates` then has all of its possible steps.
     * `outside`: a sentence about a value that is outside of its type. Such an event has no candidates.
     """
 
@@ -48,6 +50,7 @@ class ResolvedEvent(NamedTuple):
     reading: EventForm = EventForm.STEP
     base: tuple[tuple[str, int], ...] = ()
     outside: str = ""
+    core: tuple[Candidate, ...] | None = None
 
     @property
     def place(self) -> EventIndex:
@@ -164,7 +167,7 @@ class EventResolver:
         changes = self.places.resolve_changes(event, node) if event.set else ()
         present = self.places.resolve_values(event, node, event.present) if event.present else ()
         sent = self.patterns.sent_patterns(event, node)
-        return ResolvedEvent(
+        found = ResolvedEvent(
             event,
             node,
             self.actions.candidates(event, node, numbers),
@@ -177,6 +180,25 @@ class EventResolver:
             complete=self.complete_variables[event.where.file],
             nth=nth,
         )
+        return self._as_input(found) if self.trace.header.inputs else found
+
+    def _as_input(self, resolved: ResolvedEvent) -> ResolvedEvent:
+        """The event as an input, unless it is a fault or has no node of a role. Raises SpecError (Q1001, Q1002)."""
+        event, node, actions = resolved.event, resolved.node, self.spec.actions
+        if event.node is not None and node is None and event.action is None:
+            hint = "list it in `nodes` of the header, or give the `action`"
+            raise event.where.error("Q1002", f"the role of `{event.node}` is unknown, so it can have no input", hint)
+        if node is None or any(actions[c.action].kind not in ("action", "timeout", "on") for c in resolved.candidates):
+            return resolved
+        if event.received is not None and event.received_id is None:
+            raise event.where.error("Q1001", "an input needs the `id` of the message that it receives")
+        core = resolved.candidates
+        if event.action is None:
+            has_core = event.received is not None or bool(event.args)
+            core = tuple(c for c in core if has_core and actions[c.action].role is not None)
+            if event.args and not core:
+                raise event.where.error("Q1002", f"no action of {node[0]} has these `args`", "give the `action`")
+        return resolved._replace(candidates=(*core, *self.actions.free_candidates(node)), core=core, idle=False)
 
     # --- nodes --------------------------------------------------------------------------------------
 

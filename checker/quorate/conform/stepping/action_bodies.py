@@ -45,6 +45,20 @@ def _built_messages(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[tuple[str,
     return ((e.type.name, e.fields) for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message))
 
 
+def always_sends(action: ir.ActionDecl) -> bool:
+    """Whether each step of an action surely sends a message."""
+    for statement in action.body:
+        match statement:
+            case ir.Send(messages=ir.SetLiteral() as sending) | ir.Assign(value=ir.BagWith() | ir.Enqueue() as sending):
+                if any(
+                    isinstance(e, ir.Construct) and isinstance(e.type, ty.Message) for e in traverse.children(sending)
+                ):
+                    return True
+            case _:
+                pass
+    return False
+
+
 def parameters_in_messages(spec: ir.Spec, action: ir.ActionDecl) -> dict[str, dict[int, ir.Binder]]:
     """By kind and position, the parameter that is this field in each such message that the action sends."""
     if any(variable.kind == "queued" for variable in spec.variables):  # a step also sends what others have built

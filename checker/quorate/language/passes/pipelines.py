@@ -96,16 +96,17 @@ def prepare_for_scenarios(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     return apply_passes(spec, *_bind_instance(decl, with_bounds, with_constraints, with_limits))
 
 
-def prepare_for_traces(spec: ir.Spec) -> ir.Spec:
+def prepare_for_traces(spec: ir.Spec, tested: Collection[ir.Expr] = ()) -> ir.Spec:
     """The spec that recorded runs must match: without properties, and without the ghost state that only they read.
 
     A message without a handler is never in transit, so the set of sent ones stays to show that a step sends it.
+    So do the sets that the `tested` formulas read.
     """
     outputs = {m.name for m in spec.messages} - {a.message for a in spec.actions if a.kind == "on"}
     kept = (
         ir.Read(v.name, type=v.type, span=v.span) for v in spec.variables if v.kind == "sent" and v.message in outputs
     )
-    needed = partial(without_history, constraints=tuple(kept), errors=HistoryErrors.OF_SENDS)
+    needed = partial(without_history, constraints=(*kept, *tested), errors=HistoryErrors.OF_SENDS)
     return apply_passes(spec, without_safety, without_liveness, needed)
 
 

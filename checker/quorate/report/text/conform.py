@@ -97,6 +97,9 @@ def answer_sentence(found: Conformance) -> str:
             return f"{word} in part: {steps}; not checked: the others, which need messages from before the start"
         case Word.CONFORMS:
             return f"{word}: {steps} of the spec{start}"
+        case Word.DEVIATES if found.fault is not None and found.fault.obstacles[0].kind == "invariant":
+            place = f"`{found.fault.obstacles[0].action}` at line {found.fault.line} of {found.fault.file}"
+            return f"{word}: {steps} of the spec, but each run that fits violates an invariant, such as {place}"
         case Word.DEVIATES if found.fault is not None:
             total = f" of {found.events:,}" if found.finished else ""
             unchecked = found.assumed or (found.deviations and found.deviations[0].doubt)

@@ -1,5 +1,6 @@
 """The branches that the steps of a search take: how the interpreter records them, and the result for a verdict."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 from quorate.interpret.expansion import Expansion
@@ -31,9 +32,9 @@ class BranchRecorder:
         return self._real.expand(state)
 
 
-def coverage_of(spec: ir.Spec, searched: SpecWithBranchFlags, answer: Answer) -> Coverage:
-    """Return the coverage of all branches of the spec. Those without an exact flag in the search are not measured."""
-    taken = {searched.branches[number] for number in answer.branches}
+def branch_coverage(spec: ir.Spec, searched: SpecWithBranchFlags, flags: Iterable[int]) -> tuple[BranchCoverage, ...]:
+    """Return all branches of the spec, if these flags were set. Those without an exact flag are not measured."""
+    taken = {searched.branches[number] for number in flags}
     measured = (set(searched.branches) - searched.inexact) | taken
 
     def result(branch: WrittenBranch) -> BranchCoverage:
@@ -41,7 +42,11 @@ def coverage_of(spec: ir.Spec, searched: SpecWithBranchFlags, answer: Answer) ->
         return BranchCoverage(branch.kind, span_text(branch.condition), span_place(branch.span), was_taken)
 
     written = dict.fromkeys((*WrittenBranches(spec).in_steps, *searched.branches))
-    branches = sorted(map(result, written), key=lambda b: (b.place.file, b.place.line, b.place.column))
+    return tuple(sorted(map(result, written), key=lambda b: (b.place.file, b.place.line, b.place.column)))
+
+
+def coverage_of(spec: ir.Spec, searched: SpecWithBranchFlags, answer: Answer) -> Coverage:
+    """Return the coverage of a search."""
     is_whole = answer.end is End.COMPLETE and all(finding.subject != ERROR for finding in answer.found)
     # Even a view that hides no behaviour can hide a branch that assigns only hidden variables.
-    return Coverage(is_whole and answer.view is None, tuple(branches), answer.spread)
+    return Coverage(is_whole and answer.view is None, branch_coverage(spec, searched, answer.branches), answer.spread)

@@ -1,0 +1,227 @@
+"""An event that is one input of its node: any steps of this node that together send exactly its messages.
+
+The *core* is the step that the event names, or that handles its message. Each other step sends some of the messages,
+or is *silent*. The runs with the fewest silent steps come first, and the others are computed only on demand.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from heapq import heappop, heappush
+from itertools import chain, combinations, count, islice
+from typing import NamedTuple
+
+from quorate.conform.match.event_matching import SentMessages
+from quorate.conform.match.messages import MAX_ASSIGNMENTS, Hypothesis
+from quorate.conform.match.successors import MAX_TRIED, Attempt, Successors
+from quorate.conform.resolve.actions import Candidate
+from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.resolve.patterns import MessagePattern, group_copies
+from quorate.conform.stepping.action_bodies import always_sends
+from quorate.conform.stepping.folding import UndecidedStep
+from quorate.conform.stepping.single_step import TakenStep
+from quorate.interpret.domains import Value
+
+MAX_SILENT = 4
+"""The number of silent steps in a row that are tried, unless the map file has `most_hidden`."""
+
+_SILENT_COST, _IGNORING_COST = 2, 3
+
+type _Send = tuple[int, ...]
+"""The positions in `sent` of one message, or of the copies of one broadcast."""
+
+
+class _Progress(NamedTuple):
+    """A run within an input, with the messages that are still to be sent."""
+
+    run: Hypothesis
+    unsent: tuple[_Send, ...]
+    needs_core: bool
+
+
+class InputSteps:
+    """Finds the steps of inputs. `silent` has the actions that may be silent, and `max_silent` how many in a row.
+
+    `defers`: no other node can see a silent step, so those at the end of an input are left to the node's next event.
+    Afterwards, `needs_more` says whether a further silent step would have reached a new run.
+    """
+
+    def __init__(self, steps: Successors, silent: Collection[int], max_silent: int, defers: bool) -> None:
+        self.steps, self._matcher, self._messages = steps, steps.matcher, steps.messages
+        spec = steps.driver.spec
+        self._may_be_silent = [not always_sends(action) for action in spec.actions]
+        self._silent = {number for number in silent if self._may_be_silent[number]}
+        self._max_silent, self._defers = max_silent, defers
+        self.needs_more = False
+
+    def runs_after_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
+        """Like `Successors.runs_after_event`. Silent steps can also come before a fault of a node that is up."""
+        is_down = resolved.restored and not resolved.killed
+        if resolved.node is None or is_down or self.steps.is_unchecked(run, resolved):
+            yield from self.steps.runs_after_event(run, resolved, tried)
+        elif resolved.core is None:
+            for before in self._finished_runs(_Progress(run, (), False), resolved, [], trailing=True):
+                try:
+                    yield from self.steps.runs_after_event(before, resolved, tried)
+                except UndecidedStep as reason:
+                    self.steps.note_undecided(reason)
+        else:
+            sends = tuple(map(tuple, group_copies([pattern for _, pattern in resolved.sent or ()])))
+            first = _Progress(run, sends, bool(resolved.core) or resolved.received is not None)
+            for after in self._finished_runs(first, resolved, tried, trailing=not self._defers):
+                yield from (runs := self.steps.runs_with_fields(run.state, resolved, after))
+                if not runs and after.past is not run.past and len(tried) < MAX_TRIED:
+                    tried.append((run.state, after.past[-1][1]))
+
+    def _finished_runs(
+        self, first: _Progress, resolved: ResolvedEvent, tried: list[Attempt], trailing: bool
+    ) -> Iterator[Hypothesis]:
+        """The runs that have taken the core and sent all messages. With `trailing`, silent steps can follow."""
+        assert resolved.node is not None
+        free = self._matcher.resolver.actions.free_candidates(resolved.node)
+        # The cost, a number that puts the latest first, the silent steps in a row, and a source of such runs.
+        todo: list[tuple[int, int, int, Iterator[_Progress]]] = [(0, 0, 0, iter([first]))]
+        if resolved.received is not None and resolved.event.action is None and not resolved.event.args:
+            todo.append((_IGNORING_COST, 0, 0, self._after_ignoring(first, resolved)))
+        numbers, beyond = count(-1, -1), list[Iterator[_Progress]]()
+        seen: dict[_Progress, int] = {}
+        failed: dict[int, list[Attempt]] = defaultdict(list)  # by the number of unsent messages
+        while todo:
+            cost, _, row, source = todo[0]
+            if (here := self._next_progress(source)) is None:
+                heappop(todo)
+                continue
+            if seen.get(here, row + 1) <= row:
+                continue
+            seen[here] = row
+            if len(seen) > self.steps.max_states:
+                raise self.steps.too_many_states()
+            self._note_progress(here, resolved)
+            attempts = failed[len(here.unsent)]
+            if here.unsent or here.needs_core:
+                heappush(todo, (cost, next(numbers), 0, self._after_visible(here, resolved, free, attempts)))
+            else:
+                yield here.run
+                if not trailing:
+                    continue
+            if row < self._max_silent:
+                heappush(todo, (cost + _SILENT_COST, next(numbers), row + 1, self._after_silent(here, resolved, free)))
+            else:
+                beyond.append(self._after_silent(here, resolved, free))
+        tried += failed[min(failed)]
+        source = chain.from_iterable(beyond)
+        while not self.needs_more and (here := self._next_progress(source)) is not None:
+            self.needs_more = here not in seen
+
+    def _note_progress(self, here: _Progress, resolved: ResolvedEvent) -> None:
+        """Keep what the furthest run has left of an input, for the report."""
+        old, unsent = self.steps.left_of_input.get(resolved.place), sum(map(len, here.unsent))
+        if old is None or (unsent, here.needs_core) < (len(old.sent or ()), old.received is not None):
+            received = resolved.received if here.needs_core else None
+            self.steps.left_of_input[resolved.place] = resolved._replace(
+                sent=_listed(resolved, here.unsent), received=received
+            )
+
+    def _next_progress(self, source: Iterator[_Progress]) -> _Progress | None:
+        try:
+            return next(source, None)
+        except UndecidedStep as reason:
+            self.steps.note_undecided(reason)
+            return None
+
+    # --- single steps ---------------------------------------------------------------------------------
+
+    def _after_ignoring(self, here: _Progress, resolved: ResolvedEvent) -> Iterator[_Progress]:
+        assert isinstance(resolved.received, str)
+        actions = [candidate.action for candidate in resolved.core or ()]
+        for before in self.steps.runs_with_losses(here.run, resolved.node, actions, resolved.received):
+            for run in self._messages.runs_after_ignoring(before, resolved):
+                yield _Progress(run, here.unsent, False)
+
+    def _after_silent(self, here: _Progress, resolved: ResolvedEvent, free: Sequence[Candidate]) -> Iterator[_Progress]:
+        for candidate in (each for each in free if each.action in self._silent):
+            part = _single_step(resolved, (candidate,), is_core=False)
+            for result in self.steps.attempt(here.run.state, candidate, candidate.given):
+                if isinstance(result, TakenStep):
+                    for run in self.steps.runs_after_step(here.run, part._replace(sent=()), result):
+                        yield here._replace(run=run)
+
+    def _after_visible(
+        self, here: _Progress, resolved: ResolvedEvent, free: Sequence[Candidate], tried: list[Attempt]
+    ) -> Iterator[_Progress]:
+        """The progress after the core, or after another step that sends."""
+        if here.needs_core:
+            core = _single_step(resolved, resolved.core or (), is_core=True)
+            actions = [candidate.action for candidate in core.candidates]
+            for before in self.steps.runs_with_losses(here.run, core.node, actions, core.event.received_id):
+                for candidate, given in self._messages.candidates(before, core):
+                    chosen = Candidate(candidate.action, given, candidate.picks)
+                    after = _Progress(before, here.unsent, False)
+                    yield from self._after_action(after, resolved, chosen, True, tried)
+        for candidate in free:
+            yield from self._after_action(here, resolved, candidate, False, tried)
+
+    def _after_action(
+        self, here: _Progress, resolved: ResolvedEvent, candidate: Candidate, is_core: bool, tried: list[Attempt]
+    ) -> Iterator[_Progress]:
+        part = _single_step(resolved, (candidate,), is_core)
+        patterns = [(resolved.sent or ())[send[0]][1] for send in here.unsent]
+        for given in self._parameter_choices(candidate, patterns, is_core):
+            for result in self.steps.attempt(here.run.state, candidate, given):
+                is_used = False
+                if isinstance(result, TakenStep):
+                    sent = self._matcher.sent_messages(here.run.state, result)
+                    for chosen in self._possible_sends(here.unsent, patterns, sent) if sent or is_core else ():
+                        own = part._replace(sent=_listed(resolved, chosen))
+                        unsent = tuple(send for send in here.unsent if send not in chosen)
+                        for run in self.steps.runs_after_step(here.run, own, result):
+                            is_used = True
+                            yield _Progress(run, unsent, here.needs_core)
+                if not is_used and len(tried) < MAX_TRIED:
+                    tried.append((here.run.state, result))
+
+    def _parameter_choices(
+        self, candidate: Candidate, patterns: Sequence[MessagePattern], is_core: bool
+    ) -> list[Mapping[int, Value]]:
+        """The parameters for each message that the action may send. The core may also send none."""
+        own = (each for each in patterns if each.kind in self._matcher.sends[candidate.action])
+        found = [self._matcher.with_shown_parameters(candidate, each).given for each in own]
+        if is_core and (self._may_be_silent[candidate.action] or not found):
+            found.append(candidate.given)
+        return [given for i, given in enumerate(found) if given not in found[:i]]
+
+    def _possible_sends(
+        self, unsent: Sequence[_Send], patterns: Sequence[MessagePattern], sent: SentMessages
+    ) -> Iterator[list[_Send]]:
+        """The choices of listed messages that may be those of a step, the largest first."""
+        fitting = [{i for i, p in enumerate(patterns) if p.kind == kind and p.fits(message)} for kind, message in sent]
+        if not all(fitting):
+            return
+        forced = {i for each in fitting if len(each) == 1 for i in each}
+        optional = sorted(set[int]().union(*fitting) - forced)
+        repeats = any(kind not in self._matcher.transit_kinds for kind, _ in sent)  # a set can merge equal messages
+        sizes = range(len(optional) if repeats else len(sent) - len(forced), -1, -1)
+        choices = (more for size in sizes for more in combinations(optional, size))
+        for more in islice(choices, MAX_ASSIGNMENTS):
+            if self._keeps_queue_order(chosen := forced.union(more), patterns):
+                yield [unsent[i] for i in sorted(chosen)]
+        self._messages.cut |= next(choices, None) is not None
+
+    def _keeps_queue_order(self, chosen: Collection[int], patterns: Sequence[MessagePattern]) -> bool:
+        """Whether no chosen message overtakes an earlier one in its queue."""
+        queued = [i for i, each in enumerate(patterns) if each.kind in self._messages.transit.in_queues]
+        return not any(
+            self._matcher.may_share_queue(patterns[earlier], patterns[later])
+            for earlier, later in combinations(queued, 2)
+            if later in chosen and earlier not in chosen
+        )
+
+
+def _listed(resolved: ResolvedEvent, sends: Iterable[_Send]) -> tuple[tuple[str | None, MessagePattern], ...]:
+    """These messages of an event, in its order."""
+    return tuple((resolved.sent or ())[i] for i in sorted(chain(*sends)))
+
+
+def _single_step(resolved: ResolvedEvent, candidates: tuple[Candidate, ...], is_core: bool) -> ResolvedEvent:
+    """An event for one step of an input. It says nothing about fields or sent messages."""
+    received, content = (resolved.received, resolved.content) if is_core else (None, None)
+    return ResolvedEvent(resolved.event, resolved.node, candidates, received=received, content=content)

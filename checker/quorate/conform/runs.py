@@ -1,0 +1,76 @@
+"""Conformance of many runs in memory to one spec, and the steps and branches that they cover."""
+
+import json
+from collections.abc import Iterable, Mapping
+
+from quorate.conform.conformance import ConformanceOptions, check_logs
+from quorate.conform.read.events import Json, TraceLine
+from quorate.conform.read.log_files import LogFile
+from quorate.conform.replay import TraceSpec
+from quorate.conform.resolve.map_file import NameMap
+from quorate.language import ir
+from quorate.search.reporting.coverage import branch_coverage
+from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
+from quorate.verdict import Conformance, Conforms
+from quorate.verdict.coverage import BranchCoverage
+
+
+@frozen
+class RunCoverage:
+    """The actions that runs have taken, by name, and their branches, by the numbers of a `RunChecker` of this spec."""
+
+    steps: frozenset[str] = frozenset()
+    branches: frozenset[int] = frozenset()
+
+    def __or__(self, other: RunCoverage) -> RunCoverage:
+        return RunCoverage(self.steps | other.steps, self.branches | other.branches)
+
+
+@frozen
+class CheckedRun:
+    """The answer for a run. If it conforms, `coverage` is that of one behaviour that fits it.
+
+    `untested` has the reason for each invariant that was not tested in full.
+    """
+
+    answer: Conformance
+    coverage: RunCoverage
+    untested: Mapping[str, str]
+
+
+class RunChecker:
+    """Checks runs against one spec, which it prepares once. Raises SpecError (Q1004) for a map of text logs."""
+
+    def __init__(
+        self, spec: ir.Spec, renaming: NameMap | None = None, options: ConformanceOptions | None = None
+    ) -> None:
+        if renaming is not None and renaming.text is not None:
+            message = "a map file with `lines` is for text logs, and these runs have events"
+            raise SpecError([Diagnostic("Q1004", message, hint="remove `lines`")])
+        self._renaming, self._options = renaming, options or ConformanceOptions()
+        self._prepared = TraceSpec(spec, self._options.invariants, branches=True)
+
+    def check(self, lines: Iterable[Mapping[str, Json]], name: str = "run") -> CheckedRun:
+        """Check the objects of a trace, of which the first can be a header. Raises SpecError if one is invalid."""
+        log = LogFile(name, content=(_encode_line(line, name, number) for number, line in enumerate(lines, 1)))
+        answer, replayed = check_logs(self._prepared, [log], self._renaming, self._options)
+        coverage = RunCoverage(frozenset(action for action, _ in answer.actions), replayed.branches)
+        return CheckedRun(answer, coverage if answer.answer is Conforms.YES else RunCoverage(), replayed.untested)
+
+    def missed_steps(self, coverage: RunCoverage) -> tuple[str, ...]:
+        """The actions that no run has taken. A loss is none of them, because no trace shows it."""
+        actions = self._prepared.searched.actions
+        return tuple(each.qualified for each in actions if each.kind != "lose" and each.qualified not in coverage.steps)
+
+    def branch_coverage(self, coverage: RunCoverage) -> tuple[BranchCoverage, ...]:
+        """All branches of the spec, each with whether a run has taken it."""
+        return branch_coverage(self._prepared.written, self._prepared.flagged, coverage.branches)
+
+
+def _encode_line(line: Mapping[str, Json], name: str, number: int) -> bytes:
+    try:
+        return json.dumps(line).encode() + b"\n"
+    except (TypeError, ValueError) as error:
+        hint = "use only dictionaries, lists, strings, integers, Booleans and `None`"
+        raise TraceLine(name, number, repr(line)).error("Q1001", f"this event is not JSON: {error}", hint) from None
