@@ -271,7 +271,7 @@ def damaged(events: list[Json], rng: random.Random) -> Iterator[Json]:
             yield from (*events[:a], *events[a + 1 : b + 1], events[a], *events[b + 1 :])
         case 2 if "sent" not in events[a] or not events[a]["sent"]:
             yield from (*events[:b], events[a], *events[b:])
-        case 3 if events[a].get("node") == events[b].get("node") and events[a]["action"] == events[b]["action"]:
+        case 3 if all(events[a].get(member) == events[b].get(member) for member in ("node", "action")):
             yield from (*events[:a], {**events[a], "set": events[b].get("set", {})}, *events[a + 1 :])
         case _:
             received = [e["received"] for e in events if isinstance(e.get("received"), str)]
