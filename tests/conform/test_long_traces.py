@@ -176,4 +176,5 @@ def test_simulated_runs_conform_in_pieces(features: Features, in_pieces: None, t
     plan = replace(planned("raft", 3, 3, features), operations=25, end=1e6)
     lines = simulate(plan, PROTOCOLS["raft"], record=True).trace
     answer = check(tmp_path, runs.spec(lines[0]["spec"]), *apart(lines), window=3000)
-    assert answer.answer is YES and answer.events > 600 and not answer.notes
+    assert answer.answer is YES and answer.events > 600
+    assert all(note.startswith("invariants not tested") for note in answer.notes)

@@ -93,7 +93,8 @@ def command(
 
     If it is not, prints the first event that the spec does not allow and, for each action that could match it, the
     guard that was false, with its values. It then continues with the state that the trace reports, and lists all
-    deviations by kind; for a module, it stops. `quorate explain trace-format` describes the format of traces.
+    deviations by kind; for a module, it stops. If all events fit a spec, it tests the invariants on the run.
+    `quorate explain trace-format` describes the format of traces.
     """
     from quorate.cli.output.progress import CountProgress
     from quorate.conform.conformance import ConformanceOptions, conform

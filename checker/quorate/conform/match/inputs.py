@@ -96,7 +96,7 @@ class InputSteps:
             if len(seen) > self.steps.max_states:
                 raise self.steps.too_many_states()
             self._note_progress(here, resolved)
-            attempts = failed[len(here.unsent)]
+            attempts = failed[sum(map(len, here.unsent))]
             if here.unsent or here.needs_core:
                 heappush(todo, (cost, next(numbers), 0, self._after_visible(here, resolved, free, attempts)))
             else:
@@ -107,7 +107,7 @@ class InputSteps:
                 heappush(todo, (cost + _SILENT_COST, next(numbers), row + 1, self._after_silent(here, resolved, free)))
             else:
                 beyond.append(self._after_silent(here, resolved, free))
-        tried += failed[min(failed)]
+        tried += failed[len(self.steps.left_of_input[resolved.place].sent or ())]  # if this run came furthest
         source = chain.from_iterable(beyond)
         while not self.needs_more and (here := self._next_progress(source)) is not None:
             self.needs_more = here not in seen

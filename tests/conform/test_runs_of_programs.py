@@ -1,0 +1,324 @@
+"""Runs as programs make them: inputs, copies of broadcasts, wrong values, invariants, and many runs in memory."""
+
+import random
+from collections import Counter
+from pathlib import Path
+from typing import Any
+
+import pytest
+from quorate.conform import replay
+from quorate.conform.conformance import ConformanceOptions
+from quorate.conform.read.events import TraceFiles
+from quorate.conform.resolve.map_file import NameMap
+from quorate.conform.runs import CheckedRun, RunChecker, RunCoverage
+from quorate.report.text.conform import answer_sentence
+from quorate.source import SpecError
+from quorate.verdict import Conforms
+
+from tests.catalogue import seeds
+from tests.conform.checking import Json, check, raft, spec_of
+from tests.conform.random_runs import random_run
+
+YES, NO, UNKNOWN = Conforms.YES, Conforms.NO, Conforms.UNKNOWN
+
+LOCK = """
+spec Lock
+sort Node
+order Index from zero
+
+message Ask(n: 0..3) from Node
+message Grant(n: 0..3) from Node to Node
+message Batch(first: Index, last: Index) from Node to Node
+network lossy, duplicating, reordering
+network {network} for Grant
+
+role Node
+    durable asked: 0..3 = 0
+    durable last: Index = zero
+    volatile granted: Bool = false
+    volatile holds: Bool = false
+
+    action ask(n in 1..2)
+        require n > asked
+        asked := n
+        send Ask(n)
+
+    on Ask(m)
+        if m.n > 1
+            send Grant(m.n) to m.from
+        else
+            send Grant(0) to m.from
+
+    on Grant(m)
+        granted := m.n > 1
+
+    action take
+        require granted
+        granted := false
+        holds := true
+
+    action release
+        require holds
+        holds := false
+
+    action append
+        last := last.next
+
+    action ship(a in Index, b in Index, n in Node)
+        require holds and a <= b <= last
+        send Batch(a, b) to n
+"""
+EXCLUSIVE = "invariant Exclusive\n    forall p, q in Node: p.holds and q.holds => p == q\n"
+HEAD = {"trace": 1, "messages": True, "ordered": True, "nodes": {"Node": ["a", "b", "c"]}}
+INPUTS = {**HEAD, "inputs": True}
+
+
+def run(*lines: Json, more: str = "", network: str = "reordering", hidden: str = "", **options: Any) -> CheckedRun:
+    renaming = NameMap(hidden=tuple(f"Node.{name}" for name in hidden.split()))
+    return RunChecker(spec_of(LOCK.format(network=network) + more), renaming, ConformanceOptions(**options)).check(lines)
+
+
+def message(name: str, kind: str, to: str, **fields: Any) -> Json:
+    return {"id": name, "type": kind, "to": to, "fields": fields}
+
+
+def ask(node: str = "a", to: str = "bc", n: int = 2) -> Json:
+    return {"node": node, "sent": [message(f"{node}{each}", "Ask", each, n=n) for each in to]}
+
+
+def grant(node: str = "b", to: str = "a", n: int = 2) -> Json:
+    return {"node": node, "received": to + node, "sent": [message(f"g{to}", "Grant", to, n=n)]}
+
+
+def ship(node: str = "a", last: int = 0, name: str = "s") -> Json:
+    return {"node": node, "sent": [message(name + node, "Batch", "c", first=0, last=last)]}
+
+
+GRANTED = ask(), grant(), {"node": "a", "received": "ga"}
+
+
+# --- broadcasts, parameters and values --------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("events", "expected", "is_whole"),
+    [
+        ([ask(), grant()], YES, True),
+        ([ask(to="abc"), grant()], YES, True),
+        ([ask(to="b"), grant()], YES, False),
+        ([ask(to="bcx")], YES, False),
+        ([ask(), {**grant(), "received": "ac"}], YES, False),
+        ([{"node": "a", "sent": [*ask(to="b")["sent"], *ask(to="c", n=1)["sent"]]}], NO, True),
+        ([{"node": "a", "sent": [*ask()["sent"], message("again", "Ask", "b", n=2)]}], NO, False),
+    ],
+)
+def test_equal_copies_for_different_nodes_are_one_broadcast(events: list[Json], expected: Conforms, is_whole: bool):
+    answer = run(HEAD, *events).answer
+    assert answer.answer is expected and (expected is NO or is_whole is not bool(answer.not_done))
+
+
+def test_a_sent_message_gives_the_parameters() -> None:
+    holding = *GRANTED, {"node": "a", "action": "take"}
+    (obstacle,) = run(HEAD, *holding, {**ship(last=300), "action": "ship"}).answer.fault.obstacles
+    assert dict(obstacle.arguments)["b"] == 300 and not obstacle.others
+
+
+def test_a_field_gives_no_parameter_outside_of_its_range() -> None:
+    assert run(HEAD, {**ask(n=3), "action": "ask"}).answer.answer is NO
+
+
+@pytest.mark.parametrize(
+    "event",
+    [
+        ask(n=4),
+        ship(last=-1),
+        {"node": "a", "action": "ask", "args": {"n": 0}},
+        {"node": "a", "action": "append", "set": {"last": -1}},
+        {"node": "a", "action": "restart", "set": {"asked": 9}},
+    ],
+)
+@pytest.mark.parametrize("head", [HEAD, INPUTS])
+def test_a_number_outside_of_its_type_deviates(head: Json, event: Json) -> None:
+    answer = run(head, ask("b", "ac"), event, ask("c", "ab"), hidden="append", all_deviations=True).answer
+    assert answer.answer is NO and answer.fault.line == 3 and answer.fault.obstacles[0].kind == "value"
+
+
+def test_a_number_beyond_a_bound_that_the_user_sets_does_not_deviate() -> None:
+    more = "type Count = 0..\nstate count: Count = 0\naction tick\n    count := count + 1\n"
+    with pytest.raises(SpecError, match="outside 0..2"):
+        run(HEAD, {"action": "tick", "set": {"count": 3}}, more=more, overrides={"Count": "2"})
+
+
+# --- inputs -----------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("events", "expected"),
+    [
+        ([ask(), grant(), {**ship(last=2), "received": "ga"}], YES),
+        ([*GRANTED, {"node": "a"}, ship()], YES),
+        ([ask(), {"node": "b", "received": "ab"}], YES),
+        ([ask(), {"node": "b", "received": "ab", "action": "on Ask"}], NO),
+        ([ask(), grant(n=1)], NO),
+        ([ask(), {"node": "b", "sent": grant()["sent"]}], NO),
+        ([ask(), {**grant(), "sent": [*grant()["sent"], message("x", "Grant", "a", n=2)]}], NO),
+        ([ask(), grant(), ship()], NO),
+        ([ask(), grant(), {"node": "c", "received": "ga"}], NO),
+        ([{"node": "a", "received": "unknown"}], NO),
+        ([*GRANTED, GRANTED[-1]], NO),
+        ([*GRANTED, {"node": "a", "action": "restart"}, ship()], NO),
+        ([{"node": "a", "action": "restart", "set": {"last": 2}}], YES),
+        ([ask(), grant(), {**GRANTED[-1], "is": {"holds": True}}], YES),
+        ([{"node": "a", "is": {"holds": True}}], NO),
+    ],
+)
+def test_an_input_is_any_steps_that_send_its_messages(events: list[Json], expected: Conforms) -> None:
+    hidden = "take release" + " append" * (expected is YES)
+    assert run(INPUTS, *events, hidden=hidden).answer.answer is expected
+
+
+def test_a_mismatch_that_more_silent_steps_explain_is_unknown() -> None:
+    assert run(INPUTS, *GRANTED, ship(last=3)).answer.answer is YES
+    answer = run(INPUTS, *GRANTED, ship(last=20), overrides={"Index": "21"}).answer
+    assert answer.answer is UNKNOWN and "most_hidden" in answer.reason
+
+
+def test_the_report_of_an_input_has_the_message_that_no_step_sends() -> None:
+    both = {"node": "a", "sent": [*ship()["sent"], message("x", "Grant", "b", n=1)]}
+    (obstacle,) = run(INPUTS, *GRANTED, both, hidden="take").answer.fault.obstacles
+    assert obstacle.differences == ("none sends Grant(n: 1) to b",)
+    obstacle = run(INPUTS, ask(), grant(n=1), hidden="take").answer.fault.obstacles[0]
+    assert obstacle.differences == ("Grant.n would be 2; the trace has 1",)
+
+
+def test_one_node_is_refuted_without_the_choices_of_others() -> None:
+    """Each input of `a` has several runs, and `b` never gets a grant."""
+    busy = [ship(name=f"s{i}") | {"received": "ga"} for i in range(40)]
+    options = {"network": "lossy, duplicating, reordering", "hidden": "take release", "most_states": 20}
+    assert run(INPUTS, ask(), grant(), *busy, ship("b"), **options).answer.answer is NO
+
+
+@pytest.mark.parametrize(
+    ("lines", "text"),
+    [
+        ([INPUTS, {"node": "a", "received": {"type": "Ask"}}], "needs the `id`"),
+        ([INPUTS, {"node": "x"}], "role of `x` is unknown"),
+        ([{**INPUTS, "messages": False}], "needs all messages"),
+        ([INPUTS, {"node": "a", "set": {"last": {1, 2}}}], "not JSON"),
+    ],
+)
+def test_an_invalid_run_is_an_error(lines: list[Json], text: str) -> None:
+    with pytest.raises(SpecError, match=text):
+        run(*lines)
+
+
+def test_all_files_need_inputs(tmp_path: Path) -> None:
+    with pytest.raises(SpecError, match="only some of the files"):
+        check(tmp_path, spec_of(LOCK.format(network="fifo")), [INPUTS], [HEAD, ask()])
+
+
+# --- invariants -------------------------------------------------------------------------------------
+
+BOTH_GRANTED = *GRANTED, ask("c", "ab"), grant("b", "c"), {"node": "c", "received": "gc"}
+A_TAKES, A_RELEASES, C_TAKES = ({"node": n, "action": a} for n, a in (("a", "take"), ("a", "release"), ("c", "take")))
+
+
+def test_a_violated_invariant_is_named_with_its_line() -> None:
+    lines = HEAD, *BOTH_GRANTED, A_TAKES, C_TAKES, A_RELEASES
+    answer = run(*lines, more=EXCLUSIVE).answer
+    assert answer.answer is NO and "such as `Exclusive` at line 9 of run" in answer_sentence(answer)
+    assert run(*lines, more=EXCLUSIVE, invariants=False).answer.answer is YES
+
+
+@pytest.mark.parametrize(
+    ("lines", "hidden", "expected"),
+    [
+        ([{**HEAD, "ordered": False}, *BOTH_GRANTED, A_TAKES, C_TAKES, A_RELEASES], "", YES),
+        ([{**HEAD, "ordered": False}, *BOTH_GRANTED, A_TAKES, C_TAKES], "", NO),
+        ([HEAD, *BOTH_GRANTED, A_TAKES, C_TAKES], "release", YES),
+        ([INPUTS, *BOTH_GRANTED, ship("a"), ship("c")], "take release", YES),
+        ([INPUTS, *BOTH_GRANTED, ship("a"), ship("c"), ship("a", name="t")], "take release", NO),
+    ],
+)
+def test_a_trace_fails_only_if_each_fitting_run_does(lines: list[Json], hidden: str, expected: Conforms) -> None:
+    assert run(*lines, more=EXCLUSIVE, hidden=hidden).answer.answer is expected
+
+
+def test_a_violation_is_unknown_if_other_runs_were_not_tried() -> None:
+    lines = {**HEAD, "ordered": False}, *BOTH_GRANTED, A_TAKES, C_TAKES
+    answer = run(*lines, more=EXCLUSIVE, most_states=1).answer
+    assert answer.answer is UNKNOWN and "one run that fits violates `Exclusive`" in answer.reason
+
+
+@pytest.mark.parametrize(
+    ("more", "expected"),
+    [
+        ("invariant I\n    forall p, q in Node: sent Grant(2) from p to q => q.asked == 1\n", NO),
+        ("state free: Bool = any\ninvariant I\n    free\n", YES),
+        ("invariant I\n    exists p in Node: p.asked > 0\n", NO),
+        ("invariant I\n    exists i in Index: i > zero\n", YES),
+    ],
+)
+def test_invariants_see_past_messages_first_states_and_other_sizes(more: str, expected: Conforms) -> None:
+    assert run(HEAD, *GRANTED, more=more).answer.answer is expected
+
+
+@pytest.mark.slow
+def test_invariants_that_are_not_tested_are_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    checker = RunChecker(raft())
+    lines = [{"trace": 1, "nodes": {"Server": ["a"]}}, {"node": "a", "action": "start_election"}]
+    found = checker.check(lines)
+    assert found.untested["LeaderCompleteness"] == "ghost state" and "ElectionSafety" not in found.untested
+    assert any("ghost state" in note and "LeaderCompleteness" in note for note in found.answer.notes)
+    assert "middle" in checker.check([{**lines[0], "start": {}}, lines[1]]).untested["ElectionSafety"]
+    monkeypatch.setattr(replay, "MAX_VALUES", -1000)
+    assert "too many" in checker.check(lines).untested["ElectionSafety"]
+
+
+# --- coverage ---------------------------------------------------------------------------------------
+
+
+def test_runs_add_to_the_coverage() -> None:
+    checker = RunChecker(spec_of(LOCK.format(network="lossy, fifo")))
+    runs = [checker.check([HEAD, ask(n=n), grant(n=granted)]) for n, granted in ((2, 2), (1, 0), (1, 1))]
+    assert runs[2].coverage == RunCoverage()
+    assert [(b.kind, b.taken) for b in checker.branch_coverage(runs[0].coverage)] == [("if", True), ("else", False)]
+    both = runs[0].coverage | runs[1].coverage
+    assert all(each.taken for each in checker.branch_coverage(both))
+    missed = {name.removeprefix("Node.") for name in checker.missed_steps(both)}
+    assert missed == {"on Grant", "take", "release", "append", "ship", "crash"}
+
+
+# --- the comparison with all behaviours -------------------------------------------------------------
+
+
+def compared(chosen: range, **options: Any) -> Counter[Conforms]:
+    answers = Counter[Conforms]()
+    for seed in chosen:
+        trace = random_run(random.Random(seed))
+        if (expected := trace.expected(options.get("invariants", True))) is not None:
+            found = trace.found(**options).answer
+            assert found in (UNKNOWN, YES if expected else NO), seed
+            answers[found] += 1
+    return answers
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("first", seeds(range(0, 3000, 150), 1))
+def test_random_runs_have_the_answer_of_the_oracle(first: int) -> None:
+    answers = compared(range(first, first + 150))
+    assert answers[YES] >= 80 and answers[NO] >= 25
+
+
+@pytest.mark.slow
+def test_random_runs_with_several_networks_in_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(TraceFiles, "is_longer", lambda *_: True)
+    answers = compared(range(60), window=40, invariants=False)
+    assert answers[YES] >= 25 and answers[NO] >= 3
+
+
+def test_a_spec_with_several_networks_is_checked_in_pieces() -> None:
+    again = {"node": "b", "received": "ab", "sent": [message("other", "Grant", "a", n=2)]}
+    answer = run(HEAD, *GRANTED, again, network="fifo", window=4).answer
+    assert answer.answer is YES and not answer.notes
+    assert run(HEAD, *GRANTED, GRANTED[-1], network="fifo", window=4).answer.answer is NO
