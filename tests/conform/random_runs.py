@@ -58,7 +58,9 @@ class RunOracle(Oracle):
     keeps_invariants: bool = True
 
     def steps(self, state: State) -> list[Step]:
-        clauses = [c for p in self.spec.properties if p.kind == "invariant" and self.keeps_invariants for c in p.clauses]
+        clauses = [
+            c for p in self.spec.properties if p.kind == "invariant" and self.keeps_invariants for c in p.clauses
+        ]
         return [each for each in super().steps(state) if self.writer.driver.holds(clauses, each.done.taken.state)]
 
     def networks(self, here: Where, step: Step, received: str | None, ids: Sequence[str]) -> Iterable[tuple[Copy, ...]]:
@@ -162,7 +164,8 @@ def with_copies(lines: Sequence[Json]) -> Iterator[Json]:
             line["received"] += f"@{line['node']}"
         if "sent" in line:
             copies = (
-                [{**m, "id": f"{m['id']}@{n}", "to": n} for n in nodes] if m["type"] == "B" else [m] for m in line["sent"]
+                [{**m, "id": f"{m['id']}@{n}", "to": n} for n in nodes] if m["type"] == "B" else [m]
+                for m in line["sent"]
             )
             line["sent"] = [c for each in copies for c in each]
         yield line

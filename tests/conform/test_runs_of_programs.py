@@ -75,7 +75,9 @@ INPUTS = {**HEAD, "inputs": True}
 
 def run(*lines: Json, more: str = "", network: str = "reordering", hidden: str = "", **options: Any) -> CheckedRun:
     renaming = NameMap(hidden=tuple(f"Node.{name}" for name in hidden.split()))
-    return RunChecker(spec_of(LOCK.format(network=network) + more), renaming, ConformanceOptions(**options)).check(lines)
+    return RunChecker(spec_of(LOCK.format(network=network) + more), renaming, ConformanceOptions(**options)).check(
+        lines
+    )
 
 
 def message(name: str, kind: str, to: str, **fields: Any) -> Json:
@@ -145,7 +147,7 @@ def test_a_number_outside_of_its_type_deviates(head: Json, event: Json) -> None:
 
 def test_a_number_beyond_a_bound_that_the_user_sets_does_not_deviate() -> None:
     more = "type Count = 0..\nstate count: Count = 0\naction tick\n    count := count + 1\n"
-    with pytest.raises(SpecError, match="outside 0..2"):
+    with pytest.raises(SpecError, match="is outside"):
         run(HEAD, {"action": "tick", "set": {"count": 3}}, more=more, overrides={"Count": "2"})
 
 

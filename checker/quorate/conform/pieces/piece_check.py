@@ -374,8 +374,10 @@ class _PieceSearch:
         if self.refused:
             return {}
         grown = {}
+        # A search of inputs is costly, and the further elements of an order add little to it.
+        at_once = {order.name for order in self.job.spec.orders if self.job.trace.header.inputs}
         for name in self._exhausted_orders | self._chosen_sorts:
-            more = max(1, 2 * self.slack[name])
+            more = max(MAX_UNNAMED if name in at_once else 1, 2 * self.slack[name])
             if more <= (_MAX_SLACK if name in self._exhausted_orders else MAX_UNNAMED):
                 grown[name] = more
         return grown | {order: 4 * self.slack[order] for order in self.unfoldable if order in self.steps.undecided}
