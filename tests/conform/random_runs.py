@@ -58,6 +58,11 @@ class RunOracle(Oracle):
     keeps_invariants: bool = True
 
     def steps(self, state: State) -> list[Step]:
+        if state not in self._steps:
+            self._steps[state] = self.allowed_steps(state)
+        return self._steps[state]
+
+    def allowed_steps(self, state: State) -> list[Step]:
         clauses = [
             c for p in self.spec.properties if p.kind == "invariant" and self.keeps_invariants for c in p.clauses
         ]

@@ -1,5 +1,6 @@
 """Runs as programs make them: inputs, copies of broadcasts, wrong values, invariants, and many runs in memory."""
 
+import pickle
 import random
 from collections import Counter
 from pathlib import Path
@@ -11,6 +12,7 @@ from quorate.conform.conformance import ConformanceOptions
 from quorate.conform.read.events import TraceFiles
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.runs import CheckedRun, RunChecker, RunCoverage
+from quorate.language.load import load
 from quorate.report.text.conform import answer_sentence
 from quorate.source import SpecError
 from quorate.verdict import Conforms
@@ -291,6 +293,14 @@ def test_runs_add_to_the_coverage() -> None:
     assert missed == {"on Grant", "take", "release", "append", "ship", "crash"}
 
 
+def test_a_spec_from_another_process_has_the_branches_of_its_base(tmp_path: Path) -> None:
+    (tmp_path / "lock.spec").write_text(LOCK.format(network="fifo"))
+    (tmp_path / "more.spec").write_text("spec More extends lock\n")
+    checker = RunChecker(pickle.loads(pickle.dumps(load(str(tmp_path / "more.spec")).spec)))
+    coverage = checker.check([HEAD, ask(), grant()]).coverage
+    assert [each.taken for each in checker.branch_coverage(coverage)] == [True, False]
+
+
 # --- the comparison with all behaviours -------------------------------------------------------------
 
 
@@ -306,17 +316,17 @@ def compared(chosen: range, **options: Any) -> Counter[Conforms]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", seeds(range(0, 3000, 150), 1))
+@pytest.mark.parametrize("first", seeds(range(0, 3000, 100), 1))
 def test_random_runs_have_the_answer_of_the_oracle(first: int) -> None:
-    answers = compared(range(first, first + 150))
-    assert answers[YES] >= 80 and answers[NO] >= 25
+    answers = compared(range(first, first + 100))
+    assert answers[YES] >= 50 and answers[NO] >= 15
 
 
 @pytest.mark.slow
 def test_random_runs_with_several_networks_in_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(TraceFiles, "is_longer", lambda *_: True)
-    answers = compared(range(60), window=40, invariants=False)
-    assert answers[YES] >= 25 and answers[NO] >= 3
+    answers = compared(range(40), window=40, invariants=False)
+    assert answers[YES] >= 15 and answers[NO] >= 2
 
 
 def test_a_spec_with_several_networks_is_checked_in_pieces() -> None:

@@ -9,6 +9,7 @@ from quorate.conform.read.log_files import LogFile
 from quorate.conform.replay import TraceSpec
 from quorate.conform.resolve.map_file import NameMap
 from quorate.language import ir
+from quorate.language.traverse import walk_parts
 from quorate.search.reporting.coverage import branch_coverage
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
@@ -48,6 +49,9 @@ class RunChecker:
         if renaming is not None and renaming.text is not None:
             message = "a map file with `lines` is for text logs, and these runs have events"
             raise SpecError([Diagnostic("Q1004", message, hint="remove `lines`")])
+        greatest = max((part.uid for part in walk_parts(spec) if isinstance(part, ir.Binder)), default=0)
+        while ir.new_uid() < greatest:  # the spec can be from another process, and new names must not capture its own
+            pass
         self._renaming, self._options = renaming, options or ConformanceOptions()
         self._prepared = TraceSpec(spec, self._options.invariants, branches=True)
 
