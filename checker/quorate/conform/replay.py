@@ -191,7 +191,8 @@ class _Replay:
                 branches.update(number for number, i in enumerate(self._flags) if state[i])
                 if (false := self._false_clause(before, state)) is not None:
                     break
-        return Replayed(self._untested, frozenset(branches), false and self._violation(false, state, past, position))
+        violation = None if false is None else self._violation(false, state, past, position)
+        return Replayed(self._untested, frozenset(branches), violation)
 
     def _first_state(self) -> State:
         assert isinstance(self._first, tuple)
