@@ -15,7 +15,8 @@ from tests.catalogue import ROOT, loaded
 def test_the_truncation_is_the_only_deviation_in_the_run_that_loses_a_write(tmp_path: Path) -> None:
     assert repeated_entries(tmp_path, corrected=False) == "acknowledged and lost: w5"
     assert check(loaded(SPEC).spec, tmp_path).answer is Conforms.NO
-    assert check(loaded(SPEC).spec, tmp_path, always_truncates=True).answer is Conforms.YES
+    (violated,) = check(loaded(SPEC).spec, tmp_path, always_truncates=True).fault.obstacles
+    assert (violated.kind, violated.action) == ("invariant", "StateMachineSafety")  # so all events are steps
 
 
 def test_the_page_shows_the_corrections_that_are_tested() -> None:
