@@ -187,6 +187,11 @@ def test_a_mismatch_that_more_silent_steps_explain_is_unknown() -> None:
     assert answer.answer is UNKNOWN and "most_hidden" in answer.reason
 
 
+def test_a_mismatch_after_a_lost_input_is_unknown() -> None:
+    answer = run(INPUTS, {"node": "a", "seq": 2, "is": {"last": 2}}, hidden="take", overrides={"Index": "3"}).answer
+    assert answer.answer is UNKNOWN and "missing line" in answer.reason
+
+
 def test_the_report_of_an_input_has_the_message_that_no_step_sends() -> None:
     both = {"node": "a", "sent": [*ship()["sent"], message("x", "Grant", "b", n=1)]}
     (obstacle,) = run(INPUTS, *GRANTED, both, hidden="take").answer.fault.obstacles

@@ -32,8 +32,8 @@ from quorate.source import SpecError
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause, Trace
 
-MAX_VALUES, MAX_VALUES_PER_STEP = 200_000, 50
-"""The quantifiers of one line of an invariant may try this many values in a run, and more for each of its steps."""
+MAX_VALUES, MAX_VALUES_PER_STEP = 100_000, 20
+"""The quantifiers of one line of an invariant may try this many values in a run, and more for each step and event."""
 
 LONG = "the trace is long or followed"
 INEXACT = "the trace starts in the middle, or has large numbers"

@@ -82,6 +82,8 @@ class RejectionCaveats:
         """The caveat about each later rejection."""
         if (orders := self.size_dependent_sorts() & self.steps.survey.names.axes.keys()) and not self.earlier:
             return f"a step depends on whether {min(orders)} has a last element; try a larger `--window`"
+        if self.steps.survey.gaps and self.steps.matcher.resolver.trace.header.inputs and not self.earlier:
+            return "a missing line can be an input of several steps, and only one step was tried for it"
         return self.earlier or (UNCHECKED if self.steps.reported.guessed else "")
 
 
