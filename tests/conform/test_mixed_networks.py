@@ -120,5 +120,5 @@ def test_random_specs_agree_with_their_longer_form_and_their_runs(tmp_path: Path
     spec = quorate.loads(text).typed
     run = walk(EventWriter(spec, spec.instances[0]), Random(number), 12)
     for plain in (True, False):
-        found = check(tmp_path, spec, run.events(plain))
+        found = check(tmp_path, spec, run.events(plain), invariants=False)  # a random invariant can be false
         assert found.answer is Conforms.YES, found.fault
