@@ -45,6 +45,8 @@ class RejectionCaveats:
     def why_uncertain(self, rejection: Rejection, deviates: bool) -> str:
         """Why a behaviour that the search did not try can have the rejected event; empty if there is none."""
         survey, driver, resolved = self.steps.survey, self.steps.driver, rejection.ordered.resolved
+        if resolved.outside:
+            return ""
         unknown = (name not in survey.sent and name not in survey.sent_before for name in resolved.event.needed_ids)
         if survey.is_piece and any(unknown):
             return "the event needs a message that was not sent within the `--window`"
@@ -80,6 +82,8 @@ class RejectionCaveats:
         """The caveat about each later rejection."""
         if (orders := self.size_dependent_sorts() & self.steps.survey.names.axes.keys()) and not self.earlier:
             return f"a step depends on whether {min(orders)} has a last element; try a larger `--window`"
+        if self.steps.survey.gaps and self.steps.matcher.resolver.trace.header.inputs and not self.earlier:
+            return "a missing line can be an input of several steps, and only one step was tried for it"
         return self.earlier or (UNCHECKED if self.steps.reported.guessed else "")
 
 
