@@ -1,0 +1,191 @@
+// Puts a Node.js program on the clock of `quorate test`, with seeded random numbers. `--require` loads it.
+//
+// Simulated timers and the program's `process.stdin` do not keep the event loop alive. So Node.js emits `beforeExit`
+// when the program has nothing left to do, which includes its promises and its operations on files.
+
+"use strict";
+
+const crypto = require("node:crypto");
+const fs = require("node:fs");
+const { syncBuiltinESMExports } = require("node:module");
+const { PassThrough } = require("node:stream");
+const timers = require("node:timers");
+const timerPromises = require("node:timers/promises");
+const { promisify } = require("node:util");
+
+const EPOCH_MS = 1_700_000_000_000; // `Date.now()` at the start of a run
+const MAX_DELAY_MS = 2 ** 31 - 1;
+
+const stdin = new PassThrough();
+const pending = new Map(); // the timers by their ids, in the order in which they were set
+let lastId = 0;
+let now = 0; // in seconds
+let message = null; // the input that the program has not got yet
+
+class Timeout {
+  #id = ++lastId;
+  #hasRef = true;
+
+  constructor(callback, ms, args, repeats) {
+    this.seconds = (ms >= 1 && ms <= MAX_DELAY_MS ? Math.trunc(ms) : 1) / 1000; // as in Node.js
+    this.fire = () => {
+      if (repeats) this.refresh();
+      else this.close();
+      callback.apply(this, args);
+    };
+    this.refresh();
+  }
+
+  refresh() {
+    this.close();
+    this.due = now + this.seconds;
+    pending.set(this.#id, this);
+    return this;
+  }
+
+  close() {
+    pending.delete(this.#id);
+    return this;
+  }
+
+  ref() {
+    this.#hasRef = true;
+    return this;
+  }
+
+  unref() {
+    this.#hasRef = false;
+    return this;
+  }
+
+  hasRef() {
+    return this.#hasRef;
+  }
+
+  [Symbol.toPrimitive]() {
+    return this.#id;
+  }
+
+  [Symbol.dispose]() {
+    this.close();
+  }
+}
+
+function sleep(ms, value, { signal } = {}) {
+  const { promise, resolve, reject } = Promise.withResolvers();
+  const timer = new Timeout(resolve, ms, [value], false);
+  const abort = () => {
+    timer.close();
+    const error = new Error("The operation was aborted", { cause: signal.reason });
+    reject(Object.assign(error, { name: "AbortError", code: "ABORT_ERR" }));
+  };
+  if (signal?.aborted) abort();
+  signal?.addEventListener("abort", abort);
+  return promise.finally(() => signal?.removeEventListener("abort", abort));
+}
+
+function replaceTimers() {
+  const clear = (timer) => void pending.get(Number(timer))?.close();
+  const functions = {
+    setTimeout: (callback, ms, ...args) => new Timeout(callback, ms, args, false),
+    setInterval: (callback, ms, ...args) => new Timeout(callback, ms, args, true),
+    clearTimeout: clear,
+    clearInterval: clear,
+  };
+  functions.setTimeout[promisify.custom] = sleep;
+  Object.assign(globalThis, functions);
+  Object.assign(timers, functions);
+  timerPromises.setTimeout = sleep;
+  timerPromises.scheduler.wait = (ms, options) => sleep(ms, undefined, options);
+  timerPromises.setInterval = async function* (ms, value, options) {
+    while (true) yield sleep(ms, value, options);
+  };
+  AbortSignal.timeout = (ms) => {
+    const controller = new AbortController();
+    functions.setTimeout(() => controller.abort(new DOMException("The operation timed out", "TimeoutError")), ms);
+    return controller.signal;
+  };
+}
+
+function replaceClocks() {
+  const nanoseconds = () => Math.round(now * 1e9);
+  Date.now = () => EPOCH_MS + Math.floor(nanoseconds() / 1e6);
+  globalThis.Date = new Proxy(Date, {
+    construct: (real, args, target) => Reflect.construct(real, args.length ? args : [real.now()], target),
+    apply: () => new Date().toString(),
+  });
+  if (globalThis.Temporal) Temporal.Now.instant = () => Temporal.Instant.fromEpochMilliseconds(Date.now());
+  performance.now = () => nanoseconds() / 1e6;
+  process.uptime = () => now;
+  process.hrtime = ([seconds, rest] = [0, 0]) => {
+    const elapsed = nanoseconds() - seconds * 1e9 - rest;
+    return [Math.floor(elapsed / 1e9), elapsed % 1e9];
+  };
+  process.hrtime.bigint = () => BigInt(nanoseconds());
+}
+
+function seedRandomness(seed) {
+  const stream = crypto.createCipheriv("aes-256-ctr", crypto.hash("sha256", seed, "buffer"), Buffer.alloc(16));
+  const bytes = (size) => stream.update(Buffer.alloc(size));
+  const deliver = (value, callback) => (callback ? process.nextTick(callback, null, value) : value);
+  Math.random = () => bytes(6).readUIntBE(0, 6) / 2 ** 48;
+  crypto.randomBytes = (size, callback) => deliver(bytes(size), callback);
+  crypto.randomInt = (...args) => {
+    const callback = typeof args.at(-1) === "function" ? args.pop() : undefined;
+    const [min, max] = args.length > 1 ? args : [0, ...args];
+    return deliver(min + Math.floor(Math.random() * (max - min)), callback);
+  };
+  crypto.randomUUID = crypto.webcrypto.randomUUID = () =>
+    bytes(15)
+      .toString("hex")
+      .replace(/(.{8})(.{4})(.{3})(.{3})/, "$1-$2-4$3-8$4-");
+  crypto.webcrypto.getRandomValues = (array) => {
+    new Uint8Array(array.buffer, array.byteOffset).set(bytes(array.byteLength));
+    return array;
+  };
+}
+
+const chunk = Buffer.alloc(1 << 16);
+let unread = Buffer.alloc(0);
+
+function readInput() {
+  while (!unread.includes("\n")) {
+    const size = fs.readSync(0, chunk);
+    if (size === 0) process.exit(0);
+    unread = Buffer.concat([unread, chunk.subarray(0, size)]);
+  }
+  const end = unread.indexOf("\n");
+  const line = unread.toString("utf8", 0, end);
+  unread = unread.subarray(end + 1);
+  // Integers keep their text, because a number of JavaScript would round those with more than 53 bits.
+  const exact = (_, value, { source }) => (Math.abs(value) >= 2 ** 53 && source ? JSON.rawJSON(source) : value);
+  const { now: time, ...rest } = JSON.parse(line, exact);
+  now = time;
+  message = rest.body ? `${JSON.stringify(rest)}\n` : null;
+}
+
+// Does one of these, and leaves the rest for the next `beforeExit`: fire a timer, pass a message on, or end the answer.
+function advance() {
+  const next = pending.values().reduce((first, timer) => (first?.due <= timer.due ? first : timer), null);
+  if (next && next.due <= now) {
+    next.fire();
+  } else if (message) {
+    stdin.write(message);
+    message = null;
+  } else {
+    writeOutput(`${JSON.stringify({ idle: next?.due ?? null })}\n`, readInput);
+  }
+}
+
+const writeOutput = process.stdout.write.bind(process.stdout);
+
+if (require("node:worker_threads").isMainThread) {
+  process.env.NODE_OPTIONS = process.env.NODE_OPTIONS.replace(/^--require ".*?node\.cjs" ?/, "");
+  Object.defineProperty(process, "stdin", { value: stdin });
+  seedRandomness(process.env.QUORATE_SEED);
+  replaceClocks();
+  replaceTimers();
+  syncBuiltinESMExports();
+  readInput();
+  process.on("beforeExit", () => setImmediate(advance));
+}

@@ -1,0 +1,222 @@
+"""Puts a Python program on the clock of `quorate test`, with seeded random numbers. Python imports it at its start.
+
+Only one thread runs at a time, until it waits: for a lock, a time, a file or another thread. When all threads wait, the
+node is idle. The rest of `threading`, `queue`, `concurrent.futures` and `asyncio` is built on these four kinds of
+waiting, and runs unchanged.
+"""
+
+import _thread
+import datetime
+import io
+import json
+import math
+import os
+import queue
+import random
+import select
+import selectors
+import sys
+import threading
+import time
+from collections.abc import Callable
+from typing import Any, Self
+
+EPOCH_SECONDS = 1_700_000_000  # `time.time()` at the start of a run
+UPTIME_SECONDS = 1000  # `time.monotonic()` at the start of a run
+POLLS_TO_DETECT = 1000  # a program that polls this often within one input has a busy loop
+POLLS_OF_BUSY_LOOP = 16  # from then on, it pauses after this number of polls
+PAUSE_SECONDS = 0.05  # the length of this pause, unless a message arrives
+
+real_select = select.select
+
+
+class Waiter:
+    """A thread that waits until `is_ready()` is true, or until the deadline."""
+
+    def __init__(self, is_ready: Callable[[], object], deadline: float = math.inf) -> None:
+        self.is_ready = is_ready
+        self.deadline = deadline
+        self.turn = _thread.allocate_lock()
+        self.turn.acquire()
+
+
+class Scheduler:
+    """Chooses the thread that runs, and exchanges `idle` for the next input if there is none.
+
+    The program's standard input becomes a new pipe, which gets the messages without `now`.
+    """
+
+    def __init__(self) -> None:
+        self.now = 0.0
+        self.waiters: list[Waiter] = []
+        self.polls = 0
+        self.max_polls = POLLS_TO_DETECT
+        self.inputs = os.fdopen(os.dup(0), "rb")
+        self.unwritten = b""  # the part of the messages for which the pipe had no room
+        reader, self.pipe = os.pipe()
+        os.dup2(reader, 0)
+        os.close(reader)
+        os.set_blocking(self.pipe, False)
+        self.read_input()
+
+    def wait(self, is_ready: Callable[[], object], seconds: float | None = None) -> None:
+        """Let other threads run until `is_ready()` is true, or until the time is over."""
+        if is_ready():
+            return
+        deadline = math.inf if seconds is None else self.now + seconds
+        if deadline <= self.now:
+            self.polls += 1
+            if self.polls > self.max_polls:
+                self.max_polls = POLLS_OF_BUSY_LOOP
+                deadline = self.now + PAUSE_SECONDS
+        waiter = Waiter(is_ready, deadline)
+        self.waiters.append(waiter)
+        self.pass_turn()
+        waiter.turn.acquire()
+
+    def pass_turn(self) -> None:
+        """Wake the first thread that can continue. The calling thread must then wait for its own turn, or end."""
+        while True:
+            for waiter in self.waiters:
+                if waiter.deadline <= self.now or waiter.is_ready():
+                    self.waiters.remove(waiter)
+                    waiter.turn.release()
+                    return
+            if self.unwritten and real_select([], [self.pipe], [], 0)[1]:
+                self.unwritten = self.unwritten[os.write(self.pipe, self.unwritten) :]
+            else:
+                self.print_idle()
+                self.read_input()
+
+    def print_idle(self) -> None:
+        for stream in (sys.stdout, sys.__stdout__, sys.stderr):
+            if stream and not stream.closed:
+                stream.flush()
+        deadline = min(waiter.deadline for waiter in self.waiters)
+        os.write(1, json.dumps({"idle": None if deadline == math.inf else deadline}).encode() + b"\n")
+
+    def read_input(self) -> None:
+        message = json.loads(self.inputs.readline() or os._exit(0))
+        self.now = message.pop("now")
+        self.polls = 0
+        if message:
+            self.unwritten += json.dumps(message).encode() + b"\n"
+
+
+def replace_clocks(scheduler: Scheduler) -> None:
+    for name, start in (("time", EPOCH_SECONDS), ("monotonic", UPTIME_SECONDS), ("perf_counter", UPTIME_SECONDS)):
+        setattr(time, name, lambda start=start: start + scheduler.now)
+        setattr(time, f"{name}_ns", lambda start=start: start * 10**9 + round(scheduler.now * 10**9))
+    vars(threading)["_time"] = vars(queue)["time"] = time.monotonic
+    vars(time)["sleep"] = lambda seconds: scheduler.wait(lambda: False, seconds)
+
+    class Datetime(datetime.datetime):
+        @classmethod
+        def now(cls, tz: datetime.tzinfo | None = None) -> Self:
+            return cls.fromtimestamp(time.time(), tz)
+
+        @classmethod
+        def utcnow(cls) -> Self:
+            return cls.now(datetime.UTC).replace(tzinfo=None)
+
+    Datetime.__module__ = Datetime.__name__ = Datetime.__qualname__ = "datetime"  # for `pickle` and `repr`
+    vars(datetime)["datetime"] = Datetime
+
+
+def replace_input(scheduler: Scheduler) -> None:
+    def select_files(readers: Any, writers: Any, errors: Any, seconds: float | None = None, /) -> Any:
+        scheduler.wait(lambda: any(real_select(readers, writers, errors, 0)), seconds)
+        return real_select(readers, writers, errors, 0)
+
+    class Input(io.FileIO):
+        def readinto(self, buffer: Any) -> int | None:
+            select_files([self], [], [])
+            return super().readinto(buffer)
+
+    class Selector(selectors.SelectSelector):
+        _select = staticmethod(select_files)
+
+    vars(select)["select"] = select_files
+    vars(selectors).update(DefaultSelector=Selector, SelectSelector=Selector)
+    sys.stdin = io.TextIOWrapper(io.BufferedReader(Input(0, closefd=False)), encoding="utf-8")
+
+
+def replace_locks(scheduler: Scheduler) -> None:
+    class Lock:
+        def __init__(self) -> None:
+            self.is_held = False
+
+        def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
+            if blocking:
+                scheduler.wait(lambda: not self.is_held, None if timeout < 0 else timeout)
+            was_free = not self.is_held
+            self.is_held = True
+            return was_free
+
+        def release(self) -> None:
+            if not self.is_held:
+                raise RuntimeError("release unlocked lock")
+            self.is_held = False
+
+        def locked(self) -> bool:
+            return self.is_held
+
+        def __exit__(self, *_: object) -> None:
+            self.release()
+
+        __enter__ = acquire
+        _at_fork_reinit = __init__
+
+    # `RLock` and `SimpleQueue` have versions in Python, which use this lock.
+    vars(threading).update(Lock=Lock, _allocate_lock=Lock, _CRLock=None)
+    vars(queue)["SimpleQueue"] = vars(queue)["_PySimpleQueue"]
+
+
+def replace_threads(scheduler: Scheduler) -> None:
+    def start(function: Callable[[], object], **options: Any) -> object:
+        def run() -> None:
+            waiter.turn.acquire()
+            try:
+                function()
+            finally:
+                scheduler.pass_turn()
+
+        waiter = Waiter(lambda: True)
+        handle = _thread.start_joinable_thread(run, **options)
+        scheduler.waiters.append(waiter)
+        return handle
+
+    def is_alive(thread: threading.Thread) -> bool:
+        # A thread that has finished can still exist, while it waits for an input in `pass_turn`.
+        return vars(threading)["_active"].get(thread.ident) is thread
+
+    def join(thread: threading.Thread, timeout: float | None = None) -> None:
+        if thread.ident is None or thread is threading.current_thread():
+            raise RuntimeError("cannot join the current thread, or one that has not started")
+        scheduler.wait(lambda: not is_alive(thread), timeout)
+
+    def join_all() -> None:
+        scheduler.wait(lambda: all(t.daemon or t is threading.main_thread() for t in threading.enumerate()))
+
+    vars(threading).update(_start_joinable_thread=start, _thread_shutdown=join_all)
+    threading.Thread.is_alive, threading.Thread.join = is_alive, join  # type: ignore[assignment, method-assign]
+
+
+def seed_randomness(seed: str) -> None:
+    source, real_seed = random.Random(seed), random.Random.seed
+
+    def seed_generator(generator: random.Random, a: Any = None, version: int = 2) -> None:
+        real_seed(generator, source.getrandbits(128) if a is None else a, version)
+
+    random.Random.seed = seed_generator  # type: ignore[assignment, method-assign]
+    vars(random)["seed"] = vars(random)["_inst"].seed
+    vars(os)["urandom"] = vars(random)["_urandom"] = source.randbytes  # for `uuid` and `secrets`
+    random.seed()
+
+
+if __name__ == "sitecustomize":
+    os.environ["PYTHONPATH"] = os.environ["PYTHONPATH"].partition(os.pathsep)[2]
+    seed_randomness(os.environ["QUORATE_SEED"])
+    _scheduler = Scheduler()
+    for _replace in (replace_clocks, replace_input, replace_locks, replace_threads):
+        _replace(_scheduler)

@@ -1,0 +1,269 @@
+"""Unchanged programs of many styles run on the simulated clock, and their random numbers follow the seed."""
+
+import json
+import os
+import subprocess
+import sys
+from contextlib import contextmanager
+from textwrap import dedent
+
+import pytest
+from quorate.harness.preloads import with_preload
+
+pytestmark = pytest.mark.slow
+
+SAY = {
+    "py": """
+        import asyncio, json, sys, threading, time
+        def say(value):
+            print(json.dumps({"body": value}))
+    """,
+    "mjs": """
+        import readline from "node:readline";
+        const say = (value) => console.log(JSON.stringify({ body: value }));
+        const lines = () => readline.createInterface({ input: process.stdin });
+    """,
+}
+
+
+@pytest.fixture
+def start(tmp_path):
+    """Starts a program. It is then a function from the time and a body to the bodies that it prints, and `idle`."""
+
+    @contextmanager
+    def start(suffix, text, seed=1):
+        program = tmp_path / f"program.{suffix}"
+        program.write_text(dedent(SAY[suffix]) + dedent(text))
+        language, interpreter = ("python", sys.executable) if suffix == "py" else ("node", "node")
+        command, variables = with_preload(language, [interpreter, str(program)])
+        environment = os.environ | variables | {"QUORATE_SEED": str(seed)}
+        with subprocess.Popen(command, stdin=-1, stdout=-1, env=environment, cwd=tmp_path, text=True) as process:
+
+            def give(now, body=None):
+                print(json.dumps({"now": now} | ({"body": body} if body else {})), file=process.stdin, flush=True)
+                bodies = []
+                while "idle" not in (output := json.loads(process.stdout.readline())):
+                    bodies.append(output["body"])
+                return bodies, output["idle"]
+
+            give.process = process
+            try:
+                yield give
+            finally:
+                process.kill()
+
+    return start
+
+
+# Each of these programs repeats the body of each message after two seconds.
+DELAYED_ECHOES = {
+    "threading.Timer": """
+        for line in sys.stdin:
+            threading.Timer(2, say, [json.loads(line)["body"]]).start()
+    """,
+    "a thread for each message, after the end of the main thread": """
+        def echo(body):
+            time.sleep(2)
+            with lock:
+                say(body)
+        def serve():
+            while True:
+                threading.Thread(target=echo, args=[json.loads(input())["body"]], daemon=True).start()
+        lock = threading.RLock()
+        threading.Thread(target=serve).start()
+    """,
+    "a pool of threads, and a queue": """
+        import concurrent.futures, queue
+        def echo(body):
+            try:
+                queue.Queue().get(timeout=2)
+            except queue.Empty:
+                say(body)
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            for line in sys.stdin.buffer:
+                pool.submit(echo, json.loads(line)["body"])
+    """,
+    "join": """
+        def echo(body):
+            sleeper = threading.Thread(target=threading.Event().wait, args=[2])
+            sleeper.start()
+            sleeper.join()
+            say(sleeper.is_alive() or body)
+        while line := sys.stdin.readline():
+            threading.Thread(target=echo, args=[json.loads(line)["body"]]).start()
+    """,
+    "select": """
+        import select
+        due = []
+        while True:
+            if select.select([sys.stdin], [], [], due[0][0] - time.time() if due else None)[0]:
+                due.append((time.time() + 2, json.loads(sys.stdin.readline())["body"]))
+            else:
+                say(due.pop(0)[1])
+    """,
+    "asyncio with an executor": """
+        async def echo(body):
+            await asyncio.sleep(2)
+            await asyncio.to_thread(say, body)
+        async def main():
+            async with asyncio.TaskGroup() as tasks:
+                while line := await asyncio.to_thread(sys.stdin.readline):
+                    tasks.create_task(echo(json.loads(line)["body"]))
+        asyncio.run(main())
+    """,
+    "asyncio with a stream": """
+        async def main():
+            loop, reader = asyncio.get_running_loop(), asyncio.StreamReader(limit=10**7)
+            await loop.connect_read_pipe(lambda: asyncio.StreamReaderProtocol(reader), sys.stdin)
+            async for line in reader:
+                for _ in range(100):
+                    await asyncio.sleep(0)
+                loop.call_later(2, say, json.loads(line)["body"])
+        asyncio.run(main())
+    """,
+    "js: setTimeout": """
+        lines().on("line", (line) => {
+          clearTimeout(+setTimeout(say, 1000, "cleared"));
+          setTimeout(say, 2000, JSON.parse(line).body).unref();
+        });
+    """,
+    "js: setInterval": """
+        import { setInterval } from "node:timers";
+        lines().on("line", (line) => {
+          const timer = setInterval(() => (clearInterval(timer), say(JSON.parse(line).body)), 2000);
+        });
+    """,
+    "js: promises and files": """
+        import { readFile, writeFile } from "node:fs/promises";
+        import { setTimeout } from "node:timers/promises";
+        async function echo(line) {
+          await writeFile(`${line.length}`, await setTimeout(2000, line));
+          say(JSON.parse(await readFile(`${line.length}`)).body);
+        }
+        for await (const line of lines()) echo(line);
+    """,
+    "js: AbortSignal": """
+        import { setTimeout } from "node:timers/promises";
+        lines().on("line", (line) =>
+          setTimeout(9000, null, { signal: AbortSignal.timeout(2000) }).catch(() => say(JSON.parse(line).body)));
+    """,
+}
+
+
+@pytest.mark.parametrize("style", DELAYED_ECHOES)
+def test_timers_follow_the_simulated_clock(start, style):
+    longer_than_a_pipe = "é" * 100_000
+    with start("mjs" if style.startswith("js") else "py", DELAYED_ECHOES[style]) as give:
+        assert give(100, "first") == ([], 102)
+        assert give(101, longer_than_a_pipe) == ([], 102)
+        assert give(102) == (["first"], 103)
+        assert give(103) == ([longer_than_a_pipe], None)
+        give.process.stdin.close()
+        assert give.process.wait() == 0
+
+
+def test_a_busy_loop_pauses_until_a_message_or_a_short_time(start):
+    text = """
+        import select
+        deadline = time.time() + 1
+        while True:
+            if select.select([sys.stdin], [], [], 0)[0]:
+                say(json.loads(input()))
+            elif deadline < time.time():
+                say("late")
+                deadline += 100
+    """
+    with start("py", text) as give:
+        assert give(0, "a") == ([{"body": "a"}], 0.05)
+        assert give(0.01, "b") == ([{"body": "b"}], pytest.approx(0.06))
+        assert give(2) == (["late"], 2.05)
+
+
+CLOCKS = {
+    "py": """
+        import datetime, pickle
+        def read():
+            today = pickle.loads(pickle.dumps(datetime.datetime.now(datetime.UTC)))
+            return [time.time(), time.monotonic(), time.perf_counter(), time.time_ns() / 1e9, today.timestamp()]
+        first = read()
+        for line in sys.stdin:
+            say([b - a for a, b in zip(first, read())])
+    """,
+    "mjs": """
+        const read = () => [Date.now() / 1e3, new Date() / 1e3, performance.now() / 1e3, process.hrtime()[0],
+                            Number(process.hrtime.bigint()) / 1e9];
+        const first = read();
+        lines().on("line", () => say(read().map((value, i) => value - first[i])));
+    """,
+}
+
+
+@pytest.mark.parametrize("suffix", CLOCKS)
+def test_clocks_start_at_the_time_of_the_first_input(start, suffix):
+    with start(suffix, CLOCKS[suffix]) as give:
+        assert give(7, "init") == ([[0] * 5], None)
+        assert give(3607, "later") == ([[3600] * 5], None)
+
+
+DRAWS = {
+    "py": """
+        import os, random, secrets, uuid
+        say([random.random(), random.Random().random(), str(uuid.uuid4()), secrets.token_hex(), os.urandom(8).hex()])
+        random.seed()
+        say([random.random(), random.SystemRandom().random()])
+        assert random.Random(1).random() == 0.13436424411240122
+        sys.stdin.readline(), sys.stdin.readline()
+    """,
+    "mjs": """
+        import { randomBytes, randomInt, randomUUID } from "node:crypto";
+        say([Math.random(), randomUUID(), crypto.randomUUID(), randomBytes(8).toString("hex"), randomInt(2 ** 40)]);
+        say([...crypto.getRandomValues(new Uint32Array(2))]);
+    """,
+}
+
+
+@pytest.mark.parametrize("suffix", DRAWS)
+def test_random_numbers_depend_only_on_the_seed(start, suffix):
+    def draw(seed):
+        with start(suffix, DRAWS[suffix], seed) as give:
+            return [value for values in give(0, "init")[0] for value in values]
+
+    first = draw(1)
+    assert first == draw(1)
+    assert len({*first, *draw(2)}) == 14
+
+
+CHILDREN = {
+    "py": """
+        import subprocess
+        for line in sys.stdin:
+            say(float(subprocess.check_output([sys.executable, "-c", "import time; print(time.time())"])))
+    """,
+    "mjs": """
+        import { execFileSync } from "node:child_process";
+        lines().on("line", () => say(execFileSync("node", ["-p", "Date.now()"]) / 1000));
+    """,
+}
+
+
+@pytest.mark.parametrize("suffix", CHILDREN)
+def test_a_child_process_has_the_real_clock(start, suffix):
+    with start(suffix, CHILDREN[suffix]) as give:
+        (seconds,), _ = give(0, "init")
+    assert seconds > 1_750_000_000
+
+
+@pytest.mark.parametrize(
+    ("suffix", "text"), [("py", "input()\n1 / 0"), ("mjs", "lines().on('line', () => { throw new Error('no'); });")]
+)
+def test_an_exception_ends_the_program_without_idle(start, suffix, text):
+    with start(suffix, text) as give:
+        assert give.process.communicate('{"now": 0, "body": "init"}\n')[0] == ""
+        assert give.process.returncode == 1
+
+
+def test_the_preload_comes_before_the_settings_of_the_user(monkeypatch):
+    monkeypatch.setenv("PYTHONPATH", "mine")
+    monkeypatch.setenv("NODE_OPTIONS", "--no-warnings")
+    assert with_preload("python", ["python"])[1]["PYTHONPATH"].endswith(f"python{os.pathsep}mine")
+    assert with_preload("node", ["node"])[1]["NODE_OPTIONS"].endswith('node.cjs" --no-warnings')
