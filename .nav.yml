@@ -37,6 +37,7 @@ nav:
       - docs/ci.md
       - docs/editors.md
       - docs/api.md
+      - docs/testing.md
       - docs/conformance.md
       - docs/trace-format.md
       - docs/scenarios.md

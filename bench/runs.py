@@ -5,7 +5,6 @@ history of its clients must be linearizable. `tests/models` does the same for a 
 """
 
 import sys
-import tempfile
 import time
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ProcessPoolExecutor
@@ -14,8 +13,8 @@ from functools import cache, partial
 from pathlib import Path
 
 import click
-from quorate.conform.conformance import conform
-from quorate.history.check import check_history
+from quorate.conform.runs import RunChecker
+from quorate.harness.judge import judge_run, lines_text
 from quorate.language import ir
 from quorate.language.load import load
 from quorate.verdict import Conforms
@@ -23,7 +22,7 @@ from quorate.verdict import Conforms
 from models.plan import Features, planned
 from models.protocols import PROTOCOLS
 from models.simulator import Run, simulate
-from models.trace import Json, line
+from models.trace import Json
 
 SPECS = Path(__file__).parent.parent / "specs"
 CHUNK = 20  # the number of runs that a process checks before it reports the results
@@ -62,36 +61,36 @@ def spec(name: str) -> ir.Spec:
 
 def write_lines(events: Iterable[Json], path: Path) -> str:
     """Write a trace or history to a file. Returns the path."""
-    path.write_text("".join(f"{line(event)}\n" for event in events), encoding="utf-8")
+    path.write_text(lines_text(events), encoding="utf-8")
     return str(path)
 
 
-def fault(run: Run, directory: Path) -> str | None:
+@cache
+def checker(name: str) -> RunChecker:
+    return RunChecker(spec(name))
+
+
+def fault(run: Run) -> str | None:
     """The reason why a run failed, as a sentence; None if it did not fail."""
     if run.failure:
         return run.failure
-    answer = conform(spec(run.trace[0]["spec"]), [write_lines(run.trace, directory / "trace.ndjson")])
-    if answer.answer is Conforms.NO and answer.fault:
-        return f"the trace does not conform: line {answer.fault.line}, {answer.fault.node} {answer.fault.action}"
-    if answer.answer is not Conforms.YES:
-        return f"the check of the trace is inconclusive: {answer.reason}"
-    if run.history:
-        found = check_history(write_lines(run.history, directory / "history.ndjson"), "kv", "linearizable", timeout=60)
-        if found.answer != "consistent":
-            return f"the history is {found.answer}"
-    return None
+    judgement, _ = judge_run(checker(run.trace[0]["spec"]), run.trace, run.history)
+    if judgement.trace.answer is Conforms.NO and (event := judgement.trace.fault):
+        return f"the trace does not conform: line {event.line}, {event.node} {event.action}"
+    if judgement.history is not None and judgement.history.answer != "consistent":
+        return f"the history is {judgement.history.answer}"
+    return judgement.fault or judgement.doubt or None
 
 
 def check_runs(protocol: str, features: Features, seeds: range) -> Tally:
     tally = Tally()
-    with tempfile.TemporaryDirectory() as directory:
-        for seed in seeds:
-            run = simulate(planned(protocol, seed, features=features), PROTOCOLS[protocol], record=True)
-            tally.runs += 1
-            tally.events += len(run.trace) - 1
-            tally.operations += sum(event["type"] == "ok" for event in run.history)
-            if reason := fault(run, Path(directory)):
-                tally.failures.append((seed, reason))
+    for seed in seeds:
+        run = simulate(planned(protocol, seed, features=features), PROTOCOLS[protocol], record=True)
+        tally.runs += 1
+        tally.events += len(run.trace) - 1
+        tally.operations += sum(event["type"] == "ok" for event in run.history)
+        if reason := fault(run):
+            tally.failures.append((seed, reason))
     return tally
 
 

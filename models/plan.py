@@ -1,49 +1,18 @@
 """The plan of a simulated run: sizes, the quality of the network, and a schedule of faults.
 
-A plan and its seed determine a run completely. `planned` draws a plan from a seed.
+A plan and its seed determine a run completely. `planned` draws a plan from a seed. Crashes and partitions are those of
+`quorate test`; a crash during a write may lose it or not.
 """
 
 import random
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from typing import Any
+
+from quorate.harness.faults import Crash, Partition, draw_partition
+from quorate.harness.shrink import deletions
 
 from models.raft import Timing
-
-
-@dataclass(frozen=True, slots=True)
-class Crash:
-    """The node loses its volatile state. A write in progress may be lost or not. The node restarts after `down`."""
-
-    at: float
-    node: str
-    down: float
-
-    @property
-    def nodes(self) -> frozenset[str]:
-        return frozenset({self.node})
-
-    def describe(self) -> str:
-        return f"{self.node} crashes, and is down for {self.down:.0f} ms"
-
-
-@dataclass(frozen=True, slots=True)
-class Partition:
-    """Messages from `side` to the other nodes are blocked, and also those to `side`, unless it is `one_way`.
-
-    Clients reach both sides.
-    """
-
-    at: float
-    lasts: float
-    side: frozenset[str]
-    one_way: bool = False
-
-    @property
-    def nodes(self) -> frozenset[str]:
-        return self.side
-
-    def describe(self) -> str:
-        way, to = ("from", "to") if self.one_way else ("between", "and")
-        return f"for {self.lasts:.0f} ms no messages pass {way} {', '.join(sorted(self.side))} {to} the others"
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,8 +28,8 @@ class SlowDisk:
     def nodes(self) -> frozenset[str]:
         return frozenset({self.node})
 
-    def describe(self) -> str:
-        return f"for {self.lasts:.0f} ms each write of {self.node} takes {self.latency:.0f} ms"
+    def describe(self, unit: str) -> str:
+        return f"for {self.lasts:.0f} {unit} each write of {self.node} takes {self.latency:.0f} {unit}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +44,7 @@ class Change:
     def nodes(self) -> frozenset[str]:
         return frozenset()  # it may be a new node
 
-    def describe(self) -> str:
+    def describe(self, unit: str) -> str:
         return f"{self.node} is to {self.f}"
 
 
@@ -144,7 +113,7 @@ class Plan:
             f"{self.operations} operations on {self.keys} keys",
             f"messages: {low:g} to {high:g} ms, {self.tail:.0%} ten times that, {self.loss:.0%} lost, "
             f"{self.duplication:.0%} twice; clocks up to {self.skew:.0%} off",
-            *(f"at {fault.at:.0f} ms: {fault.describe()}" for fault in self.faults),
+            *(f"at {fault.at:.0f} ms: {fault.describe('ms')}" for fault in self.faults),
         ]
         return "\n".join(lines)
 
@@ -179,8 +148,7 @@ def _with_faults(plan: Plan, rng: random.Random, features: Features) -> Plan:
             case "crash":
                 faults.append(Crash(at, node, lasts))
             case "partition":
-                side = frozenset(rng.sample(plan.names, rng.randint(1, plan.nodes // 2)))
-                faults.append(Partition(at, lasts, side, one_way=rng.random() < 0.3))
+                faults.append(draw_partition(rng, at, lasts, plan.names, plan.nodes // 2))
             case _:
                 faults.append(SlowDisk(at, lasts, node, rng.choice((5.0, 30.0, 150.0))))
     if features.membership:
@@ -200,3 +168,35 @@ def _changes(plan: Plan, rng: random.Random) -> list[Fault]:
             found.append(Change(at, "join", members[-1]))
         at += rng.uniform(0, 600)
     return found
+
+
+def simpler(plan: Plan) -> Iterator[Plan]:
+    """Return plans with something removed, the largest reductions first."""
+    faults = plan.faults
+    yield from (replace(plan, faults=fewer) for fewer in deletions(faults))
+    for name in ("loss", "duplication", "tail", "skew"):
+        if getattr(plan, name):
+            yield _with(plan, name, 0.0)
+    for nodes in range(1, plan.nodes):
+        if not _names_another(plan, nodes):
+            yield replace(plan, nodes=nodes)
+    for name in ("clients", "operations", "keys"):
+        for smaller in sorted({1, getattr(plan, name) // 2, getattr(plan, name) - 1}):
+            if 0 < smaller < getattr(plan, name):
+                yield _with(plan, name, smaller)
+    for calm in (plan.calm / 2, plan.calm * 0.9):
+        if all(fault.at < calm for fault in faults):
+            yield replace(plan, calm=calm)
+    if plan.delay != (1.0, 2.0):
+        yield replace(plan, delay=(1.0, 2.0))
+
+
+def _with(plan: Plan, name: str, value: Any) -> Plan:
+    return replace(plan, **{name: value})
+
+
+def _names_another(plan: Plan, nodes: int) -> bool:
+    """Whether a fault names a node that the smaller plan does not have."""
+    there = {*replace(plan, nodes=nodes).names}
+    named = {name for fault in plan.faults for name in fault.nodes}
+    return bool(named - there)

@@ -7,10 +7,10 @@ from dataclasses import replace
 from pathlib import Path
 
 import click
+from quorate.harness.shrink import shrink
 
-from models.plan import Features, Plan, planned
-from models.protocols import PROTOCOLS
-from models.shrink import shrunk
+from models.plan import Features, Plan, planned, simpler
+from models.protocols import PROTOCOLS, Protocol
 from models.simulator import Run, simulate
 from models.trace import line
 
@@ -92,6 +92,32 @@ def _report_failure(plan: Plan, trace_file: Path | None, history_file: Path | No
     run = shrunk(first, protocol)
     click.echo(f"reduced from {first.events} to {run.events} events: {run.failure}\n{run.plan.describe()}")
     _save(run, trace_file, history_file)
+
+
+def shrunk(run: Run, protocol: Protocol, tries: int = 400) -> Run:
+    """Return the simplest run found that has the same kind of failure, with its trace."""
+
+    def attempt(best: Run, plans: list[Plan]) -> Iterator[Run | None]:
+        for tried in (simulate(plan, protocol) for plan in plans):
+            is_alike = _kind_of_failure(tried) == _kind_of_failure(best)
+            yield tried if is_alike and _weight(tried) < _weight(best) else None
+
+    *_, smallest = run, *shrink(run, lambda best: simpler(best.plan), attempt, tries)
+    return simulate(smallest.plan, protocol, record=True)
+
+
+def _kind_of_failure(run: Run) -> str:
+    return (run.failure or "").partition(":")[0]
+
+
+def _weight(run: Run) -> tuple[int, ...]:
+    """Return a sort key that puts simpler runs first.
+
+    It counts, in this order: faults, kinds of network and clock problems, nodes, clients, operations and events.
+    """
+    plan = run.plan
+    trouble = sum(bool(x) for x in (plan.loss, plan.duplication, plan.tail, plan.skew))
+    return (len(plan.faults), trouble, plan.nodes, plan.clients, plan.operations, run.events)
 
 
 def _save(run: Run, trace_file: Path | None, history_file: Path | None) -> None:

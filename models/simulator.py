@@ -10,10 +10,12 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
+from quorate.harness.faults import Crash, Partition, blocked_until
+
 from models import trace
 from models.client import Client, HistoryEvent
 from models.node import Effects, Envelope, Event, Receive, Start, Timeout
-from models.plan import Change, Crash, Partition, Plan, SlowDisk
+from models.plan import Change, Plan, SlowDisk
 from models.protocols import Machine, Protocol
 from models.store import Operation
 from models.trace import Json
@@ -322,14 +324,8 @@ class Simulation:
 
     def blocked_until(self, sender: str, to: str) -> float:
         """Return the time at which messages between the two can pass again, or 0 if they can now."""
-        until = 0.0
-        if self.is_client(sender) or self.is_client(to):
-            return until
-        for cut in self.cuts:
-            out, back = sender in cut.side and to not in cut.side, to in cut.side and sender not in cut.side
-            if out or (back and not cut.one_way):
-                until = max(until, cut.at + cut.lasts)
-        return until
+        is_of_client = self.is_client(sender) or self.is_client(to)
+        return 0.0 if is_of_client else blocked_until(self.cuts, sender, to)
 
     # --- faults -----------------------------------------------------------------------------------
 

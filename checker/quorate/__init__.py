@@ -10,6 +10,7 @@ if TYPE_CHECKING:
     from quorate.source import Diagnostic, SpecError
     from quorate.support.version import __version__ as __version__
     from quorate.verdict import Assurance, Outcome, PropertyResult, Status, Step, Trace, Verdict
+    from quorate.verdict.program import ProgramVerdict
     from quorate.verdict.repair import NewLemma, ProofRepair
 
 __all__ = [
@@ -17,6 +18,7 @@ __all__ = [
     "Diagnostic",
     "NewLemma",
     "Outcome",
+    "ProgramVerdict",
     "ProofRepair",
     "PropertyResult",
     "Spec",
@@ -35,6 +37,7 @@ _HOMES = {
     "quorate.source": ("Diagnostic", "SpecError"),
     "quorate.support.version": ("__version__",),
     "quorate.verdict": ("Assurance", "Outcome", "PropertyResult", "Status", "Step", "Trace", "Verdict"),
+    "quorate.verdict.program": ("ProgramVerdict",),
     "quorate.verdict.repair": ("NewLemma", "ProofRepair"),
 }
 

@@ -5,11 +5,12 @@ from pathlib import Path
 
 import pytest
 from quorate.conform.conformance import conform
+from quorate.harness.faults import Partition
 from quorate.history.check import check_history
 from quorate.verdict import Conforms, Consistency
 
 from bench import runs
-from models.plan import Partition, Plan
+from models.plan import Plan
 from models.protocols import PROTOCOLS
 from models.simulator import Run, simulate
 from tests.models.bugs import BUGS

@@ -8,10 +8,12 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
+from quorate.harness.faults import Crash, Partition
+
 from models import multi_paxos, paxos, zab
 from models.log import Log
 from models.node import Effects, handler
-from models.plan import Change, Crash, Features, Partition, Plan, planned
+from models.plan import Change, Features, Plan, planned
 from models.protocols import Machine, Protocol, multi, raft, single
 from models.protocols import zab as zab_protocol
 from models.raft import AppendEntries, RequestVote

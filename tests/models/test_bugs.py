@@ -3,7 +3,7 @@
 import pytest
 
 from models.protocols import PROTOCOLS
-from models.shrink import shrunk
+from models.simulate import shrunk
 from models.simulator import simulate
 from tests.models.bugs import BUGS, Bug
 

@@ -8,9 +8,10 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from quorate.harness.faults import Crash, Partition
 from quorate.history.check import check_history
 
-from models.plan import Change, Crash, Features, Partition, Plan, SlowDisk, planned
+from models.plan import Change, Features, Plan, SlowDisk, planned
 from models.protocols import PROTOCOLS
 from models.simulate import main
 from models.simulator import Chance, Simulation, simulate

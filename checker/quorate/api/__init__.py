@@ -12,6 +12,7 @@ from quorate.language.load import load as load_file
 from quorate.language.load import load_source
 from quorate.source import Source, is_module
 from quorate.verdict import Verdict
+from quorate.verdict.program import ProgramVerdict
 from quorate.verdict.repair import ProofRepair
 
 __all__ = ["EngineName", "Spec", "as_text", "load", "loads"]
@@ -45,13 +46,15 @@ def loads(text: str, name: str = "text.spec") -> Spec:
     return spec_of(load_source(Source(name, text)))
 
 
-def as_text(verdict: Verdict | ProofRepair, *, full: bool = False, width: int = 100) -> str:
+def as_text(verdict: Verdict | ProofRepair | ProgramVerdict, *, full: bool = False, width: int = 100) -> str:
     """A verdict as the command line prints it, without colour. With `full`, traces show complete states."""
-    from quorate.report.text import repair
+    from quorate.report.text import program, repair
     from quorate.report.text.style import Style
     from quorate.report.text.trace import View
     from quorate.report.text.verdicts import report
 
+    if isinstance(verdict, ProgramVerdict):
+        return program.report(verdict, Style(width), View(full))
     if isinstance(verdict, ProofRepair):
         return repair.report(verdict, Style(width), View(full))
     return report(verdict, Style(width), View(full))

@@ -3,7 +3,7 @@
 import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Literal
 
 from quorate.files import text_of
 from quorate.language import ir
@@ -16,6 +16,7 @@ from quorate.support.budget import Budget
 from quorate.support.frozen import frozen
 from quorate.support.machine import cores
 from quorate.verdict import Trace, Verdict
+from quorate.verdict.program import ProgramVerdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
@@ -257,6 +258,61 @@ class Spec:
         return self._open_prover().infer(ProofOptions(timeout, seed=seed, jobs=jobs or cores()), search, observer)
 
     infer = repair
+
+    def test(
+        self,
+        command: Sequence[str | os.PathLike[str]],
+        *,
+        nodes: int | Mapping[str, int | Sequence[str]] | None = None,
+        preload: Literal["python", "node"] | None = None,
+        glue: str | os.PathLike[str] | None = None,
+        map: str | os.PathLike[str] | None = None,
+        sizes: Mapping[str, object] | None = None,
+        workload: str | None = None,
+        calls: Sequence[str] = (),
+        operations: int = 20,
+        seconds: float = 20.0,
+        calm: float | None = None,
+        seeds: int = 20,
+        seed: int = 0,
+        without: Sequence[str] = (),
+        shrink: int = 50,
+        replay: str | os.PathLike[str] | None = None,
+        answer_limit: float = 10.0,
+        timeout: float | None = None,
+        jobs: int | None = None,
+    ) -> ProgramVerdict:
+        """Runs a program with simulated faults, and checks each run against the spec, like `quorate test`.
+
+        `command` starts one node, and the other arguments are like the options of these names. It writes no file: a
+        failure has the texts in `run.files`. Raises SpecError if an argument is wrong, or a run cannot be read.
+        """
+        from quorate.harness.campaign import run_campaign
+        from quorate.harness.options import HarnessOptions
+
+        options = HarnessOptions(
+            nodes=nodes,
+            preload=preload,
+            glue=None if glue is None else os.fspath(glue),
+            map=None if map is None else os.fspath(map),
+            overrides=self._overrides(sizes),
+            workload=workload,
+            calls=(calls,) if isinstance(calls, str) else tuple(calls),
+            operations=operations,
+            seconds=seconds,
+            calm=calm,
+            seeds=seeds,
+            seed=seed,
+            without=(without,) if isinstance(without, str) else tuple(without),
+            replay=None if replay is None else os.fspath(replay),
+            out="",
+            shrink=shrink,
+            answer_limit=answer_limit,
+            timeout=timeout,
+            jobs=jobs,
+        )
+        words = command if isinstance(command, str) else [os.fspath(word) for word in command]
+        return run_campaign(self.typed, words, options)
 
     def _instance(self, name: str | None, sizes: Mapping[str, object] | None) -> ir.InstanceDecl:
         from quorate.interpret.instance import default_instance, find_instance

@@ -17,7 +17,7 @@ from quorate.history.read.events import Log, Stage
 from quorate.history.read.notations import Notation, parse_value
 from quorate.history.undecided import UndecidableHistory
 from quorate.history.values import show_value, to_literal
-from quorate.source import Diagnostic, SpecError
+from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.frozen import frozen
 from quorate.verdict import Consistency, Cut
@@ -35,13 +35,13 @@ class Workload:
     negative_balances: bool = False
 
 
-def check_history(path: str, model: str, level: str, timeout: float | None = None) -> Consistency:
-    """Whether the history in a file is consistent. Raises SpecError if the file is not a valid history."""
+def check_history(path: str | Source, model: str, level: str, timeout: float | None = None) -> Consistency:
+    """Whether the history in a file or text is consistent. Raises SpecError if it is not a valid history."""
     return next(check_files([path], Workload(model), [level], timeout))
 
 
 def check_files(
-    paths: Sequence[str],
+    paths: Sequence[str | Source],
     workload: Workload,
     levels: Sequence[str],
     timeout: float | None = None,
@@ -54,7 +54,8 @@ def check_files(
     short, there is only one answer.
     """
     _check_options(workload, levels)
-    budget, about = Budget(timeout), _inconclusive_result(" + ".join(paths), workload.model)
+    names = (path if isinstance(path, str) else path.name for path in paths)
+    budget, about = Budget(timeout), _inconclusive_result(" + ".join(names), workload.model)
     cut: Cut = ""
     try:
         about, decide = _read_history(Log(paths, merge, budget, stage), workload, about)

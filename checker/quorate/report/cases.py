@@ -68,6 +68,11 @@ _STATUS_BY_OUTCOME: dict[Outcome, CaseStatus] = {
 
 def cases_of_result(result: Result) -> tuple[Case, ...]:
     """The test cases of one result: at least one. If the result is not a success, at least one is not either."""
+    if result.program is not None:
+        from quorate.report.text.program import report
+
+        text = report(result.program, PLAIN)
+        return (replace(overall_case(result), text=text) if not result.program else Case(result.name, message=text),)
     found = tuple(_checklist_cases(result))
     last = overall_case(result)
     if not found or last.answer == "error" or (last.answer and all(case.answer != last.answer for case in found)):

@@ -5,13 +5,15 @@ A result is a verdict with its file and instance, or the reason why there is no 
 
 import posixpath
 from collections.abc import Iterable
+from dataclasses import replace
 from typing import Literal
 
 from quorate.report.text.style import Style
 from quorate.source import Diagnostic, is_option
 from quorate.support.frozen import frozen
-from quorate.verdict import Assurance, Conformance, Outcome, Place, PropertyResult, Verdict
+from quorate.verdict import Assurance, Conformance, Conforms, Outcome, Place, PropertyResult, Verdict
 from quorate.verdict.check import COMPLETE, Entry, checklist, unchecked
+from quorate.verdict.program import ProgramVerdict
 from quorate.verdict.repair import ProofRepair
 
 PLAIN = Style(100)
@@ -29,7 +31,7 @@ class Result:
     file. `place` is the declaration of the instance. `message` gives the reason if there is no verdict or it is too
     weak. `known` has the failures that the configuration lists as known. `cached` results come from an earlier run.
     `digest` is the digest of the spec, and `repair` what a search for lemmas has found. The verdict about a `log` is
-    made from that result.
+    made from that result. The result about a `program` has a log only if a run deviates.
     """
 
     file: str
@@ -45,6 +47,7 @@ class Result:
     digest: str = ""
     repair: ProofRepair | None = None
     log: Conformance | None = None
+    program: ProgramVerdict | None = None
     accepted: frozenset[Assurance] = COMPLETE | {Assurance.BOUNDED}
     """The assurances that the user is content with."""
     assume_delivery: tuple[str, ...] = ()
@@ -80,7 +83,8 @@ class Result:
     @property
     def seconds(self) -> float:
         """The duration of the check, also if the result is cached."""
-        return self.verdict.seconds if self.verdict is not None else 0.0
+        timed = self.verdict if self.program is None else self.program
+        return timed.seconds if timed is not None else 0.0
 
     def is_new(self, violation: PropertyResult) -> bool:
         """Whether a violation is not listed as known."""
@@ -115,6 +119,16 @@ def verdict_result(verdict: Verdict, file: str = "") -> Result:
     kind: Literal["instance", "proof"] = "proof" if verdict.graph is not None else "instance"
     name = "proof" if kind == "proof" else verdict.instance
     return Result(file or _guess_file(verdict), name, kind, verdict.outcome, verdict)
+
+
+def program_result(found: ProgramVerdict, file: str) -> Result:
+    """The result of `quorate test`."""
+    from quorate.report.text import conform, program
+
+    result = Result(file, "test", "instance", found.outcome, message=program.answer(found)[0], program=found)
+    if found.run is None or (log := found.run.judgement.trace).answer is not Conforms.NO:
+        return result
+    return replace(result, verdict=conform.as_verdict(log), log=log)
 
 
 def _guess_file(verdict: Verdict) -> str:

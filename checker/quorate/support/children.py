@@ -107,10 +107,21 @@ class ModuleChild(Child):
         with self.process.stdout as output:
             super().__init__(self.process.pid, Connection(os.dup(output.fileno()), writable=False))
 
-    def _kill_processes(self) -> None:
-        self.signal_group(signal.SIGKILL)
+    def send(self, request: object) -> None:
+        """Send something to a child that reads the `requests_of_parent`. Raises BrokenPipeError if it has ended."""
+        from multiprocessing.connection import Connection
+
+        assert self.process.stdin is not None
+        with Connection(os.dup(self.process.stdin.fileno()), readable=False) as requests:
+            requests.send(request)
+
+    def close_input(self) -> None:
         assert self.process.stdin is not None
         self.process.stdin.close()
+
+    def _kill_processes(self) -> None:
+        self.signal_group(signal.SIGKILL)
+        self.close_input()
 
     def _wait_for_exit(self, seconds: float) -> int | None:
         processes.ends_within(self.process, seconds)
@@ -133,6 +144,13 @@ def connect_to_parent() -> Pipe:
 
     processes.keep_children_in_group()
     return Connection(os.dup(1), readable=False)
+
+
+def requests_of_parent() -> Pipe:
+    """Return the pipe with what the parent of a `ModuleChild` sends."""
+    from multiprocessing.connection import Connection
+
+    return Connection(os.dup(0), writable=False)
 
 
 def run_task[Answer, Other](task: Callable[[], Answer], if_interrupted: Other) -> Answer | Other | Crash:

@@ -10,8 +10,10 @@ _COLUMN = 22  # longer names of options get a line of their own
 _UNGROUPED = 10  # a list of so many options needs no headings
 _GROUPS = {
     "Everyday": "--instance --set --write --only --invariant --watch --coverage --continue --changed --fail-fast "
-    "--grow --lemma --guesses --trace --map --model --consistency --outline --variable --hide --witness --full --html",
-    "Limits": "--time-limit --solver-limit --memory --jobs --depth --max-states --window --walks --length",
+    "--grow --lemma --guesses --trace --map --model --consistency --outline --variable --hide --witness --full --html "
+    "--nodes --preload --glue --workload --call --replay",
+    "Limits": "--time-limit --solver-limit --memory --jobs --depth --max-states --window --walks --length "
+    "--seeds --seconds --calm --operations --shrink --answer-limit",
     "Input": "--config --library --without --retranslate --only-specs --format --ignore --follow --initial "
     "--negative-balances --merge --concatenate",
     "Method": "--engine --deadlock --liveness --look --symmetry --hash-compact --assurance --finite --k --recheck "
@@ -19,7 +21,7 @@ _GROUPS = {
     "Steering": "--from --run --via --waypoints",
     "Long searches": "--disk --disk-space --resume --checkpoint --cluster --shards",
     "Output": "--json --brief --junit --sarif --gitlab --github --itf --dump --graph --dot --by --proof-graph --smt2 "
-    "--list --profile --color --quiet --help",
+    "--out --list --profile --color --quiet --help",
 }
 """A name has one meaning in all commands, and so it has one place in their help."""
 

@@ -57,9 +57,13 @@ class Log:
     """
 
     def __init__(
-        self, paths: Sequence[str], merge: bool = False, budget: Budget = UNLIMITED, stage: Stage = lambda _: None
+        self,
+        paths: Sequence[str | Source],
+        merge: bool = False,
+        budget: Budget = UNLIMITED,
+        stage: Stage = lambda _: None,
     ) -> None:
-        self.sources = [_read_source(path) for path in paths]
+        self.sources = [_read_source(path) if isinstance(path, str) else path for path in paths]
         self.notations = [notation_of(source) for source in self.sources]
         self.merge = merge
         self.budget = budget

@@ -1,13 +1,14 @@
-"""The top of a page, before its runs: the summary of a project, or the lemmas that a search has found."""
+"""The top of a page, before its runs: the summary of a project or a test, or the lemmas that a search has found."""
 
 from collections.abc import Mapping, Sequence
 
 from quorate.report.findings import spec_warnings
 from quorate.report.results import PLAIN, Report, Result
-from quorate.report.text import repair, summary
-from quorate.report.text.style import printable
+from quorate.report.text import program, repair, summary
+from quorate.report.text.style import NBSP, printable
 from quorate.support.frozen import frozen
 from quorate.verdict import Outcome
+from quorate.verdict.program import ProgramVerdict
 from quorate.verdict.repair import ProofRepair
 
 TONES = ("bad", "warn", "expected", "plain", "good")
@@ -59,6 +60,8 @@ def page_headers(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) 
     """The headers of a report. `runs` has the runs to link to, by the position of their result."""
     if report.is_project:
         return [_project_header(report, runs)]
+    if programs := [result.program for result in report.results if result.program is not None]:
+        return [*map(_program_header, programs)]
     return [_repair_header(result, result.repair) for result in report.results if result.repair is not None]
 
 
@@ -112,6 +115,13 @@ def _repair_header(result: Result, found: ProofRepair) -> PageHeader:
     }
     title = printable(f"{found.verdict.spec}: {head}")
     return PageHeader(title, tone, tuple(map(printable, sentences)), listings=_listings(listed))
+
+
+def _program_header(found: ProgramVerdict) -> PageHeader:
+    answer, tone = program.answer(found)
+    details = program.report(found, PLAIN, with_steps=False).split("\n\n")[2:]  # without the title and the answer
+    sentences = (program.title(found).replace(NBSP, " "),)
+    return PageHeader(answer, tone, sentences, listings=_listings({"Details": details}))
 
 
 def _listings(texts: Mapping[str, Sequence[str]]) -> tuple[TextListing, ...]:

@@ -164,7 +164,7 @@ def html(report: Report) -> str:
     for i, (n, run) in enumerate(runs, start=1):
         if run.tone != "good":
             links.setdefault(n, []).append((f"r{i}", run.title))
-    summaries = [_summary(verdict, result) for verdict, result in verdicts]
+    summaries = [_summary(verdict, result) for verdict, result in verdicts if result.program is None]
     return _render_page([run for _, run in runs], summaries, page_headers(report, links))
 
 

@@ -33,13 +33,13 @@ def _branch_coverage_lines(coverage: Coverage, style: Style) -> Iterator[str]:
         never = "never taken in a step that completes within the bounds:"
         so_far = "not taken so far in a step that completes within the bounds:"
         yield from style.indent_lines(never if coverage.complete else so_far, 2, "warn")
-        yield from _branch_list_lines(missed, style)
+        yield from branch_list_lines(missed, style)
     if unknown:
         yield from style.indent_lines("not measured (as in unused ghost state, a sparse map, a fold or a `reach`):", 2)
-        yield from _branch_list_lines(unknown, style)
+        yield from branch_list_lines(unknown, style)
 
 
-def _branch_list_lines(branches: Sequence[BranchCoverage], style: Style) -> Iterator[str]:
+def branch_list_lines(branches: Sequence[BranchCoverage], style: Style) -> Iterator[str]:
     for branch in branches:
         where = printable(f"{branch.place.file}:{branch.place.line}")
         what = printable(_BRANCHES[branch.kind].format(branch.condition))

@@ -60,9 +60,14 @@ def _anomaly_lines(anomaly: Anomaly, style: Style) -> Iterator[str]:
         yield from style.indent_lines(printable(reason), 4, hanging=4)
 
 
+def adjective_of(level: str) -> str:
+    """The words for a history that has this level."""
+    return _ADJECTIVES.get(level, f"consistent with {level.replace('-', ' ')}")
+
+
 def explanation(found: Consistency) -> str:
     """The sentence that follows the word of the result."""
-    adjective = _ADJECTIVES.get(found.level, f"consistent with {found.level.replace('-', ' ')}")
+    adjective = adjective_of(found.level)
     match word_of_history(found):
         case Word.CONSISTENT:
             model = f"{found.model} transactions" if found.are_transactions else f"a {found.model}"

@@ -1,0 +1,169 @@
+"""`quorate test`: runs a program against its spec."""
+
+import os
+import shlex
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from quorate.cli import command_line
+from quorate.cli.errors import usage_error
+from quorate.cli.exit_codes import Exit, exit_code_for
+from quorate.cli.load_specs import refuse_for_modules
+from quorate.cli.next_command import recommend_manual
+from quorate.cli.options import console_options, jobs_option, parse_duration
+from quorate.cli.output.console import Console
+from quorate.cli.output.output_files import make_directory, save_text
+from quorate.cli.output.progress import ProgressLine
+from quorate.cli.output.replacing import is_same_file, require_replaceable
+from quorate.cli.output.report_files import STDOUT, Formats, JsonCommand, check_output_target, json_option, report_of
+from quorate.cli.spec_task import SpecTask, spec_task
+from quorate.report.text.style import format_seconds, named_answer, printable
+
+if TYPE_CHECKING:
+    from quorate.verdict.program import ProgramRun
+
+_IRRELEVANT_WARNINGS = ("Q0802", "Q0803", "Q0804")
+"""Warnings about missing properties and instances, which this command does not use."""
+
+_SAVED = {
+    "plan.json": rb'\{"format": "quorate-plan"',
+    "trace.ndjson": rb'\{"trace": 1, "inputs": true, "ordered": true',
+    "history.ndjson": rb'\{"process": "c\d+", "type": "invoke"',
+}
+"""The files of a failure, each with the beginning of an earlier one."""
+
+
+def _parse_nodes(_: click.Context, __: click.Parameter, texts: tuple[str, ...]) -> int | dict[str, Any] | None:
+    if len(texts) == 1 and _is_number(texts[0]):
+        return int(texts[0])
+    groups: dict[str, Any] = {}
+    for text in texts:
+        sort, _sign, value = text.partition("=")
+        if not (sort and value):
+            raise click.BadParameter(f"write one number, or `Server=3` or `Server=a,b,c` for each role, not `{text}`")
+        groups[sort] = int(value) if _is_number(value) else value.split(",")
+    return groups or None
+
+
+def _is_number(text: str) -> bool:
+    return text.isascii() and text.isdigit() and len(text) < 10
+
+
+@click.command("test", cls=JsonCommand)
+@spec_task(
+    overrides="Set a size, quorum or constant that the runs do not determine; repeatable.",
+    states=10_000,
+    states_help="For each run, try at most N alternative states, besides one for each event.",
+    timeout="Time limit: 90, 5m.",
+)
+@click.argument("words", nargs=-1, metavar="-- COMMAND...")
+@click.option(
+    "--nodes",
+    multiple=True,
+    callback=_parse_nodes,
+    metavar="NODES",
+    help="The nodes: 5, Server=5 or Server=a,b,c; repeatable. Default: 3 of each role.",
+)
+@click.option("--preload", type=click.Choice(["python", "node"]), help="Put an unchanged program on the clock.")
+@click.option("--glue", type=click.Path(), metavar="FILE", help="Run this Python file, which translates messages.")
+@click.option("--map", type=click.Path(), metavar="FILE", help="Translate names, and list the hidden steps.")
+@click.option(
+    "--workload", metavar="NAME", help="Add clients: lin-kv, g-counter, pn-counter, g-set, broadcast or unique-ids."
+)
+@click.option("--call", "calls", multiple=True, metavar="ACTION", help="Clients request this action; repeatable.")
+@click.option("--operations", type=int, metavar="N", help="Requests in each run; default: 20.")
+@click.option("--seconds", type=float, metavar="N", help="Simulated seconds with faults in each run; default: 20.")
+@click.option("--calm", type=float, metavar="N", help="Simulated seconds without faults after them; default: half.")
+@click.option("--seeds", type=int, metavar="N", help="The number of runs; default: 20.")
+@click.option("--seed", type=int, metavar="N", help="The first seed; default: 0.")
+@click.option(
+    "--without",
+    multiple=True,
+    metavar="FAULT",
+    help="Leave out loss, duplication, delay, partition or crash; repeatable.",
+)
+@click.option("--shrink", type=click.IntRange(0), metavar="N", help="Try at most N smaller plans; default: 50.")
+@click.option("--replay", type=click.Path(), metavar="PLAN", help="Run only this saved plan.")
+@click.option("--out", type=click.Path(), metavar="DIRECTORY", help="Save a failure here; default: quorate-failure.")
+@click.option(
+    "--answer-limit", callback=parse_duration, metavar="TIME", help="Real time for each answer of a node; default: 10."
+)
+@jobs_option()
+@click.option("--full", is_flag=True, help="Show complete states before the rejected event.")
+@json_option
+@click.option("--junit", callback=check_output_target, metavar="FILE", help="Write JUnit XML with one test case.")
+@click.option("--html", callback=check_output_target, metavar="FILE", help="Write an HTML page with the failure.")
+@console_options
+def command(
+    task: SpecTask,
+    words: tuple[str, ...],
+    full: bool,
+    json_target: str | None,
+    junit: str | None,
+    html: str | None,
+    console: Console,
+    **given: Any,
+) -> Exit:
+    """Run a program with simulated faults, and check each run against SPEC.
+
+    COMMAND starts one node, which reads and prints messages as lines of JSON. The first run that fails is shrunk and
+    saved, and `--replay` repeats it.
+    """
+    from quorate.harness.campaign import run_campaign
+    from quorate.harness.options import HarnessOptions
+    from quorate.report.results import program_result
+    from quorate.report.text import program
+    from quorate.report.text.trace import View
+
+    if not words:
+        raise click.UsageError("Missing COMMAND: give it after '--', as in 'quorate test SPEC -- python node.py'.")
+    refuse_for_modules([task.path], {"quorate test": True}, "translate the module with `quorate import`")
+    targets = {"json": json_target, "junit": junit, "html": html}
+    formats = Formats(tuple((name, target) for name, target in targets.items() if target is not None))
+    if [*targets.values()].count(STDOUT) > 1:
+        raise usage_error("Q0714", "only one format can be written to stdout", "name a file for each of the others")
+    given = {name: value for name, value in given.items() if value is not None}
+    options = HarnessOptions(overrides=task.overrides, max_states=task.states, timeout=task.timeout, **given)
+    if os.path.lexists(options.out) and not os.path.isdir(options.out):
+        raise usage_error("Q0715", f"`{options.out}` is not a directory", "name another one with `--out`")
+    saved = _saved_paths(options.out, options.replay)
+    for name, path in saved.items():
+        require_replaceable(path, _SAVED[name])
+    spec = task.load(console, _IRRELEVANT_WARNINGS)
+    with _StageProgress(console, "test") as progress:
+        verdict = run_campaign(spec, words, options, progress)
+    if not formats.uses_stdout:
+        brief = named_answer(printable(verdict.spec), program.answer(verdict), console.style)
+        console.print_result(brief if console.quiet else program.report(verdict, console.style, View(full)))
+    code = exit_code_for(verdict.outcome)
+    formats.write(console, report_of([program_result(verdict, task.path)], exit_code=code), program.to_json(verdict))
+    if verdict.run is not None:
+        _save_run(verdict.run, options.out, saved, console)
+    if not formats.uses_stdout:
+        recommend_manual(console, code)
+    return code
+
+
+class _StageProgress(ProgressLine):
+    def __call__(self, stage: str) -> None:
+        if self.is_due(elapsed := self.clock.seconds):
+            self.show(f"{stage}, {format_seconds(elapsed)}", elapsed)
+
+
+def _saved_paths(directory: str, replayed: str | None) -> dict[str, str]:
+    paths = {name: os.path.join(directory, name) for name in _SAVED}
+    return {name: path for name, path in paths.items() if replayed is None or not is_same_file(path, replayed)}
+
+
+def _save_run(run: ProgramRun, directory: str, paths: dict[str, str], console: Console) -> None:
+    from quorate.harness.options import OPTIONS_OF_PLANS
+
+    make_directory(Path(directory))
+    for name, text in run.files:
+        if name in paths:
+            save_text(text, paths[name], _SAVED[name])
+    replaced = [*OPTIONS_OF_PLANS.values(), "--replay"]
+    again = command_line.arguments_with("--replay", os.path.join(directory, "plan.json"), without=replaced)
+    console.note(f"\nThe run is saved in {directory}. To repeat it:\n  quorate {shlex.join(again)}")

@@ -1,0 +1,193 @@
+"""A whole test: the seeds in order until one fails, which is then repeated and shrunk."""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from itertools import chain
+
+from quorate.harness.options import Campaign, HarnessOptions, prepare_campaign
+from quorate.harness.plan import Plan, describe_item, kind_of
+from quorate.harness.plan_file import plan_text
+from quorate.harness.pool import Pool, WorkerLost
+from quorate.harness.shrink import deletions, shrink
+from quorate.harness.tally import Tally
+from quorate.harness.trials import Job, Trial
+from quorate.harness.workloads import find_workload
+from quorate.language import ir
+from quorate.source import SpecError
+from quorate.support.budget import STOPS, Budget, cause_of
+from quorate.support.machine import cores
+from quorate.support.plurals import count
+from quorate.verdict.outcome import Cut, Outcome, cut_text
+from quorate.verdict.program import ProgramRun, ProgramVerdict
+
+PLAN_FILE = "plan.json"
+
+_SLACK = 0.05
+"""The share of a run's seconds by which a smaller plan may fail later."""
+
+
+def run_campaign(
+    spec: ir.Spec, command: Sequence[str], options: HarnessOptions, progress: Callable[[str], None] = lambda _: None
+) -> ProgramVerdict:
+    """Test a program. `progress` often gets a few words about the work. Raises SpecError."""
+    return _Tester(prepare_campaign(spec, command, options), tuple(command), progress).test()
+
+
+class _Tester:
+    def __init__(self, campaign: Campaign, command: tuple[str, ...], progress: Callable[[str], None]) -> None:
+        self.campaign, self.command = campaign, command
+        self.checker = campaign.subject.open_checker()
+        self.budget = Budget(campaign.options.timeout)
+        self.stage = "starting"
+        self.pool = Pool(campaign.subject, campaign.options.jobs or cores(), self.budget, lambda: progress(self.stage))
+        self.tally = Tally(campaign)
+        self.failed: Trial | None = None
+        self.undecided: list[Trial] = []  # only the first is kept whole
+        self.undecided_runs = 0
+        self.drawn = 0
+        self.repeats: bool | None = None
+        self.warnings: dict[str, None] = {}
+
+    def test(self) -> ProgramVerdict:
+        cut: Cut = ""
+        lost = ""
+        try:
+            with self.pool:
+                self._try_seeds()
+                if self.failed is not None:
+                    self._reduce(self.failed)
+        except STOPS as error:
+            cut = cause_of(error)
+        except WorkerLost as error:
+            lost = f"a worker has failed: {error}"
+        return self._verdict(cut, lost)
+
+    def _try_seeds(self) -> None:
+        first: Trial | None = None
+        self.stage = f"0 of {count(self.campaign.size, 'seed')}"
+        jobs = map(Job, self.campaign.plans())
+        for trial in map(_require_trial, self.pool.try_jobs(jobs)):
+            first = first or trial
+            if self.campaign.is_replay and (unused := len(trial.job.plan.items) - len(trial.record.plan.items)):
+                self.warnings[f"{count(unused, 'item')} of the plan had no effect in this run"] = None
+            if trial.judgement.fault:
+                self.failed, self.drawn = trial, len(trial.record.plan.items)
+                return
+            if trial.judgement.doubt:
+                self.undecided = self.undecided or [trial]
+                self.undecided_runs += 1
+            self.tally.add(trial)
+            self.stage = f"{self.tally.runs:,} of {count(self.campaign.size, 'seed')}"
+        assert first is not None
+        again = self._repeat(first, None)
+        if again.judgement.fault:
+            self.failed, self.drawn = again, len(again.record.plan.items)
+        if again.record.digest != first.record.digest:
+            self.repeats = False
+            self.warnings[_not_repeating(first.job.plan.seed)] = None
+
+    def _repeat(self, trial: Trial, until: float | None) -> Trial:
+        self.stage = f"repeating seed {trial.job.plan.seed}"
+        return _require_trial(next(self.pool.try_jobs([Job(trial.record.plan, until)])))
+
+    def _reduce(self, failed: Trial) -> None:
+        """Repeat a failure, and shrink it if it comes again. A hang is left as it is, because each try would wait."""
+        if self.repeats is False or failed.judgement.fault == "hang":
+            return
+        until = failed.failure_time
+        again = self._repeat(failed, until)
+        lines = again.record.trace.lines
+        is_prefix = lines == failed.record.trace.lines[: len(lines)]
+        self.repeats = is_prefix and again.judgement.fault == failed.judgement.fault
+        if not self.repeats:
+            self.warnings[_not_repeating(failed.job.plan.seed)] = None
+            return
+        self.failed = best = again
+        tries = 0 if self.campaign.is_replay else self.campaign.options.shrink
+        self.stage = f"shrinking seed {best.job.plan.seed}: {count(len(best.record.plan.items), 'item')}"
+        for best in shrink(again, _simpler_plans, self._attempt, tries):
+            self.failed = best
+            self.stage = f"shrinking seed {best.job.plan.seed}: {count(len(best.record.plan.items), 'item')}"
+        if best.job.until != best.failure_time:
+            last = self._repeat(best, best.failure_time)
+            self.repeats = last.judgement.fault == best.judgement.fault
+            self.failed = last if self.repeats else best
+
+    def _attempt(self, best: Trial, plans: list[Plan]) -> Iterator[Trial | None]:
+        until, plan = best.failure_time, best.record.plan
+        until = until if until is None else min(until + _SLACK * plan.seconds, plan.seconds + plan.calm)
+        for trial in self.pool.try_jobs(Job(each, until) for each in plans):
+            yield trial if isinstance(trial, Trial) and trial.judgement.fault == best.judgement.fault else None
+
+    def _verdict(self, cut: Cut, lost: str) -> ProgramVerdict:
+        tally, campaign = self.tally, self.campaign
+        done = f"after {tally.runs:,} of {count(campaign.size, 'run')}"
+        if self.failed is not None:
+            outcome, reason = Outcome.VIOLATED, ""
+            if cut or lost:
+                self.warnings[f"the failure may not be the smallest: {lost or cut_text(cut)}"] = None
+        elif lost:
+            outcome, reason = Outcome.INTERNAL, f"{lost}, {done}"
+        elif cut:
+            outcome = Outcome.INTERRUPTED if cut == "interrupted" else Outcome.BUDGET
+            reason = f"{cut_text(cut)}, {done}"
+        elif self.undecided:
+            outcome = Outcome.UNKNOWN
+            reason = f"{self.undecided_runs:,} of {count(tally.runs, 'run')} could not be decided, and none has failed"
+        elif reason := tally.why_vacuous():
+            outcome = Outcome.NOTHING
+        else:
+            outcome = Outcome.PASSED
+        shown = next(chain(filter(None, [self.failed]), self.undecided), None)
+        workload = find_workload(campaign.first.workload)
+        has_coverage = self.failed is None and tally.runs > self.undecided_runs
+        return ProgramVerdict(
+            spec=campaign.subject.spec.name,
+            command=self.command,
+            outcome=outcome,
+            nodes=tuple(campaign.first.groups.items()),
+            runs=tally.runs,
+            events=tally.events,
+            operations=tally.succeeded.total() + tally.accepted_calls,
+            faults=tally.faults,
+            level="" if workload is None else workload.level,
+            run=None if shown is None else self._show(shown),
+            reason=reason,
+            missed_steps=self.checker.missed_steps(tally.coverage) if has_coverage else (),
+            branches=self.checker.branch_coverage(tally.coverage) if has_coverage else (),
+            not_covered=(*tally.list_gaps(), *tally.unchecked) if has_coverage else (),
+            warnings=tuple(self.warnings),
+            seconds=self.budget.clock.seconds,
+            cut=cut,
+        )
+
+    def _show(self, trial: Trial) -> ProgramRun:
+        judgement, plan = trial.judgement, trial.record.plan
+        blamed = judgement.trace.fault or judgement.failure
+        stderr = trial.record.stderr.get(blamed.node or "", "") if blamed else ""
+        files = {PLAN_FILE: plan_text(plan), **trial.files}
+        items = tuple(map(describe_item, plan.items))
+        drawn = max(self.drawn, len(items))
+        return ProgramRun(plan.seed, judgement, items, drawn, tuple(files.items()), stderr, self.repeats)
+
+
+def _simpler_plans(trial: Trial) -> Iterator[Plan]:
+    """Return the plan without each kind of its items, and then without each stretch."""
+    items = trial.record.plan.items
+    kinds = sorted({*map(kind_of, items)}, key=lambda kind: (kind == "request", kind))
+    without_kind = [tuple(item for item in items if kind_of(item) != kind) for kind in kinds]
+    shorter = (each for each in deletions(items) if each not in without_kind)
+    return (replace(trial.record.plan, items=each) for each in chain(without_kind, shorter))
+
+
+def _require_trial(answer: Trial | SpecError) -> Trial:
+    if isinstance(answer, SpecError):
+        raise answer
+    return answer
+
+
+def _not_repeating(seed: int) -> str:
+    return (
+        f"seed {seed} does not repeat: the same inputs gave other outputs. To shrink and replay a failure, take all "
+        "times from `now` and all random numbers from QUORATE_SEED, and keep files only in QUORATE_DATA"
+    )

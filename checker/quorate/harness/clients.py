@@ -1,0 +1,79 @@
+"""The clients of a run: the history of their operations, and the requests that must be answered."""
+
+import itertools
+from collections.abc import Iterator
+
+from quorate.harness.node import NodeFailed
+from quorate.harness.plan import Plan, Request
+from quorate.harness.steps import Message
+from quorate.harness.workloads import Json, find_workload
+
+LAST_TRIES = 10
+
+
+class Clients:
+    """Each client makes one request, and takes the first message that it gets as the reply."""
+
+    def __init__(self, plan: Plan) -> None:
+        self.history: list[Json] = []
+        self._plan, self._workload = plan, find_workload(plan.workload)
+        self._waiting: dict[str, Request] = {}  # by client
+        self._last_clients: set[str] = set()
+        self._last_replies: dict[str, set[str]] = {}  # by node: ok, fail or info
+
+    def send(self, request: Request) -> None:
+        self._waiting[request.client] = request
+        if self._workload is not None and not request.action:
+            self.history.append(self._workload.invocation(request.client, request.body))
+
+    def receive(self, node: str, message: Message) -> None:
+        """Raises NodeFailed if the reply does not fit its request."""
+        request = self._waiting.pop(message.dest, None)
+        if request is None or request.action or self._workload is None:
+            return
+        try:
+            event = self._workload.completion(request.client, request.body, message.body)
+        except ValueError as error:
+            raise NodeFailed("output", node, f"{node} replies wrongly: {error}", message.line) from None
+        self.history.append(event)
+        if request.client in self._last_clients:
+            self._last_replies.setdefault(request.node, set()).add(event["type"])
+
+    def give_up_calls(self, node: str) -> None:
+        """Expect no reply to the calls of a node that has crashed."""
+        self._waiting = {c: each for c, each in self._waiting.items() if each.node != node or not each.action}
+
+    def check_calls_answered(self) -> None:
+        """Raises NodeFailed."""
+        for request in self._waiting.values():
+            if request.action:
+                raise _no_answer(request, f"never replies to the call at {request.at:g} s, even in the calm phase")
+
+    def last_requests(self) -> Iterator[list[Request]]:
+        """Return rounds of requests, of which the caller sends each before it asks for the next. Raises NodeFailed.
+
+        Each node must succeed. A linearizable service needs one success, and a reply from each node, which may refuse.
+        """
+        if self._workload is None:
+            return
+        servers, end = self._plan.servers, self._plan.seconds + self._plan.calm
+        taken = (int(item.client[1:]) for item in self._plan.items if isinstance(item, Request))
+        clients = (f"c{number}" for number in itertools.count(max(1000, *taken, 0) + 1))
+        silent = refusing = list(servers)
+        for _ in range(LAST_TRIES):
+            requests = {node: Request(end, node, next(clients), self._workload.last) for node in refusing}
+            self._last_clients.update(each.client for each in requests.values())
+            yield list(requests.values())
+            silent = [node for node in servers if node not in self._last_replies]
+            refusing = [node for node in servers if "ok" not in self._last_replies.get(node, ())]
+            if not silent and len(refusing) < (1 if self._workload.level == "eventual" else len(servers)):
+                return
+        what = "never replies to" if silent else "never succeeds with"
+        raise _no_answer(
+            requests[(silent or refusing)[0]], f"{what} a last request, in {LAST_TRIES} tries without faults"
+        )
+
+
+def _no_answer(request: Request, what: str) -> NodeFailed:
+    line = Message("", request.client, request.node, request.body).line
+    return NodeFailed("no answer", request.node, f"{request.node} {what}", line)

@@ -1,0 +1,61 @@
+"""The trace of a run, and what it leaves out."""
+
+from collections import Counter
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+
+from quorate.harness.steps import Step
+from quorate.harness.system import OTHER, Groups, is_client
+from quorate.harness.workloads import Json
+
+
+@dataclass
+class Recording:
+    """The `lines` of a trace, each with its time. `message_names` has the names that a map file translates.
+
+    `kinds` has the kind in the spec of each message, by its id, and `given_fields` the fields that any message of a
+    kind has had. `untraced` counts the messages between nodes that have no line, by their type.
+    """
+
+    message_names: Mapping[str, str]
+    lines: list[Json]
+    times: list[float]
+    kinds: dict[str, str] = field(default_factory=dict)
+    given_fields: dict[str, set[str]] = field(default_factory=dict)
+    untraced: Counter[str] = field(default_factory=Counter)
+
+    def kind_of(self, message: Json) -> str:
+        name = str(message.get("type"))
+        return self.message_names.get(name, name)
+
+    def add(self, step: Step, events: list[Json]) -> None:
+        self.lines += events
+        self.times += [step.time] * len(events)
+        messages = [each for event in events for each in _sent_of(event)]
+        for each in messages:
+            self.kinds[str(each.get("id"))] = kind = self.kind_of(each)
+            fields = each["fields"] if isinstance(each.get("fields"), dict) else ()
+            self.given_fields.setdefault(kind, set()).update(fields)
+        listed = {each.get("type") for each in messages if isinstance(each.get("type"), str)}  # with ids of their own
+        between_nodes = (each for each in step.sent if not is_client(each.dest))
+        self.untraced.update(m.type for m in between_nodes if m.id not in self.kinds and m.type not in listed)
+
+    def with_restart(self, step: Step, events: list[Json], kinds: Collection[str]) -> list[Json]:
+        """Return the events of a restart. It takes the messages of these kinds, which `on restart` can send."""
+        if any(event.get("action") == "restart" for event in events):
+            return events
+        sent = [each for event in events for each in _sent_of(event) if self.kind_of(each) in kinds]
+        for event in events:
+            if _sent_of(event):
+                event["sent"] = [each for each in event["sent"] if each not in sent]
+        return [{**step.stamp, "action": "restart", "sent": sent}, *events]
+
+
+def begin_recording(groups: Groups, message_names: Mapping[str, str]) -> Recording:
+    nodes = {sort: list(names) for sort, names in groups.items() if sort != OTHER}
+    return Recording(message_names, [{"trace": 1, "inputs": True, "ordered": True, "nodes": nodes}], [0.0])
+
+
+def _sent_of(event: Json) -> list[Json]:
+    """Return the messages of an event. One that is malformed is left to the check of the trace."""
+    return [each for each in event["sent"] if isinstance(each, dict)] if isinstance(event.get("sent"), list) else []

@@ -1,0 +1,321 @@
+"""One run of a plan: the nodes in lock step, with a simulated clock, network and clients."""
+
+import copy
+import hashlib
+import heapq
+import itertools
+import json
+import os
+import tempfile
+from collections import Counter
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+
+from quorate.harness.clients import LAST_TRIES, Clients
+from quorate.harness.faults import Crash, MessageFault, Partition, blocked_until
+from quorate.harness.node import NodeFailed, NodeProcess
+from quorate.harness.plan import Item, Plan, Request, describe_item
+from quorate.harness.recording import Recording, begin_recording
+from quorate.harness.steps import Message, Step, Translator
+from quorate.harness.system import all_nodes, crashing_roles, is_breaking, is_client, network_faults, restart_messages
+from quorate.harness.workloads import Json
+from quorate.language import ir
+from quorate.source import Source
+from quorate.support.frozen import frozen
+from quorate.verdict.program import NodeFailure
+
+MAX_MESSAGES = 10_000
+MAX_TICKS = 100_000
+_MAX_TICKS_AT_ONCE = 1000
+_HARNESS = "c0"
+
+
+@frozen
+class Program:
+    """How to start a node, and how to read its messages. `message_names` has those that a map file translates."""
+
+    command: tuple[str, ...]
+    variables: Mapping[str, str]
+    glue: Source | None
+    answer_seconds: float
+    message_names: Mapping[str, str]
+
+
+@frozen
+class Record:
+    """What has happened in a run. Its `plan` has the items that had an effect, in their order.
+
+    `stderr` has the end of each node's standard error, and `digest` covers all their outputs.
+    """
+
+    plan: Plan
+    trace: Recording
+    history: list[Json]
+    accepted_calls: int
+    failure: NodeFailure | None
+    stderr: Mapping[str, str]
+    digest: str
+
+
+@dataclass
+class _Host:
+    name: str
+    role: str
+    directory: str
+    process: NodeProcess | None = None
+    starts: int = 0
+    wake: float | None = None
+    down_until: float = 0.0
+    last_tick: float = 0.0
+    ticks_at_once: int = 0
+
+
+def simulate(spec: ir.Spec, program: Program, plan: Plan, until: float | None = None) -> Record:
+    """Run a plan to its end, to a failure of a node, or `until` a time. Raises SpecError (Q1401, Q1402)."""
+    with tempfile.TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True) as directory:
+        return _Simulation(spec, program, plan, directory).run(until)
+
+
+class _Simulation:
+    def __init__(self, spec: ir.Spec, program: Program, plan: Plan, directory: str) -> None:
+        self.spec, self.program, self.plan = spec, program, plan
+        self.translator = Translator(program.glue)
+        roles = [(name, role) for role, names in plan.groups.items() for name in names]
+        self.hosts = {name: _Host(name, role, os.path.join(directory, str(i))) for i, (name, role) in enumerate(roles)}
+        self.trace = begin_recording(plan.groups, program.message_names)
+        self.clients = Clients(plan)
+        self.accepted_calls = 0
+        self.stderr: dict[str, str] = {}
+        self.now = 0.0
+        self.used: list[Item] = []
+        self.digest = hashlib.sha256()
+        self.queue: list[tuple[float, int, Callable[[], None]]] = []
+        self.order = itertools.count()
+        self.ids = itertools.count(1)
+        self.ticks = 0
+
+        self.partitions: list[Partition] = []
+        self.planned: dict[tuple[str, str, int], list[MessageFault]] = {}
+        self.sent_on: Counter[tuple[str, str]] = Counter()
+        self.last_arrival: dict[tuple[str, str, ir.Network | None], float] = {}
+
+    # --- the run ----------------------------------------------------------------------------------
+
+    def run(self, until: float | None) -> Record:
+        failure = None
+        try:
+            self._begin()
+            if until is None:
+                self._advance(self.plan.seconds + self.plan.calm)
+                self.clients.check_calls_answered()
+                for requests in self.clients.last_requests():
+                    for request in requests:
+                        self._request(request)
+                    self._advance(self.now + self.plan.calm / LAST_TRIES)
+            else:
+                self._advance(until)
+            for host in self.hosts.values():
+                if host.process is not None:
+                    host.process.check_silent()
+        except NodeFailed as failed:
+            failure = NodeFailure(failed.kind, failed.node, self.now, failed.message, failed.line)
+        finally:
+            for host in self.hosts.values():
+                self._kill(host)
+        plan = replace(self.plan, items=tuple(self.used), rates={}, mean_delay=0.0)
+        digest = self.digest.hexdigest()
+        return Record(plan, self.trace, self.clients.history, self.accepted_calls, failure, self.stderr, digest)
+
+    def _begin(self) -> None:
+        for item in self.plan.items:
+            if isinstance(item, MessageFault):
+                self.planned.setdefault((item.sender, item.receiver, item.number), []).append(item)
+        timed = (item for item in self.plan.items if not isinstance(item, MessageFault))
+        for each in sorted(timed, key=describe_item):  # the order at one time must not depend on that in the plan
+            self._schedule(each.at, partial(self._carry_out, each))
+        for host in self.hosts.values():
+            os.mkdir(host.directory)
+            self._start(host)
+        for host in self.hosts.values():
+            self._initialise(host)
+
+    def _schedule(self, time: float, action: Callable[[], None], rank: int | None = None) -> None:
+        heapq.heappush(self.queue, (time, next(self.order) if rank is None else rank, action))
+
+    def _advance(self, end: float) -> None:
+        while self.queue and self.queue[0][0] <= end:
+            self.now, _, action = heapq.heappop(self.queue)
+            action()
+        self.now = end
+
+    def _carry_out(self, item: Request | Crash | Partition) -> None:
+        if isinstance(item, Partition):
+            self.used.append(item)
+            self.partitions.append(replace(item, lasts=min(item.lasts, self.plan.seconds - item.at)))
+        elif (host := self.hosts[item.node]).process is None:
+            return
+        elif isinstance(item, Request):
+            self.used.append(item)
+            self._request(item)
+        elif host.role in crashing_roles(self.spec):
+            self.used.append(item)
+            self._crash(host, min(item.down, self.plan.seconds - item.at))
+
+    # --- nodes ------------------------------------------------------------------------------------
+
+    def _start(self, host: _Host) -> None:
+        host.starts += 1
+        seed = int.from_bytes(hashlib.sha256(ascii((self.plan.seed, host.name, host.starts)).encode()).digest()[:6])
+        own = {"QUORATE_SEED": str(seed), "QUORATE_NODE": host.name, "QUORATE_DATA": host.directory}
+        variables = {**self.program.variables, **own}
+        host.process = NodeProcess(host.name, self.program.command, variables, self.program.answer_seconds)
+
+    def _initialise(self, host: _Host) -> None:
+        names = all_nodes(self.plan.groups)
+        roles = {role: list(nodes) for role, nodes in self.plan.groups.items()}
+        body = {"type": "init", "node_id": host.name, "node_ids": names, "role": host.role, "roles": roles}
+        self._tell(host, body)
+        if self.plan.workload == "broadcast":
+            self._tell(host, {"type": "topology", "topology": {a: [b for b in names if b != a] for a in names}})
+
+    def _tell(self, host: _Host, body: Json) -> None:
+        self._give(host, self._client_message(_HARNESS, host.name, body))
+
+    def _request(self, request: Request) -> None:
+        self.clients.send(request)
+        self._give(self.hosts[request.node], self._client_message(request.client, request.node, request.body), request)
+
+    def _client_message(self, client: str, node: str, body: Json) -> Message:
+        number = next(self.ids)
+        return Message(str(number), client, node, {**body, "msg_id": number})
+
+    def _kill(self, host: _Host) -> None:
+        if host.process is not None:
+            host.process.kill()
+            self.stderr[host.name] = host.process.stderr
+        host.process = host.wake = None
+
+    def _crash(self, host: _Host, down: float) -> None:
+        assert host.process is not None
+        host.process.check_silent()
+        self._kill(host)
+        self.clients.give_up_calls(host.name)
+        if down and not is_breaking(self.spec):
+            host.down_until = self.now + down
+            self._schedule(host.down_until, partial(self._restart, host), -next(self.order))  # before held messages
+        else:
+            self._restart(host)
+
+    def _restart(self, host: _Host) -> None:
+        self._start(host)
+        self._initialise(host)
+        if is_breaking(self.spec):
+            for other in (each for each in self.hosts.values() if each is not host):
+                self._tell(other, {"type": "disconnected", "node": host.name})
+
+    def _give(self, host: _Host, message: Message | None, request: Request | None = None) -> None:
+        """Give an input to a node, and carry out its answer."""
+        step = Step(host.name, self.now, copy.deepcopy(message), self.trace.kinds)
+        line = {} if message is None else {"src": message.src, "dest": message.dest, "body": message.body}
+        wake = self._read_answer(host, {**line, "now": self.now}, step)
+        sent = copy.deepcopy(step.sent)  # the glue can change its own
+        if request and request.action and not any(m.dest == request.client and m.type == "error" for m in sent):
+            arguments = {name: value for name, value in request.body.items() if name != "type"}
+            step.call = {"action": request.action, **({"args": arguments} if arguments else {})}
+            self.accepted_calls += 1
+        events = self.translator.events(step)
+        if host.starts > 1 and message is not None and (message.src, message.type) == (_HARNESS, "init"):
+            events = self.trace.with_restart(step, events, restart_messages(self.spec, host.role))
+        self.trace.add(replace(step, sent=sent), events)
+        for each in sent:
+            if (each.dest, each.type) == (_HARNESS, "error"):
+                raise NodeFailed("output", host.name, f"{host.name} replies with an error to c0", each.line)
+            if is_client(each.dest):
+                self.clients.receive(host.name, each)
+            else:
+                self._transmit(host, each)
+        if wake is not None and wake != host.wake:
+            self._schedule(max(wake, self.now), partial(self._tick, host, wake))
+        host.wake = wake
+
+    def _read_answer(self, host: _Host, line: Json, step: Step) -> float | None:
+        """Add the outputs to the step, and return the time of the node's next timer."""
+        assert host.process is not None
+        for output in host.process.answer(line):
+            self.digest.update(json.dumps([host.name, output], sort_keys=True).encode())
+            if "idle" in output:
+                break
+            if "event" in output:
+                step.logged.append(output["event"])
+                step.logged_after.append(len(step.sent))
+                continue
+            src, dest = output.get("src", host.name), output["dest"]
+            if dest not in self.hosts and not is_client(dest):
+                raise host.process.wrong_output(output, f"goes to `{dest}`, which is neither a node nor a client")
+            if src != host.name and not (isinstance(src, str) and is_client(src) and src != _HARNESS):
+                raise host.process.wrong_output(output, "has a `src` that is neither this node nor a client")
+            step.sent.append(Message(str(next(self.ids)), src, dest, output["body"]))
+            if len(step.sent) > MAX_MESSAGES:
+                raise host.process.wrong_output(output, f"follows {MAX_MESSAGES:,} messages of one answer", "flood")
+        return None if output["idle"] is None else float(output["idle"])
+
+    def _tick(self, host: _Host, wake: float) -> None:
+        if wake != host.wake:
+            return
+        host.wake = None
+        host.ticks_at_once = host.ticks_at_once + 1 if host.last_tick == self.now else 0
+        host.last_tick = self.now
+        self.ticks += 1
+        if host.ticks_at_once > _MAX_TICKS_AT_ONCE:
+            message = f"{host.name} stops the clock: {_MAX_TICKS_AT_ONCE:,} times, its `idle` is not in the future"
+            raise NodeFailed("flood", host.name, message, json.dumps({"idle": wake}))
+        if self.ticks > MAX_TICKS:
+            message = f"the nodes need more than {MAX_TICKS:,} ticks; if their timers are that short, lower `--seconds`"
+            raise NodeFailed("flood", host.name, message, json.dumps({"idle": wake}))
+        self._give(host, None)
+
+    # --- the network ------------------------------------------------------------------------------
+
+    def _transmit(self, host: _Host, message: Message) -> None:
+        link = host.name, message.dest
+        self.sent_on[link] += 1
+        if self.sent_on.total() > MAX_MESSAGES:
+            raise self._flood(message)
+        kind = self.trace.kinds.get(message.id, self.trace.kind_of(message.body))
+        network = self.spec.network and self.spec.network_of(kind)
+        faults: list[MessageFault] = []
+        if self.now < self.plan.seconds:
+            faults = self.planned.get((*link, self.sent_on[link])) or self.plan.draw_message_faults(
+                *link, self.sent_on[link]
+            )
+            faults = [each for each in faults if each.mishap in network_faults(network)]
+            self.used += faults
+        late = {each.mishap: min(each.late, self.plan.seconds - self.now) for each in faults}
+        if "loss" in late:
+            return
+        first = self.now + self.plan.latency + late.get("delay", 0.0)
+        if network is not None and network.kind == "fifo":
+            first = self.last_arrival[*link, network] = max(first, self.last_arrival.get((*link, network), 0.0))
+        starts = host.starts, self.hosts[message.dest].starts
+        for time in [first, first + late["duplication"]] if "duplication" in late else [first]:
+            rank = next(self.order)
+            self._schedule(time, partial(self._deliver, host, message, network, starts, rank), rank)
+
+    def _deliver(
+        self, sender: _Host, message: Message, network: ir.Network | None, starts: tuple[int, int], rank: int
+    ) -> None:
+        """Give a message to its receiver. If that is cut off or down, the message is lost if it may be, or waits."""
+        host = self.hosts[message.dest]
+        if network is not None and network.breaking and starts != (sender.starts, host.starts):
+            return
+        reachable = max(blocked_until(self.partitions, sender.name, host.name), host.down_until)
+        if reachable <= self.now:
+            self._give(host, message)
+        elif "loss" not in network_faults(network):
+            self._schedule(reachable, partial(self._deliver, sender, message, network, starts, rank), rank)
+
+    def _flood(self, message: Message) -> NodeFailed:
+        (sender, receiver), most = self.sent_on.most_common(1)[0]
+        text = f"the nodes send more than {MAX_MESSAGES:,} messages, {most:,} of them from {sender} to {receiver}"
+        return NodeFailed("flood", sender, f"{text}; if that is normal, lower `--seconds`", message.line)

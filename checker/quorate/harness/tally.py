@@ -1,0 +1,79 @@
+"""What the runs of a test add up to."""
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from quorate.conform.runs import RunCoverage
+from quorate.harness.options import Campaign
+from quorate.harness.plan import kind_of
+from quorate.harness.system import FAULTS, faults_left_out
+from quorate.harness.trials import Trial
+from quorate.harness.workloads import find_workload
+from quorate.support.plurals import count
+
+
+@dataclass
+class Tally:
+    """The runs that have not failed. `succeeded` counts the operations of the workload, by their name."""
+
+    campaign: Campaign
+    runs: int = 0
+    events: int = 0
+    accepted_calls: int = 0
+    succeeded: Counter[str] = field(default_factory=Counter)
+    items: Counter[str] = field(default_factory=Counter)
+    untraced: Counter[str] = field(default_factory=Counter)
+    coverage: RunCoverage = field(default_factory=RunCoverage)
+    unchecked: dict[str, None] = field(default_factory=dict)
+    given_fields: dict[str, set[str]] = field(default_factory=dict)
+
+    def add(self, trial: Trial) -> None:
+        record = trial.record
+        self.runs += 1
+        self.events += trial.judgement.trace.events
+        self.accepted_calls += record.accepted_calls
+        self.succeeded.update(event["f"] for event in record.history if event["type"] == "ok")
+        self.items.update(map(kind_of, record.plan.items))
+        self.untraced += record.trace.untraced
+        self.coverage |= trial.coverage
+        self.unchecked |= dict.fromkeys(each.text for each in trial.judgement.trace.not_done)
+        self.unchecked |= dict.fromkeys(trial.judgement.trace.notes)
+        for kind, fields in record.trace.given_fields.items():
+            self.given_fields.setdefault(kind, set()).update(fields)
+
+    @property
+    def faults(self) -> tuple[tuple[str, int], ...]:
+        return tuple((kind, self.items[kind]) for kind in FAULTS if self.items[kind])
+
+    def why_vacuous(self) -> str:
+        """Return why the runs show nothing about the program; empty if they do."""
+        campaign = self.campaign
+        actions = (each for each in campaign.subject.spec.actions if each.kind in ("action", "timeout", "on"))
+        if not any(action.qualified in self.coverage.steps for action in actions):
+            return "no node took a step of the spec; add clients with `--workload` or `--call`, or check the glue"
+        if campaign.is_replay:  # a small plan needs no requests
+            return ""
+        if campaign.calls and not self.accepted_calls:
+            return "the nodes replied to each call with an error"
+        workload = find_workload(campaign.first.workload)
+        if workload is not None and workload.changes and self.succeeded.keys() <= {workload.last["type"]}:
+            return "no request that changes anything has succeeded"
+        return ""
+
+    def list_gaps(self) -> Iterator[str]:
+        """Return a phrase for each thing that the runs do not cover, besides steps and branches."""
+        campaign, spec = self.campaign, self.campaign.subject.spec
+        if campaign.first.workload is None:
+            yield "the replies to clients, which only `--workload` checks"
+        if not campaign.is_replay and (faults := [*faults_left_out(spec, dict(self.faults))]):
+            yield f"faults that no run had: {', '.join(faults)}"
+        if self.untraced:
+            kinds = ", ".join(f"`{kind}`" for kind in sorted(self.untraced))
+            yield f"{count(self.untraced.total(), 'message')} that the trace leaves out: {kinds}"
+        given = self.given_fields
+        omitted = [f"{m.name}.{f}" for m in spec.messages for f, _ in m.fields if f not in given.get(m.name, {f})]
+        if omitted and not campaign.subject.renaming.fields:
+            yield f"fields that no message gave, so that any value fits: {', '.join(omitted)}"
+        if spec.liveness:
+            yield f"liveness: {', '.join(each.name for each in spec.liveness)}"

@@ -1,0 +1,91 @@
+"""The work for one plan: run it, and judge the run."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from quorate.conform.conformance import ConformanceOptions
+from quorate.conform.resolve.map_file import NameMap
+from quorate.conform.runs import RunChecker, RunCoverage
+from quorate.harness.judge import CHECK_SECONDS, HISTORY_FILE, TRACE_FILE, judge_run, lines_text
+from quorate.harness.plan import Plan
+from quorate.harness.simulation import Program, Record, simulate
+from quorate.harness.workloads import WORKLOADS
+from quorate.language import ir
+from quorate.source import Diagnostic, SpecError
+from quorate.support.frozen import frozen
+from quorate.verdict.program import Judgement
+
+_MISFIT_HINT = "if the program's messages differ from those of the spec, translate them: `quorate explain testing`"
+
+
+@frozen
+class Subject:
+    """What all runs of a test share. A failure is saved in `directory`."""
+
+    spec: ir.Spec
+    program: Program
+    renaming: NameMap
+    overrides: Mapping[str, str]
+    max_states: int
+    directory: str
+
+    def open_checker(self) -> RunChecker:
+        options = ConformanceOptions(self.max_states, CHECK_SECONDS, self.overrides)
+        return RunChecker(self.spec, self.renaming, options)
+
+
+@frozen
+class Job:
+    """A plan to run, perhaps only `until` a time."""
+
+    plan: Plan
+    until: float | None = None
+
+
+@frozen
+class Trial:
+    """A run and its judgement."""
+
+    job: Job
+    record: Record
+    judgement: Judgement
+    coverage: RunCoverage
+
+    @property
+    def failure_time(self) -> float | None:
+        """The time until which the run must go on to fail; None if it needs its end."""
+        trace, failure = self.judgement.trace, self.judgement.failure
+        if self.judgement.fault.startswith("deviation") and trace.fault is not None:
+            time = self.record.trace.times[trace.fault.line - 1]
+        elif failure is not None and self.judgement.fault == failure.kind:
+            time = failure.time
+        else:
+            return None
+        return time if time < self.job.plan.seconds + self.job.plan.calm else None
+
+    @property
+    def files(self) -> dict[str, str]:
+        return {TRACE_FILE: lines_text(self.record.trace.lines), HISTORY_FILE: lines_text(self.record.history)}
+
+
+def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
+    """Raises SpecError if the program cannot be started, or its run cannot be read."""
+    record = simulate(subject.spec, subject.program, job.plan, job.until)
+    workload = WORKLOADS[job.plan.workload or "lin-kv"]  # without one, there is no history
+    is_early = workload.level == "eventual" and (job.until is not None or record.failure is not None)
+    history = [] if is_early else record.history
+    try:
+        judgement, coverage = judge_run(
+            checker, record.trace.lines, history, workload.model, workload.level, subject.directory
+        )
+    except SpecError as error:
+        raise SpecError(_in_seed(each, job.plan.seed) for each in error.diagnostics) from None
+    return Trial(job, record, replace(judgement, failure=record.failure), coverage)
+
+
+def _in_seed(diagnostic: Diagnostic, seed: int) -> Diagnostic:
+    is_misfit = diagnostic.code in ("Q1002", "Q1003")
+    hints = filter(None, (diagnostic.hint, _MISFIT_HINT * is_misfit))
+    return replace(
+        diagnostic, message=f"in the run of seed {seed}, {diagnostic.message}", hint="; ".join(hints) or None
+    )

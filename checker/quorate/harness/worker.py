@@ -1,0 +1,51 @@
+"""The process that runs the nodes and the glue. It reads a `Subject` and then jobs, and answers each job."""
+
+import os
+import queue
+import signal
+import tempfile
+import threading
+from functools import cache, partial
+
+from quorate.harness.trials import Job, Subject, Trial, try_job
+from quorate.source import SpecError
+from quorate.support import children, processes
+
+
+def main() -> None:
+    answers, requests = children.connect_to_parent(), children.requests_of_parent()
+    os.dup2(2, 1)  # what the glue prints must not get among the answers
+    processes.adopt_orphans()
+    processes.collect_garbage_rarely()
+    scratch = tempfile.TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True)
+    tempfile.tempdir = scratch.name
+    received: queue.SimpleQueue[Subject | Job] = queue.SimpleQueue()
+
+    def receive_until_parent_ends() -> None:
+        try:
+            while True:
+                received.put(requests.recv())
+        finally:
+            processes.end_descendants(())
+            scratch.cleanup()
+            os.killpg(os.getpid(), signal.SIGKILL)  # this process, and a node that it has just started
+
+    threading.Thread(target=receive_until_parent_ends, daemon=True).start()
+    subject = received.get()
+    assert isinstance(subject, Subject)
+    checker = cache(subject.open_checker)
+
+    def answer(job: Job) -> Trial | SpecError:
+        try:
+            return try_job(subject, checker(), job)
+        except SpecError as error:
+            return error
+        finally:
+            processes.end_descendants(())
+
+    while isinstance(job := received.get(), Job):
+        children.send_answer(answers, children.run_task(partial(answer, job), children.Crash("interrupted")))
+
+
+if __name__ == "__main__":
+    main()

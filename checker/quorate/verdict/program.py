@@ -1,0 +1,104 @@
+"""The verdict about a program that `quorate test` has run."""
+
+from typing import Literal
+
+from quorate.support.frozen import frozen
+from quorate.verdict.conformance import Conformance, Conforms
+from quorate.verdict.coverage import BranchCoverage
+from quorate.verdict.history import Consistency
+from quorate.verdict.outcome import Cut, Outcome
+
+type Misbehaviour = Literal["exit", "hang", "flood", "output", "no answer"]
+
+
+@frozen
+class NodeFailure:
+    """A failure that needs no spec. `line` is the output that is wrong, or else the input that was not answered."""
+
+    kind: Misbehaviour
+    node: str
+    time: float
+    message: str
+    line: str = ""
+
+
+@frozen
+class Judgement:
+    """The answers about one run. It has a `history` only if clients have used a workload."""
+
+    trace: Conformance
+    history: Consistency | None = None
+    failure: NodeFailure | None = None
+
+    @property
+    def fault(self) -> str:
+        """The kind of the first failure, which stays the same when the run is shrunk; empty if there is none."""
+        if self.trace.answer is Conforms.NO:
+            return f"deviation of {self.trace.deviations[0].action}" if self.trace.deviations else "deviation"
+        if self.history is not None and self.history.answer == "inconsistent":
+            return "inconsistency"
+        return "" if self.failure is None else self.failure.kind
+
+    @property
+    def doubt(self) -> str:
+        """The reason why a check is undecided; empty if all are decided."""
+        if self.trace.answer is not Conforms.YES and self.trace.answer is not Conforms.NO:
+            return f"the check of the trace is undecided: {self.trace.reason}"
+        if self.history is not None and self.history.answer == "inconclusive" and not self.history.is_empty:
+            return f"the check of the history is undecided: {self.history.reason}"
+        return ""
+
+
+@frozen
+class ProgramRun:
+    """A run that has failed, or that is undecided.
+
+    `plan` has a sentence for each of its requests and faults, of which there were `drawn` before it was shrunk.
+    `stderr` is the end of the standard error of the node at fault. `repeats` is None if it was run only once.
+    `files` has the name and the text of its plan, trace and history.
+    """
+
+    seed: int
+    judgement: Judgement
+    plan: tuple[str, ...]
+    drawn: int
+    files: tuple[tuple[str, str], ...]
+    stderr: str = ""
+    repeats: bool | None = None
+
+
+@frozen
+class ProgramVerdict:
+    """The result of testing a program. A pass is a sample: it covers only the `runs` that were judged.
+
+    `nodes` has the names by sort, and `faults` the kinds that have happened. `operations` counts those of clients that
+    have succeeded. `missed_steps` and `branches` say what the runs have covered of the spec, and `not_covered` what
+    else they leave out. `run` is the failure, or else the first undecided run. `reason` explains any other outcome
+    than a pass or a failure.
+    """
+
+    spec: str
+    command: tuple[str, ...]
+    outcome: Outcome
+    nodes: tuple[tuple[str, tuple[str, ...]], ...]
+    runs: int = 0
+    events: int = 0
+    operations: int = 0
+    faults: tuple[tuple[str, int], ...] = ()
+    level: str = ""
+    run: ProgramRun | None = None
+    reason: str = ""
+    missed_steps: tuple[str, ...] = ()
+    branches: tuple[BranchCoverage, ...] = ()
+    not_covered: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
+    seconds: float = 0.0
+    cut: Cut = ""
+
+    @property
+    def passed(self) -> bool:
+        return self.outcome is Outcome.PASSED
+
+    def __bool__(self) -> bool:
+        """Whether it has passed, so that `assert spec.test(…)` cannot hide a failure."""
+        return self.passed

@@ -1,0 +1,193 @@
+"""Single runs: the faults that a spec allows, the clients, and nodes that break the protocol."""
+
+import json
+import os
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+import quorate
+from quorate.harness import simulation
+from quorate.harness.options import HarnessOptions, prepare_campaign
+from quorate.harness.plan import kind_of
+from quorate.harness.plan_file import plan_text, read_plan
+from quorate.harness.shrink import deletions, shrink
+from quorate.harness.trials import Job, try_job
+from quorate.verdict import Conforms
+
+PROGRAMS = Path(__file__).parent / "programs"
+SPEC = (PROGRAMS / "highest.spec").read_text()
+NODE = [sys.executable, "-S", str(PROGRAMS / "highest.py")]
+IDLE = """echo '{"idle": null}'"""
+
+
+def prepare(command=NODE, text=SPEC, **options):
+    return prepare_campaign(quorate.loads(text).typed, command, HarnessOptions(**options))
+
+
+def trials(campaign):
+    checker = campaign.subject.open_checker()
+    return [try_job(campaign.subject, checker, Job(plan)) for plan in campaign.plans()]
+
+
+def failure_of(command, **options):
+    campaign = prepare(command, **options)
+    return simulation.simulate(campaign.subject.spec, campaign.subject.program, next(campaign.plans())).failure
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("network", "faults"),
+    [
+        ("lossy, duplicating, reordering", {"loss", "duplication"}),
+        ("reordering", set()),
+        ("lossy, reordering", {"loss"}),
+        ("fifo", set()),
+        ("lossy, fifo", {"loss"}),
+        ("fifo, breaking", set()),
+    ],
+)
+def test_the_network_does_only_what_the_spec_allows(network, faults):
+    text = SPEC.replace("lossy, duplicating, reordering", network)
+    runs = trials(prepare(text=text, calls=("bump",), seeds=4, seed=1, seconds=10, operations=8))
+    assert [run.judgement.trace.answer for run in runs] == [Conforms.YES] * 4
+    assert [run.judgement.fault for run in runs] == [""] * 4
+    happened = {kind_of(item) for run in runs for item in run.record.plan.items}
+    assert happened == {"request", "delay", "partition", "crash", *faults}
+
+
+@pytest.mark.slow
+def test_a_saved_plan_gives_the_same_run(tmp_path):
+    campaign = prepare(calls=("bump",), workload="lin-kv", seeds=3)
+    spec, program = campaign.subject.spec, campaign.subject.program
+    for plan in campaign.plans():
+        first = simulation.simulate(spec, program, plan)
+        (tmp_path / "plan.json").write_text(plan_text(first.plan))
+        assert simulation.simulate(spec, program, read_plan(str(tmp_path / "plan.json"))) == first
+
+
+@pytest.mark.parametrize(
+    ("script", "kind", "message"),
+    [
+        ("read x; echo oops >&2; exit 3", "exit", "n1 exits with code 3"),
+        ("read x; kill -9 $$", "exit", "n1 is ended by signal 9"),
+        ("read x; echo hello; read x", "output", "line 1 of the output of n1 is not JSON"),
+        (r"read x; printf '\377\n'; read x", "output", "is not JSON"),
+        ("read x; echo '[]'; read x", "output", "is not a message"),
+        ("""read x; echo '{"idle": NaN}'; read x""", "output", "is not JSON"),
+        ("""read x; echo '{"idle": true}'; read x""", "output", "needs a number of seconds or null"),
+        ("""read x; echo '{"dest": "n2", "body": {"type": "Tell"}, "idle": 1}'; read x""", "output", "is not a"),
+        ("""read x; echo '{"dest": "n9", "body": {"type": "Tell"}}'; read x""", "output", "neither a node nor a"),
+        ("""read x; echo '{"src": "n2", "dest": "n3", "body": {"type": "Tell"}}'; read x""", "output", "has a `src`"),
+        (
+            r"""read x; printf '{"idle": 1}\n{"idle": 2}\n'; read x""",
+            "output",
+            "line 2 of the output of n1 comes after",
+        ),
+        ("""while read x; do echo '{"idle": 0}'; done""", "flood", "stops the clock"),
+        ("""read x; yes '{"dest": "n2", "body": {"type": "Tell"}}'""", "flood", "messages of one answer"),
+        ("read x; cat /dev/zero", "flood", "more than 8 MiB"),
+    ],
+)
+def test_a_node_that_breaks_the_protocol_fails(script, kind, message, monkeypatch):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", 50)
+    failure = failure_of(["sh", "-c", script])
+    assert (failure.kind, failure.node) == (kind, "n1")
+    assert message in failure.message
+
+
+@pytest.mark.parametrize("script", ["sleep 600", "read x; printf '{'; sleep 600", "yes >&2"])
+def test_a_node_that_never_says_idle_fails(script):
+    failure = failure_of(["sh", "-c", script], answer_limit=0.1, nodes=1)
+    assert (failure.kind, json.loads(failure.line)["body"]["type"]) == ("hang", "init")
+
+
+def test_messages_that_never_end_are_a_flood(monkeypatch):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", 50)
+    echo = f"""while read x; do echo '{{"dest": "n1", "body": {{"type": "Tell"}}}}'; {IDLE}; done"""
+    assert "more than 50 messages" in failure_of(["sh", "-c", echo]).message
+
+
+@pytest.mark.parametrize("options", [{"calls": ("bump",)}, {"workload": "lin-kv"}, {"workload": "g-set"}])
+def test_a_node_that_never_replies_fails(options):
+    failure = failure_of(["sh", "-c", f"while read x; do {IDLE}; done"], without=("crash",), **options)
+    assert (failure.kind, "never replies" in failure.message) == ("no answer", True)
+
+
+@pytest.mark.parametrize(
+    ("body", "message"),
+    [
+        ('{"type": "error", "code": 11}', "never succeeds with a last request"),
+        ('{"type": "fine"}', "must have the type"),
+        ('{"type": "generate_ok"}', "must have the member `id`"),
+    ],
+)
+def test_a_node_that_replies_wrongly_fails(body, message):
+    reply = f"""x=${{x#*: }}; echo '{{"dest": '${{x%%,*}}', "body": {body}}}'"""
+    script = f"read x; {IDLE}; while read x; do {reply}; {IDLE}; done"
+    assert message in failure_of(["sh", "-c", script], workload="unique-ids").message
+
+
+def test_a_node_has_the_module_path_of_the_user(monkeypatch):
+    monkeypatch.setenv("PYTHONPATH", os.curdir)
+    monkeypatch.delenv("PYTHONSAFEPATH", raising=False)
+    assert failure_of(["sh", "-c", 'read x; echo "$PYTHONPATH,$PYTHONSAFEPATH"; read x']).line == ".,"
+
+
+@pytest.mark.parametrize(
+    ("change", "message"),
+    [
+        ({"format": "other"}, "its `format`"),
+        ({"version": 2}, "reads version 1, and not 2"),
+        ({"seconds": 0}, "must be positive"),
+        ({"calm": -1}, "a time must be"),
+        ({"nodes": {"Node": "n1"}}, "lists of names"),
+        ({"workload": "chess"}, "no workload"),
+        ({"items": [3]}, "not a request or a fault"),
+        ({"items": [{"kind": "crash", "at": 1, "node": "n9", "down": 0}]}, "not in `nodes`"),
+        ({"items": [{"kind": "crash", "at": 99, "node": "n1", "down": 0}]}, "later than"),
+        ({"workload": None}, "does not belong to the workload"),
+    ],
+)
+def test_a_damaged_plan_is_refused(change, message, tmp_path):
+    plan = replace(next(prepare(workload="lin-kv").plans()), rates={})
+    (tmp_path / "plan.json").write_text(json.dumps(json.loads(plan_text(plan)) | change))
+    with pytest.raises(quorate.SpecError, match=message):
+        read_plan(str(tmp_path / "plan.json"))
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"nodes": {"Nodes": 2}}, "no role or sort `Nodes`"),
+        ({"nodes": 0}, "at least one node"),
+        ({"nodes": 10**9}, "at most 50"),
+        ({"nodes": {"Node": ["a", "a"]}}, "cannot be the name"),
+        ({"nodes": {"Node": ["c1"]}}, "cannot be the name"),
+        ({"calls": ("jump",)}, "has an action `jump`"),
+        ({"without": ("restart",)}, "no fault `restart`"),
+        ({"seeds": 0}, "at least 1"),
+        ({"seconds": float("nan")}, "must be from"),
+        ({"workload": "chess"}, "no workload"),
+        ({"replay": "plan.json", "seeds": 5}, "no effect with `--replay`"),
+    ],
+)
+def test_wrong_options_are_refused(options, message):
+    with pytest.raises(quorate.SpecError, match=message):
+        prepare(**options)
+
+
+def test_a_conditional_crash_is_not_injected():
+    assert "crash" in prepare().faults
+    assert "crash" in prepare(text=SPEC.replace("    fault crash\n", "")).faults
+    assert "crash" not in prepare(text=SPEC.replace("fault crash", "fault crash where count > 5")).faults
+
+
+@pytest.mark.parametrize("needed", [set(), {7}, {0, 19}, {3, 4, 11, 12}])
+def test_shrinking_keeps_only_what_a_failure_needs(needed):
+    def attempt(best, plans):
+        return (plan if needed <= {*plan} else None for plan in plans)
+
+    *_, smallest = shrink(tuple(range(20)), deletions, attempt, tries=200)
+    assert {*smallest} == needed
