@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from quorate.conform.match.event_matching import Difference, EventMatcher, SentMessages, are_copies, differing_parts
 from quorate.conform.resolve.events import ResolvedEvent
-from quorate.conform.resolve.patterns import MessagePattern
+from quorate.conform.resolve.patterns import MessagePattern, group_copies
 from quorate.conform.resolve.places import END
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
 from quorate.conform.stepping.single_step import TakenStep
@@ -30,6 +30,7 @@ def differences(
     """The names of the fields and messages in which a step differs from the event, and the differences as
     sentences. Without a step, the event is compared with the state."""
     found = _named_differences(matcher, resolved, before, done)
+    found = list(dict.fromkeys(found))  # the copies of a broadcast differ alike
     sentences = [sentence for _, sentence in found[:_MAX_DIFFERENCES]]
     if len(found) > _MAX_DIFFERENCES:
         sentences.append(f"and {len(found) - _MAX_DIFFERENCES:,} more")
@@ -53,7 +54,8 @@ def _named_differences(
     with suppress(UndecidedStep):
         for each in matcher.differing_fields(resolved, before, after):
             found.append((each[0].partition("[")[0].rpartition(".")[2], _describe_difference(matcher, each, verb)))
-        if done is not None and resolved.sent is not None:
+        has_sent_all = bool(found) and resolved.core is not None and not resolved.sent  # in earlier steps of an input
+        if done is not None and resolved.sent is not None and not has_sent_all:
             found += _message_differences(matcher, resolved, matcher.sent_messages(before, done))
         if done is not None:
             picks = matcher.mismatched_picks(resolved, done)
@@ -73,7 +75,8 @@ def _message_differences(
     if next(matcher.assignments(resolved, sent), None) is not None:
         return
     left, missing = list(sent), []
-    for _, pattern in resolved.sent or ():
+    patterns = [pattern for _, pattern in resolved.sent or ()]
+    for pattern in (patterns[copies[0]] for copies in group_copies(patterns)):
         equal = next((m for kind, m in left if pattern.kind == kind and pattern.fits(m)), None)
         if equal is not None:
             _remove_message(left, pattern, equal)
@@ -81,10 +84,13 @@ def _message_differences(
             missing.append(pattern)
     if not left and not missing:
         yield "the messages", "it would send these messages in another order, or to other nodes"
+    is_partial = resolved.core is not None and bool(left)  # other steps of an input can send the rest
+    if is_partial:
+        missing.sort(key=lambda each: not any(each.places[-1:] == ((len(m) - 1, m[-1]),) for _, m in left if m))
     for pattern in missing:
-        if (similar := pattern.closest(left)) is None:
+        if (similar := pattern.closest(left)) is None and not is_partial:
             yield pattern.kind, f"it would not send {describe_message(matcher, pattern)}, which the trace has"
-        else:
+        elif similar is not None:
             _remove_message(left, pattern, similar)
             yield from _field_differences(matcher, pattern, similar)
     for kind, message in left:

@@ -11,7 +11,7 @@ from quorate.conform.resolve.members import EventForm, check_members, needs_step
 from quorate.conform.resolve.patterns import MessagePattern, PatternResolver
 from quorate.conform.resolve.places import KnownValue, PlaceResolver
 from quorate.conform.stepping.action_bodies import sent_kinds
-from quorate.conform.stepping.trace_values import InvalidValue, ValueReader, as_integer, split_place
+from quorate.conform.stepping.trace_values import InvalidValue, OutsideOfType, ValueReader, as_integer, split_place
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.source import did_you_mean
@@ -29,6 +29,9 @@ class ResolvedEvent(NamedTuple):
     * `nth`: the number of earlier events of the same lane.
     * `killed`: the event is a restart, and the trace does not have the crash.
     * `base`: for some orders, the element up to which the event does not list all entries of maps.
+    * `core`: if the event is an input, the candidates for the step that it names or that receives its message.
+      `candidates` then has all of its possible steps.
+    * `outside`: a sentence about a value that is outside of its type. Such an event has no candidates.
     """
 
     event: Event
@@ -46,6 +49,8 @@ class ResolvedEvent(NamedTuple):
     killed: bool = False
     reading: EventForm = EventForm.STEP
     base: tuple[tuple[str, int], ...] = ()
+    outside: str = ""
+    core: tuple[Candidate, ...] | None = None
 
     @property
     def place(self) -> EventIndex:
@@ -60,7 +65,7 @@ class ResolvedEvent(NamedTuple):
 class EventResolver:
     """Translates the events of one trace into the terms of one spec.
 
-    Raises SpecError for a name that the spec does not have (Q1002) and for a value of a wrong type (Q1003). The role of
+    Raises SpecError for a name that the spec does not have (Q1002) and for a value of a wrong form (Q1003). The role of
     a node is known from the header, or from the first event whose action belongs to only one role. `down` has the
     nodes that have crashed before the first event, and `running` those that already have a state.
     `not_done` collects what the events leave unchecked; see `Coverage`.
@@ -112,6 +117,10 @@ class EventResolver:
         try:
             return self._resolve(event, nth)
         except InvalidValue as error:
+            if isinstance(error, OutsideOfType) and event.base is None:
+                sent = [each for each in event.sent or () if each["type"] in self.patterns.messages]
+                unknown = tuple((each.get("id"), MessagePattern(each["type"], ())) for each in sent)
+                return ResolvedEvent(event, None, (), sent=unknown, nth=nth, outside=str(error))
             raise event.where.error("Q1003", str(error), error.hint) from None
 
     def resolve_start(self, event: Event) -> ResolvedEvent:
@@ -158,7 +167,7 @@ class EventResolver:
         changes = self.places.resolve_changes(event, node) if event.set else ()
         present = self.places.resolve_values(event, node, event.present) if event.present else ()
         sent = self.patterns.sent_patterns(event, node)
-        return ResolvedEvent(
+        found = ResolvedEvent(
             event,
             node,
             self.actions.candidates(event, node, numbers),
@@ -171,6 +180,25 @@ class EventResolver:
             complete=self.complete_variables[event.where.file],
             nth=nth,
         )
+        return self._as_input(found) if self.trace.header.inputs else found
+
+    def _as_input(self, resolved: ResolvedEvent) -> ResolvedEvent:
+        """The event as an input, unless it is a fault or has no node of a role. Raises SpecError (Q1001, Q1002)."""
+        event, node, actions = resolved.event, resolved.node, self.spec.actions
+        if event.node is not None and node is None and event.action is None:
+            hint = "list it in `nodes` of the header, or give the `action`"
+            raise event.where.error("Q1002", f"the role of `{event.node}` is unknown, so it can have no input", hint)
+        if node is None or any(actions[c.action].kind not in ("action", "timeout", "on") for c in resolved.candidates):
+            return resolved
+        if event.received is not None and event.received_id is None:
+            raise event.where.error("Q1001", "an input needs the `id` of the message that it receives")
+        core = resolved.candidates
+        if event.action is None:
+            has_core = event.received is not None or bool(event.args)
+            core = tuple(c for c in core if has_core and actions[c.action].role is not None)
+            if event.args and not core:
+                raise event.where.error("Q1002", f"no action of {node[0]} has these `args`", "give the `action`")
+        return resolved._replace(candidates=(*core, *self.actions.free_candidates(node)), core=core, idle=False)
 
     # --- nodes --------------------------------------------------------------------------------------
 
