@@ -80,6 +80,7 @@ class NameMap:
     hidden: tuple[str, ...] = ()
     most_hidden: int | None = None
     lost_steps: bool = True
+    requested: frozenset[str] = frozenset()  # actions that are never silent in an input; no file sets this
     node_sorts: tuple[str, ...] | None = None
     undecided: Mapping[str, str] = field(default_factory=dict, compare=False)
     text: TextFormat | None = field(default=None, compare=False)
