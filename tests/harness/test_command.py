@@ -45,7 +45,7 @@ def test_a_pass_names_what_no_run_took(command):
     code, text = command(*SHORT, "--call", "bump", "--seeds", "3", "--junit", "j.xml", "--html", "p.html")
     assert (code, "conforms: all 3 runs" in text) == (0, True), text
     assert "steps that no run took: Node.reset" in text
-    assert "highest.spec:27 if m.count > 900" in text
+    assert "highest.spec:26 if m.count > 900" in text
     assert only_case("j.xml").is_passed
     assert "Node.reset" in Path("p.html").read_text()
     assert not Path("quorate-failure").exists()

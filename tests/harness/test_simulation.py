@@ -180,8 +180,8 @@ def test_wrong_options_are_refused(options, message):
 
 def test_a_conditional_crash_is_not_injected():
     assert "crash" in prepare().faults
-    assert "crash" in prepare(text=SPEC.replace("    fault crash\n", "")).faults
-    assert "crash" not in prepare(text=SPEC.replace("fault crash", "fault crash where count > 5")).faults
+    assert "crash" in prepare(text=SPEC.replace("durable", "volatile")).faults
+    assert "crash" not in prepare(text=SPEC.replace("role Node", "role Node\n    fault crash where count > 5")).faults
 
 
 @pytest.mark.parametrize("needed", [set(), {7}, {0, 19}, {3, 4, 11, 12}])

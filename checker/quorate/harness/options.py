@@ -119,13 +119,10 @@ def _check_options(command: Sequence[str], options: HarnessOptions) -> None:
 
 def _choose_renaming(spec: ir.Spec, path: str | None, calls: Sequence[ir.ActionDecl]) -> NameMap:
     """Return the map. Unless it lists the `hidden` steps, a node takes an action that clients call only on request."""
-    renaming = replace(NameMap() if path is None else read_map(path), lost_steps=False)
+    renaming = NameMap() if path is None else read_map(path)
     if renaming.text is not None:
         raise option_error(f"`{path}` has `lines`, but `test` reads no text logs", "delete them from the map file")
-    if calls and not renaming.hidden:
-        steps = (each for each in spec.actions if each.kind in ("action", "timeout") and each not in calls)
-        return replace(renaming, hidden=tuple(each.qualified for each in steps))
-    return renaming
+    return replace(renaming, lost_steps=False, requested=frozenset(action.qualified for action in calls))
 
 
 def _prepare_program(command: Sequence[str], options: HarnessOptions, renaming: NameMap) -> Program:

@@ -9,7 +9,6 @@ message Tell(count: 0..999) from Node to Node
 network lossy, duplicating, reordering
 
 role Node
-    fault crash
     durable count: 0..999 = 0
 
     action bump

@@ -18,7 +18,13 @@ from quorate.verdict.words import Word
 _MAX_ITEMS = 30
 _MAX_STDERR_LINES = 15
 _MAX_LINE_LENGTH = 400
-_FAULT_NOUNS = {"loss": "lost message", "duplication": "repeated message", "delay": "late message"}
+_FAULT_NOUNS = {
+    "loss": "lost message",
+    "duplication": "repeated message",
+    "delay": "late message",
+    "partition": "partition",
+    "crash": "restart",
+}
 _QUOTED = {
     "exit": "its last input",
     "hang": "its last input",
@@ -42,8 +48,8 @@ def report(found: ProgramVerdict, style: Style, view: View = DEFAULT_VIEW, *, wi
 
 
 def title(found: ProgramVerdict) -> str:
-    sizes = ", ".join(f"{sort}{NBSP}{len(names)}" for sort, names in found.nodes)
-    return printable(f"{found.spec}, program {shlex.join(found.command)}: {sizes}")
+    sizes = ", ".join(f"{printable(sort)}{NBSP}{len(names)}" for sort, names in found.nodes)
+    return printable(f"{found.spec}, program {shlex.join(found.command)}: ") + sizes
 
 
 def answer(found: ProgramVerdict) -> Cell:
@@ -130,7 +136,7 @@ def _totals(found: ProgramVerdict) -> str:
     if found.outcome is Outcome.VIOLATED:
         return f"{count(found.runs, 'run')} before the failure, {format_seconds(found.seconds)}"
     counts = [count(found.runs, "run"), count(found.events, "event"), count(found.operations, "successful request")]
-    counts += (count(number, _FAULT_NOUNS.get(kind, kind)) for kind, number in found.faults)
+    counts += (count(number, _FAULT_NOUNS[kind]) for kind, number in found.faults)
     return ", ".join(each.replace(" ", NBSP) for each in (*counts, format_seconds(found.seconds)))
 
 
