@@ -42,7 +42,7 @@ class _Tester:
         self.pool = Pool(campaign.subject, campaign.options.jobs or cores(), self.budget, lambda: progress(self.stage))
         self.tally = Tally(campaign)
         self.failed: Trial | None = None
-        self.undecided: list[Trial] = []  # only the first is kept whole
+        self.undecided: Trial | None = None  # the first
         self.undecided_runs = 0
         self.drawn = 0
         self.repeats: bool | None = None
@@ -74,7 +74,7 @@ class _Tester:
                 self.failed, self.drawn = trial, len(trial.record.plan.items)
                 return
             if trial.judgement.doubt:
-                self.undecided = self.undecided or [trial]
+                self.undecided = self.undecided or trial
                 self.undecided_runs += 1
             self.tally.add(trial)
             self.stage = f"{self.tally.runs:,} of {count(self.campaign.size, 'seed')}"
@@ -138,7 +138,7 @@ class _Tester:
             outcome = Outcome.NOTHING
         else:
             outcome = Outcome.PASSED
-        shown = next(chain(filter(None, [self.failed]), self.undecided), None)
+        shown = self.failed or self.undecided
         workload = find_workload(campaign.first.workload)
         has_coverage = self.failed is None and tally.runs > self.undecided_runs
         return ProgramVerdict(
@@ -155,8 +155,8 @@ class _Tester:
             reason=reason,
             missed_steps=self.checker.missed_steps(tally.coverage) if has_coverage else (),
             branches=self.checker.branch_coverage(tally.coverage) if has_coverage else (),
-            not_covered=(*tally.list_gaps(), *tally.unchecked) if has_coverage else (),
-            warnings=tuple(self.warnings),
+            not_covered=tuple(tally.list_gaps()) if has_coverage else (),
+            warnings=(*self.warnings, *(tally.warnings if has_coverage else ())),
             seconds=self.budget.clock.seconds,
             cut=cut,
         )

@@ -53,12 +53,18 @@ type Mishap = Literal["loss", "duplication", "delay"]
 
 @frozen
 class MessageFault:
-    """A fault of the message with this `number` on a link, from 1. It or its copy is `late` by this time."""
+    """A fault of the next message of a type on a link, from the time `at` on and after `skip` others.
 
+    The message or its copy is `late` by this time. Unlike a number of the message, its time and type change little
+    when other items of a plan are deleted.
+    """
+
+    at: float
     mishap: Mishap
     sender: str
     receiver: str
-    number: int
+    type: str
+    skip: int = 0
     late: float = 0.0
 
     @property
@@ -68,7 +74,8 @@ class MessageFault:
     def describe(self, unit: str) -> str:
         late = f"{self.late:.4g} {unit}"
         what = {"loss": "is lost", "duplication": f"arrives again after {late}", "delay": f"is late by {late}"}
-        return f"message {self.number} from {self.sender} to {self.receiver} {what[self.mishap]}"
+        which = f" number {self.skip + 1}" if self.skip else ""
+        return f"`{self.type}`{which} from {self.sender} to {self.receiver} {what[self.mishap]}"
 
 
 def draw_partition(rng: random.Random, at: float, lasts: float, nodes: Sequence[str], most: int) -> Partition:

@@ -5,7 +5,7 @@ import os
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from quorate.conform.runs import RunChecker, RunCoverage
+from quorate.conform.runs import CheckedRun, RunChecker
 from quorate.history.check import check_history
 from quorate.source import Source
 from quorate.verdict.program import Judgement
@@ -27,12 +27,12 @@ def judge_run(
     model: str = "kv",
     level: str = "linearizable",
     directory: str = "",
-) -> tuple[Judgement, RunCoverage]:
-    """Return both answers, and what the run covers of the spec. Raises SpecError if the trace or history is malformed.
+) -> tuple[Judgement, CheckedRun]:
+    """Return both answers, and what the check of the trace has covered. Raises SpecError if the trace or history is malformed.
 
     The answers refer to the files in which the run would be saved in `directory`.
     """
     checked = checker.check(trace, name=os.path.join(directory, TRACE_FILE))
     source = Source(os.path.join(directory, HISTORY_FILE), lines_text(history))
     consistency = check_history(source, model, level, CHECK_SECONDS) if history else None
-    return Judgement(checked.answer, consistency), checked.coverage
+    return Judgement(checked.answer, consistency), checked

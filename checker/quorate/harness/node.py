@@ -131,7 +131,7 @@ class NodeProcess:
 
     def _parse(self, text: bytes) -> Json:
         try:
-            output = json.loads(text, parse_float=_finite_number, parse_constant=_finite_number)
+            output = _DECODER.decode(text.decode())
         except ValueError, RecursionError:
             raise self._wrong_line(text, "is not JSON; write logs to stderr", self._lines) from None
         if why := _why_invalid(output):
@@ -151,6 +151,9 @@ def _finite_number(text: str) -> float:
     if not math.isfinite(number := float(text)):
         raise ValueError(text)
     return number
+
+
+_DECODER = json.JSONDecoder(parse_float=_finite_number, parse_constant=_finite_number)
 
 
 def _is_too_deep(value: Any, levels: int) -> bool:

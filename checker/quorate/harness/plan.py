@@ -63,15 +63,13 @@ class Plan:
         """The nodes that get the requests of the workload."""
         return next(iter(self.groups.values()))
 
-    def draw_message_faults(self, sender: str, receiver: str, number: int) -> list[MessageFault]:
-        """Return the faults of a message by the `rates`. They do not depend on other events of the run."""
+    def draw_mishaps(self, sender: str, receiver: str, number: int) -> dict[Mishap, float]:
+        """Return the faults of the message with this number on a link by the `rates`, each with its delay."""
         if not self.rates:
-            return []
+            return {}
         rng = random.Random(f"{self.seed} {sender} {receiver} {number}")
         mishaps = [mishap for mishap, rate in self.rates.items() if rng.random() < rate]
-        if "loss" in mishaps:
-            return [MessageFault("loss", sender, receiver, number)]
-        return [MessageFault(m, sender, receiver, number, _short(rng.expovariate() * self.mean_delay)) for m in mishaps]
+        return {m: 0.0 if m == "loss" else _short(rng.expovariate() * self.mean_delay) for m in mishaps}
 
 
 def kind_of(item: Item) -> str:
@@ -85,7 +83,7 @@ def item_to_json(item: Item) -> Json:
 
 
 def describe_item(item: Item) -> str:
-    return item.describe("s") if isinstance(item, MessageFault) else f"at {item.at:g} s: {item.describe('s')}"
+    return f"at {item.at:g} s: {item.describe('s')}"
 
 
 def draw_plan(

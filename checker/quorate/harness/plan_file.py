@@ -54,7 +54,7 @@ def _parse_plan(data: Any) -> Plan:
     for item in plan.items:
         if not {*item.nodes} <= {*all_nodes(groups)}:
             raise ValueError(f"{json.dumps(item_to_json(item))} names a node that is not in `nodes`")
-        if not isinstance(item, MessageFault) and item.at > plan.seconds:
+        if item.at > plan.seconds:
             raise ValueError(f"{json.dumps(item_to_json(item))} is later than `seconds`")
         if isinstance(item, Request) and not item.action and not _fits_workload(item, plan.workload):
             raise ValueError(f"the request of {item.client} does not belong to the workload")
@@ -73,8 +73,15 @@ def _parse_item(data: Any) -> Item:
             return Crash(_parse_time(at), node, _parse_time(down))
         case {"kind": "partition", "at": at, "lasts": lasts, "side": side, "one_way": bool(one_way)}:
             return Partition(_parse_time(at), _parse_time(lasts), frozenset(_parse_names(side)), one_way)
-        case {"kind": "loss" | "duplication" | "delay", "sender": str(), "receiver": str(), "number": int(number)}:
-            return MessageFault(data["kind"], data["sender"], data["receiver"], number, _parse_time(data.get("late")))
+        case {
+            "kind": "loss" | "duplication" | "delay",
+            "sender": str(),
+            "receiver": str(),
+            "type": str(),
+            "skip": int(),
+        }:
+            message = data["sender"], data["receiver"], data["type"], max(0, data["skip"])
+            return MessageFault(_parse_time(data.get("at")), data["kind"], *message, _parse_time(data.get("late")))
         case _:
             raise ValueError(f"{json.dumps(data)[:200]} is not a request or a fault")
 

@@ -36,9 +36,9 @@ class Recording:
             self.kinds[str(each.get("id"))] = kind = self.kind_of(each)
             fields = each["fields"] if isinstance(each.get("fields"), dict) else ()
             self.given_fields.setdefault(kind, set()).update(fields)
-        listed = {each.get("type") for each in messages if isinstance(each.get("type"), str)}  # with ids of their own
-        between_nodes = (each for each in step.sent if not is_client(each.dest))
-        self.untraced.update(m.type for m in between_nodes if m.id not in self.kinds and m.type not in listed)
+        if not any("sent" in event for event in step.logged):  # or the node has ids of its own
+            between_nodes = (each for each in step.sent if not is_client(each.dest))
+            self.untraced.update(each.type for each in between_nodes if each.id not in self.kinds)
 
     def with_restart(self, step: Step, events: list[Json], kinds: Collection[str]) -> list[Json]:
         """Return the events of a restart. It takes the messages of these kinds, which `on restart` can send."""

@@ -1,19 +1,19 @@
 """One run of a plan: the nodes in lock step, with a simulated clock, network and clients."""
 
-import copy
 import hashlib
 import heapq
 import itertools
 import json
 import os
 import tempfile
+from bisect import bisect_left
 from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 
 from quorate.harness.clients import LAST_TRIES, Clients
-from quorate.harness.faults import Crash, MessageFault, Partition, blocked_until
+from quorate.harness.faults import Crash, MessageFault, Mishap, Partition, blocked_until
 from quorate.harness.node import NodeFailed, NodeProcess
 from quorate.harness.plan import Item, Plan, Request, describe_item
 from quorate.harness.recording import Recording, begin_recording
@@ -96,7 +96,8 @@ class _Simulation:
         self.ticks = 0
 
         self.partitions: list[Partition] = []
-        self.planned: dict[tuple[str, str, int], list[MessageFault]] = {}
+        self.message_faults = [item for item in plan.items if isinstance(item, MessageFault)]
+        self.sent_at: dict[tuple[str, str, str], list[float]] = {}  # by link and type
         self.sent_on: Counter[tuple[str, str]] = Counter()
         self.last_arrival: dict[tuple[str, str, ir.Network | None], float] = {}
 
@@ -128,9 +129,6 @@ class _Simulation:
         return Record(plan, self.trace, self.clients.history, self.accepted_calls, failure, self.stderr, digest)
 
     def _begin(self) -> None:
-        for item in self.plan.items:
-            if isinstance(item, MessageFault):
-                self.planned.setdefault((item.sender, item.receiver, item.number), []).append(item)
         timed = (item for item in self.plan.items if not isinstance(item, MessageFault))
         for each in sorted(timed, key=describe_item):  # the order at one time must not depend on that in the plan
             self._schedule(each.at, partial(self._carry_out, each))
@@ -216,19 +214,18 @@ class _Simulation:
 
     def _give(self, host: _Host, message: Message | None, request: Request | None = None) -> None:
         """Give an input to a node, and carry out its answer."""
-        step = Step(host.name, self.now, copy.deepcopy(message), self.trace.kinds)
+        step = Step(host.name, self.now, message, self.trace.kinds)
         line = {} if message is None else {"src": message.src, "dest": message.dest, "body": message.body}
         wake = self._read_answer(host, {**line, "now": self.now}, step)
-        sent = copy.deepcopy(step.sent)  # the glue can change its own
-        if request and request.action and not any(m.dest == request.client and m.type == "error" for m in sent):
+        if request and request.action and not any(m.dest == request.client and m.type == "error" for m in step.sent):
             arguments = {name: value for name, value in request.body.items() if name != "type"}
             step.call = {"action": request.action, **({"args": arguments} if arguments else {})}
             self.accepted_calls += 1
         events = self.translator.events(step)
         if host.starts > 1 and message is not None and (message.src, message.type) == (_HARNESS, "init"):
             events = self.trace.with_restart(step, events, restart_messages(self.spec, host.role))
-        self.trace.add(replace(step, sent=sent), events)
-        for each in sent:
+        self.trace.add(step, events)
+        for each in step.sent:
             if (each.dest, each.type) == (_HARNESS, "error"):
                 raise NodeFailed("output", host.name, f"{host.name} replies with an error to c0", each.line)
             if is_client(each.dest):
@@ -284,14 +281,7 @@ class _Simulation:
             raise self._flood(message)
         kind = self.trace.kinds.get(message.id, self.trace.kind_of(message.body))
         network = self.spec.network and self.spec.network_of(kind)
-        faults: list[MessageFault] = []
-        if self.now < self.plan.seconds:
-            faults = self.planned.get((*link, self.sent_on[link])) or self.plan.draw_message_faults(
-                *link, self.sent_on[link]
-            )
-            faults = [each for each in faults if each.mishap in network_faults(network)]
-            self.used += faults
-        late = {each.mishap: min(each.late, self.plan.seconds - self.now) for each in faults}
+        late = self._choose_mishaps(host.name, message, network)
         if "loss" in late:
             return
         first = self.now + self.plan.latency + late.get("delay", 0.0)
@@ -301,6 +291,31 @@ class _Simulation:
         for time in [first, first + late["duplication"]] if "duplication" in late else [first]:
             rank = next(self.order)
             self._schedule(time, partial(self._deliver, host, message, network, starts, rank), rank)
+
+    def _choose_mishaps(self, sender: str, message: Message, network: ir.Network | None) -> dict[Mishap, float]:
+        """Return the faults of a message that is being sent, each with its delay, and note them as used."""
+        if self.now >= self.plan.seconds:
+            return {}
+        key = sender, message.dest, message.type
+        earlier = self.sent_at.setdefault(key, [])
+
+        def skipped_since(time: float) -> int:
+            return len(earlier) - bisect_left(earlier, time)
+
+        own = (
+            each
+            for each in self.message_faults
+            if (each.sender, each.receiver, each.type) == key and each.at <= self.now
+        )
+        due = [each for each in own if each.skip == skipped_since(each.at)]
+        mishaps = self.plan.draw_mishaps(sender, message.dest, self.sent_on[sender, message.dest])
+        mishaps |= {each.mishap: each.late for each in due}
+        mishaps = {mishap: late for mishap, late in mishaps.items() if mishap in network_faults(network)}
+        if "loss" in mishaps:
+            mishaps = {"loss": 0.0}
+        self.used += (MessageFault(self.now, m, *key, skipped_since(self.now), late) for m, late in mishaps.items())
+        earlier.append(self.now)
+        return {mishap: min(late, self.plan.seconds - self.now) for mishap, late in mishaps.items()}
 
     def _deliver(
         self, sender: _Host, message: Message, network: ir.Network | None, starts: tuple[int, int], rank: int

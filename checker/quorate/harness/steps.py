@@ -1,12 +1,13 @@
 """From an input of a node and its outputs to the events of a trace: directly, or by the user's glue."""
 
+import copy
 import json
 import os
 import sys
 import traceback
 from collections.abc import Callable, Container, Iterable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from quorate.harness.system import is_client
@@ -113,11 +114,14 @@ class Translator:
     def events(self, step: Step) -> list[Json]:
         """Return the events of a step, without those that have no content."""
         what = "a tick" if step.received is None else f"`{step.received.type}`"
+        if self._glue is not None and (step.received or step.sent):  # it must not change what the nodes get
+            step = replace(step, received=copy.deepcopy(step.received), sent=copy.deepcopy(step.sent))
         with self._blame_glue(f", for {what} at {step.node}"):
-            events = json.loads(json.dumps(list(self._events(step) or ()), allow_nan=False))
+            events = list(self._events(step) or ())
             if not all(isinstance(event, dict) for event in events):
                 raise TypeError("`events` must yield dictionaries, as in `yield step.event()`")
-        return [step.stamp | event for event in events if any(value != [] for value in event.values())]
+            filled = (step.stamp | event for event in events if any(value != [] for value in event.values()))
+            return [json.loads(json.dumps(event, allow_nan=False)) for event in filled]
 
     @contextmanager
     def _blame_glue(self, occasion: str) -> Iterator[None]:

@@ -26,6 +26,8 @@ class Tally:
     untraced: Counter[str] = field(default_factory=Counter)
     coverage: RunCoverage = field(default_factory=RunCoverage)
     unchecked: dict[str, None] = field(default_factory=dict)
+    untested: dict[str, str] = field(default_factory=dict)
+    warnings: list[str] = field(default_factory=list)  # those that each run has
     given_fields: dict[str, set[str]] = field(default_factory=dict)
 
     def add(self, trial: Trial) -> None:
@@ -37,8 +39,11 @@ class Tally:
         self.items.update(map(kind_of, record.plan.items))
         self.untraced += record.trace.untraced
         self.coverage |= trial.coverage
-        self.unchecked |= dict.fromkeys(each.text for each in trial.judgement.trace.not_done)
-        self.unchecked |= dict.fromkeys(trial.judgement.trace.notes)
+        answer = trial.judgement.trace
+        self.unchecked |= dict.fromkeys(each.text for each in answer.not_done)
+        self.unchecked |= dict.fromkeys(note for note in answer.notes if "was not checked" in note)
+        self.untested |= trial.untested
+        self.warnings = [each for each in answer.warnings if self.runs == 1 or each in self.warnings]
         for kind, fields in record.trace.given_fields.items():
             self.given_fields.setdefault(kind, set()).update(fields)
 
@@ -75,5 +80,8 @@ class Tally:
         omitted = [f"{m.name}.{f}" for m in spec.messages for f, _ in m.fields if f not in given.get(m.name, {f})]
         if omitted and not campaign.subject.renaming.fields:
             yield f"fields that no message gave, so that any value fits: {', '.join(omitted)}"
+        for reason in dict.fromkeys(self.untested.values()):
+            yield f"invariants ({reason}): {', '.join(name for name, why in self.untested.items() if why == reason)}"
+        yield from self.unchecked
         if spec.liveness:
             yield f"liveness: {', '.join(each.name for each in spec.liveness)}"

@@ -44,12 +44,13 @@ class Job:
 
 @frozen
 class Trial:
-    """A run and its judgement."""
+    """A run and its judgement. `untested` has the reason for each invariant that was not tested in full."""
 
     job: Job
     record: Record
     judgement: Judgement
     coverage: RunCoverage
+    untested: Mapping[str, str]
 
     @property
     def failure_time(self) -> float | None:
@@ -75,12 +76,12 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
     is_early = workload.level == "eventual" and (job.until is not None or record.failure is not None)
     history = [] if is_early else record.history
     try:
-        judgement, coverage = judge_run(
+        judgement, checked = judge_run(
             checker, record.trace.lines, history, workload.model, workload.level, subject.directory
         )
     except SpecError as error:
         raise SpecError(_in_seed(each, job.plan.seed) for each in error.diagnostics) from None
-    return Trial(job, record, replace(judgement, failure=record.failure), coverage)
+    return Trial(job, record, replace(judgement, failure=record.failure), checked.coverage, dict(checked.untested))
 
 
 def _in_seed(diagnostic: Diagnostic, seed: int) -> Diagnostic:

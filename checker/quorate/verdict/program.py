@@ -34,7 +34,7 @@ class Judgement:
     def fault(self) -> str:
         """The kind of the first failure, which stays the same when the run is shrunk; empty if there is none."""
         if self.trace.answer is Conforms.NO:
-            return f"deviation of {self.trace.deviations[0].action}" if self.trace.deviations else "deviation"
+            return " ".join(("deviation", *(f"of {d.action}: {d.cause}" for d in self.trace.deviations[:1])))
         if self.history is not None and self.history.answer == "inconsistent":
             return "inconsistency"
         return "" if self.failure is None else self.failure.kind

@@ -135,7 +135,8 @@ def _gap_lines(found: ProgramVerdict, style: Style) -> Iterator[str]:
 def _totals(found: ProgramVerdict) -> str:
     if found.outcome is Outcome.VIOLATED:
         return f"{count(found.runs, 'run')} before the failure, {format_seconds(found.seconds)}"
-    counts = [count(found.runs, "run"), count(found.events, "event"), count(found.operations, "successful request")]
+    counts = [count(found.runs, "run"), count(found.events, "event")]
+    counts += [count(found.operations, "successful request")] if found.operations else []
     counts += (count(number, _FAULT_NOUNS[kind]) for kind, number in found.faults)
     return ", ".join(each.replace(" ", NBSP) for each in (*counts, format_seconds(found.seconds)))
 
