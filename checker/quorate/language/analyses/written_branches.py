@@ -31,17 +31,22 @@ class WrittenBranches:
         file, _ = compose(spec.source, {source.name: source for source in spec.bases}.__getitem__)
         trees = tuple(s.walk(file.items))
         steps = tuple(tree for tree in trees if isinstance(tree, _STEPS))
-        self._at = {tree.span: found for tree in trees if (found := _branches(tree))}
+        self._at = {_position(tree.span): found for tree in trees if (found := _branches(tree))}
         self.in_steps = tuple(branch for tree in s.walk(steps) for branch in _branches(tree))
 
     def statement_branches(self, span: Span) -> tuple[WrittenBranch, ...]:
         """All branches in order, or none if the statement is generated."""
-        found = self._at.get(span, ())
+        found = self._at.get(_position(span), ())
         return found if found and found[0].kind == "if" else ()
 
     def expression_branches(self, expr: ir.Expr) -> tuple[WrittenBranch, ...]:
         """Both branches, if the expression is an `if` that the user wrote."""
-        return self._at.get(expr.written, ()) if isinstance(expr, ir.If) and expr.written else ()
+        return self._at.get(_position(expr.written), ()) if isinstance(expr, ir.If) and expr.written else ()
+
+
+def _position(span: Span) -> tuple[object, ...]:
+    """A key that does not depend on the identity of the source, which differs for a spec from another process."""
+    return span.source.name, span.source.qualifier, span.line, span.column, span.end_line, span.end_column
 
 
 def _branches(tree: s.Tree) -> tuple[WrittenBranch, ...]:
