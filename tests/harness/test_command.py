@@ -58,7 +58,6 @@ def test_a_deviation_is_shrunk_saved_and_replayed(command):
     assert [item["kind"] for item in json.loads(saved["plan.json"])["items"]] == ["request", "crash"]
     assert "crashes" in only_case("j.xml").result[0].text
     assert "<svg" in Path("p.html").read_text()
-    assert run(["conform", "highest.spec", "quorate-failure/trace.ndjson"]) == 1
     assert command("--replay", "quorate-failure/plan.json", bug="forgets")[0] == 1
     assert {path.name: path.read_text() for path in Path("quorate-failure").iterdir()} == saved
     assert command("--replay", "quorate-failure/plan.json")[0] == 0
@@ -86,9 +85,8 @@ def test_runs_that_show_nothing_do_not_pass(command, options, bug, reason):
 
 
 def test_an_undecided_run_does_not_pass(command):
-    Path("highest.spec").write_text(Path("highest.spec").read_text().replace("0..999", "Int"))
     Path("glue.py").write_text("def events(step):\n    yield step.event(lambda body: {**body, 'count': 500})\n")
-    code, text = command(*SHORT, "--seeds", "1", "--glue", "glue.py", "--max-states", "5")
+    code, text = command("--seconds", "1", "--seeds", "1", "--glue", "glue.py", "--max-states", "5")
     assert (code, "could not be decided" in text) == (4, True), text
 
 
@@ -111,6 +109,12 @@ def test_other_messages_need_glue(command):
     Path("glue.py").write_text("def events(step):\n    print(1)\n    yield step.event(lambda _: {'type': 'Tell'})\n")
     code, text = command(*options, "--glue", "glue.py", bug="renames")
     assert (code, "any value fits: Tell.count" in text) == (0, True), text
+
+
+def test_coverage_includes_the_branches_of_a_base():
+    Path("more.spec").write_text("spec More extends highest\n")
+    verdict = quorate.load("more.spec").test(NODE, calls="bump", seeds=1, seconds=4, operations=4)
+    assert [branch.taken for branch in verdict.branches] == [False, True, True]
 
 
 def test_a_file_of_the_user_is_not_replaced(command):

@@ -4,6 +4,7 @@ import json
 import os
 import sys
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -13,6 +14,7 @@ from quorate.harness.options import HarnessOptions, prepare_campaign
 from quorate.harness.plan import kind_of
 from quorate.harness.plan_file import plan_text, read_plan
 from quorate.harness.shrink import deletions, shrink
+from quorate.harness.steps import Message, Step, Translator
 from quorate.harness.trials import Job, try_job
 from quorate.verdict import Conforms
 
@@ -127,6 +129,53 @@ def test_a_node_that_replies_wrongly_fails(body, message):
     reply = f"""x=${{x#*: }}; echo '{{"dest": '${{x%%,*}}', "body": {body}}}'"""
     script = f"read x; {IDLE}; while read x; do {reply}; {IDLE}; done"
     assert message in failure_of(["sh", "-c", script], workload="unique-ids").message
+
+
+def test_a_node_that_exits_after_its_last_answer_fails(monkeypatch):
+    monkeypatch.setattr(simulation, "_LINGER_SECONDS", 60)
+    assert failure_of(["sh", "-c", f"read x; {IDLE}"], nodes=1, without=("crash",)).message == "n1 exits with code 0"
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("def events(step):\n    yield step.sent[0]", r"glue.py:2, for `init` at n1: IndexError"),
+        ("def events(step):\n    while True: pass", "glue.py:2, .* more than 0.2 s"),
+        ("def events(step):\n    raise SystemExit(0)", "SystemExit"),
+        ("def events(step):\n    yield {'args': {1, 2}}", "not JSON serializable"),
+        ("def events(step):\n    return step.event()", "must yield dictionaries"),
+        ("def event(step): pass", "no function `events"),
+        ("def events(", "SyntaxError"),
+    ],
+)
+def test_glue_that_fails_is_an_error(text, message, tmp_path):
+    (tmp_path / "glue.py").write_text(text)
+    campaign = prepare(glue=str(tmp_path / "glue.py"))
+    translator = partial(Translator, campaign.subject.program.glue, 0.2 if "while" in text else 60)
+    with pytest.raises(quorate.SpecError, match=message):
+        translator().events(Step("n1", 0.0, Message("1", "c0", "n1", {"type": "init"}), ()))
+
+
+def test_printed_events_take_the_messages_after_them():
+    sent = [Message(str(i), "n1", "n2", {"type": "Tell", "count": i, "msg_id": 5}) for i in range(2)]
+    logged = [{"action": "on Tell", "received": True}, {"action": "tell"}]
+    step = Step("n1", 1.0, Message("9", "n2", "n1", {"type": "Tell"}), {"9"}, sent, logged, [1, 1])
+    events = [(e.get("action"), e.get("received"), e["sent"]) for e in Translator(None, 1).events(step)]
+    first, second = ([{"id": str(i), "type": "Tell", "to": "n2", "fields": {"count": i}}] for i in range(2))
+    assert events == [(None, None, first), ("on Tell", "9", []), ("tell", None, second)]
+
+
+@pytest.mark.slow
+def test_a_restart_has_the_messages_of_on_restart(tmp_path):
+    text = SPEC.replace("    action bump", "    on restart\n        send Tell(count) to self\n\n    action bump")
+    text = text.replace("require n != self", "require false")
+    tell = """echo '{"dest": "n1", "body": {"type": "Tell", "count": 0}}'"""
+    script = (
+        f'read x; [ -e "$QUORATE_DATA/up" ] && {tell}; : > "$QUORATE_DATA/up"; {IDLE}; while read x; do {IDLE}; done'
+    )
+    runs = trials(prepare(["sh", "-c", script], text, nodes=1, seeds=3))
+    assert {(run.judgement.trace.answer, run.judgement.fault) for run in runs} == {(Conforms.YES, "")}
+    assert any(line.get("action") == "restart" and line["sent"] for run in runs for line in run.record.trace.lines)
 
 
 def test_a_node_has_the_module_path_of_the_user(monkeypatch):

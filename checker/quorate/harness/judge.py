@@ -28,7 +28,7 @@ def judge_run(
     level: str = "linearizable",
     directory: str = "",
 ) -> tuple[Judgement, CheckedRun]:
-    """Return both answers, and what the check of the trace has covered. Raises SpecError if the trace or history is malformed.
+    """Return both answers, and what the trace has covered. Raises SpecError if the trace or history is malformed.
 
     The answers refer to the files in which the run would be saved in `directory`.
     """

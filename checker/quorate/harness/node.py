@@ -86,6 +86,12 @@ class NodeProcess:
                 raise self._wrong_line(bytes(self._unread.partition(b"\n")[0]), "comes after `idle`", self._lines + 1)
             self._check_running()
 
+    def check_alive(self, seconds: float) -> None:
+        """Like `check_silent`, after the node has had these seconds to exit."""
+        if processes.ends_within(self._process, seconds):
+            raise self._exit_failure()
+        self.check_silent()
+
     def wrong_output(self, output: Json, why: str, kind: Misbehaviour = "output") -> NodeFailed:
         """Return the failure for the line that was read last."""
         return self._wrong_line(json.dumps(output).encode(), why, self._lines, kind)
@@ -119,15 +125,17 @@ class NodeProcess:
                 self._logged = (self._logged + data)[-_KEPT_STDERR_BYTES:]
 
     def _check_running(self) -> None:
-        if self._stdout in self._open:
-            return
+        if self._stdout not in self._open:
+            raise self._exit_failure()
+
+    def _exit_failure(self) -> NodeFailed:
         deadline = time.monotonic() + _EXIT_SECONDS
         while self._open and time.monotonic() < deadline:
             self._transfer(deadline - time.monotonic())
         if not processes.ends_within(self._process, _EXIT_SECONDS):
-            raise self._failure("exit", "closes its standard output")
+            return self._failure("exit", "closes its standard output")
         code = self._process.wait()
-        raise self._failure("exit", f"exits with code {code}" if code >= 0 else f"is ended by signal {-code}")
+        return self._failure("exit", f"exits with code {code}" if code >= 0 else f"is ended by signal {-code}")
 
     def _parse(self, text: bytes) -> Json:
         try:

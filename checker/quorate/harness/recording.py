@@ -13,8 +13,8 @@ from quorate.harness.workloads import Json
 class Recording:
     """The `lines` of a trace, each with its time. `message_names` has the names that a map file translates.
 
-    `kinds` has the kind in the spec of each message, by its id, and `given_fields` the fields that any message of a
-    kind has had. `untraced` counts the messages between nodes that have no line, by their type.
+    `kinds` has the kind in the spec of each message, by its id, and `given_fields` the fields that all messages of
+    a kind have had. `untraced` counts the messages between nodes that have no line, by their type.
     """
 
     message_names: Mapping[str, str]
@@ -34,11 +34,9 @@ class Recording:
         messages = [each for event in events for each in _sent_of(event)]
         for each in messages:
             self.kinds[str(each.get("id"))] = kind = self.kind_of(each)
-            fields = each["fields"] if isinstance(each.get("fields"), dict) else ()
-            self.given_fields.setdefault(kind, set()).update(fields)
-        if not any("sent" in event for event in step.logged):  # or the node has ids of its own
-            between_nodes = (each for each in step.sent if not is_client(each.dest))
-            self.untraced.update(each.type for each in between_nodes if each.id not in self.kinds)
+            fields = {*each["fields"]} if isinstance(each.get("fields"), dict) else set()
+            self.given_fields[kind] = self.given_fields.get(kind, fields) & fields
+        self.untraced.update(each.type for each in step.sent if not (is_client(each.dest) or each.id in self.kinds))
 
     def with_restart(self, step: Step, events: list[Json], kinds: Collection[str]) -> list[Json]:
         """Return the events of a restart. It takes the messages of these kinds, which `on restart` can send."""

@@ -28,6 +28,7 @@ from quorate.verdict.program import NodeFailure
 MAX_MESSAGES = 10_000
 MAX_TICKS = 100_000
 _MAX_TICKS_AT_ONCE = 1000
+_LINGER_SECONDS = 0.05  # of real time, in which a node may still exit after its last answer
 _HARNESS = "c0"
 
 
@@ -80,7 +81,7 @@ def simulate(spec: ir.Spec, program: Program, plan: Plan, until: float | None = 
 class _Simulation:
     def __init__(self, spec: ir.Spec, program: Program, plan: Plan, directory: str) -> None:
         self.spec, self.program, self.plan = spec, program, plan
-        self.translator = Translator(program.glue)
+        self.translator = Translator(program.glue, program.answer_seconds)
         roles = [(name, role) for role, names in plan.groups.items() for name in names]
         self.hosts = {name: _Host(name, role, os.path.join(directory, str(i))) for i, (name, role) in enumerate(roles)}
         self.trace = begin_recording(plan.groups, program.message_names)
@@ -118,7 +119,7 @@ class _Simulation:
                 self._advance(until)
             for host in self.hosts.values():
                 if host.process is not None:
-                    host.process.check_silent()
+                    host.process.check_alive(_LINGER_SECONDS / len(self.hosts))
         except NodeFailed as failed:
             failure = NodeFailure(failed.kind, failed.node, self.now, failed.message, failed.line)
         finally:

@@ -13,6 +13,8 @@ from typing import Any
 from quorate.harness.system import is_client
 from quorate.harness.workloads import Json
 from quorate.source import Diagnostic, Source, SpecError
+from quorate.support.budget import Stopped
+from quorate.support.resource_limits import ResourceGuard
 
 _ENVELOPE = ("type", "msg_id", "in_reply_to")
 """The members of a body that are not fields of a message of the spec."""
@@ -98,8 +100,8 @@ def _events_without_glue(step: Step) -> Iterable[Json]:
 class Translator:
     """Turns the steps of one run into events. It runs the `glue` anew, so that it can keep state. Raises SpecError."""
 
-    def __init__(self, glue: Source | None) -> None:
-        self._glue = glue
+    def __init__(self, glue: Source | None, seconds: float) -> None:
+        self._glue, self._seconds = glue, seconds
         self._events: Callable[[Step], Iterable[Json] | None] = _events_without_glue
         if glue is not None:
             names: dict[str, Any] = {"__name__": "glue", "__file__": glue.name}
@@ -125,12 +127,17 @@ class Translator:
 
     @contextmanager
     def _blame_glue(self, occasion: str) -> Iterator[None]:
-        try:
+        if self._glue is None:
             yield
-        except (Exception, SystemExit) as error:
-            if self._glue is None:
-                raise
-            lines = [n for frame, n in traceback.walk_tb(error.__traceback__) if frame.f_globals["__name__"] == "glue"]
+            return
+        try:
+            with ResourceGuard(self._seconds, strict=True):
+                yield
+        except (Exception, SystemExit, Stopped) as error:
+            is_late = isinstance(error, Stopped) and error.limit == "time"
+            why = f"it needs more than {self._seconds:g} s" if is_late else f"{type(error).__name__}: {error}"
+            frames = traceback.walk_tb(error.__traceback__)
+            lines = [line for frame, line in frames if frame.f_code.co_filename == self._glue.name]
             place = ":".join(map(str, (self._glue.name, *lines[-1:])))
-            message = f"the glue fails at {place}{occasion}: {type(error).__name__}: {error}"
+            message = f"the glue fails at {place}{occasion}: {why}"
             raise SpecError([Diagnostic("Q1402", message)]) from None

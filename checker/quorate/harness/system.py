@@ -46,7 +46,7 @@ def choose_nodes(spec: ir.Spec, request: NodeRequest) -> Groups:
     groups = {}
     for sort, size in sizes.items():
         if not isinstance(size, int):
-            groups[sort] = tuple(size)
+            groups[sort] = (size,) if isinstance(size, str) else tuple(size)
         elif sort in spec.fixed_sizes and size == 1:
             groups[sort] = (sort,)
         else:

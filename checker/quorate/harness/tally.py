@@ -45,7 +45,7 @@ class Tally:
         self.untested |= trial.untested
         self.warnings = [each for each in answer.warnings if self.runs == 1 or each in self.warnings]
         for kind, fields in record.trace.given_fields.items():
-            self.given_fields.setdefault(kind, set()).update(fields)
+            self.given_fields[kind] = self.given_fields.get(kind, fields) & fields
 
     @property
     def faults(self) -> tuple[tuple[str, int], ...]:
@@ -76,12 +76,17 @@ class Tally:
         if self.untraced:
             kinds = ", ".join(f"`{kind}`" for kind in sorted(self.untraced))
             yield f"{count(self.untraced.total(), 'message')} that the trace leaves out: {kinds}"
-        given = self.given_fields
-        omitted = [f"{m.name}.{f}" for m in spec.messages for f, _ in m.fields if f not in given.get(m.name, {f})]
-        if omitted and not campaign.subject.renaming.fields:
-            yield f"fields that no message gave, so that any value fits: {', '.join(omitted)}"
+        if omitted := [*self._omitted_fields()]:
+            yield f"fields that messages leave out, so that any value fits: {', '.join(omitted)}"
         for reason in dict.fromkeys(self.untested.values()):
             yield f"invariants ({reason}): {', '.join(name for name, why in self.untested.items() if why == reason)}"
         yield from self.unchecked
         if spec.liveness:
             yield f"liveness: {', '.join(each.name for each in spec.liveness)}"
+
+    def _omitted_fields(self) -> Iterator[str]:
+        renamed = self.campaign.subject.renaming.fields
+        for message in (each for each in self.campaign.subject.spec.messages if each.name in self.given_fields):
+            given = self.given_fields[message.name]
+            translated = {new for old, new in renamed.items() if old.rpartition(".")[2] in given}
+            yield from (f"{message.name}.{name}" for name, _ in message.fields if name not in given | translated)

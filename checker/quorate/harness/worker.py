@@ -14,7 +14,9 @@ from quorate.support import children, processes
 
 def main() -> None:
     answers, requests = children.connect_to_parent(), children.requests_of_parent()
-    os.dup2(2, 1)  # what the glue prints must not get among the answers
+    nowhere = os.open(os.devnull, os.O_RDWR)
+    for stream in (0, 1):  # the glue must neither read the jobs nor print among the answers
+        os.dup2(nowhere, stream)
     processes.adopt_orphans()
     processes.collect_garbage_rarely()
     scratch = tempfile.TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True)
