@@ -219,6 +219,29 @@ def proved_pipeline_spec(stages: int) -> Files:
     return {name: text + lemma for name, text in pipeline_spec(stages).items()}
 
 
+def beacon_program(_seeds: int) -> Files:
+    """A spec, and a node that sends its only message to `n1` once a second."""
+    spec = """\
+spec Beacon
+sort Node
+message Beat from Node to Node
+network lossy, duplicating, reordering
+role Node
+    timeout beat(n in Node)
+        send Beat to n
+instance small
+    Node = 2
+"""
+    node = """\
+import json, sys
+for line in map(json.loads, sys.stdin):
+    if "body" not in line:
+        print(json.dumps({"dest": "n1", "body": {"type": "Beat"}}))
+    print(json.dumps({"idle": line["now"] // 1 + 1}), flush=True)
+"""
+    return {"beacon.spec": spec, "node.py": node}
+
+
 def history(operations: int) -> Files:
     return {"history.ndjson": _json_lines(histories.events("kv", operations))}
 

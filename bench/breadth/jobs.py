@@ -84,6 +84,7 @@ SPEC_JOBS = (
     Job("hunt, a spec", inputs.broken_relay_spec, 30, "quorate hunt relay.spec --jobs 1 --seed 1", exit_code=1),
     Job("simulate, a spec", _long_relay_spec, 1000, "quorate simulate relay.spec --walks {size}"),
     Job("conform, a spec", inputs.relay_spec_log, 2000, "quorate conform relay.spec log.ndjson"),
+    Job("test", inputs.beacon_program, 5, "quorate test beacon.spec --jobs 1 --seeds {size} -- python node.py"),
     Job("ci, specs", inputs.relay_specs, 5, "quorate ci --jobs 1"),
     Job("pytest, specs", inputs.relay_specs, 5, "python -m pytest -q *.spec"),
     Job("the API, a spec", inputs.relay_spec, 300, _API.format("relay.spec")),

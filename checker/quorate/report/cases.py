@@ -72,7 +72,7 @@ def cases_of_result(result: Result) -> tuple[Case, ...]:
         from quorate.report.text.program import report
 
         text = report(result.program, PLAIN)
-        return (replace(overall_case(result), text=text) if not result.program else Case(result.name, message=text),)
+        return (Case(result.name, message=text) if result.program.passed else replace(overall_case(result), text=text),)
     found = tuple(_checklist_cases(result))
     last = overall_case(result)
     if not found or last.answer == "error" or (last.answer and all(case.answer != last.answer for case in found)):

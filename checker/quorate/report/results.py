@@ -5,13 +5,12 @@ A result is a verdict with its file and instance, or the reason why there is no 
 
 import posixpath
 from collections.abc import Iterable
-from dataclasses import replace
 from typing import Literal
 
 from quorate.report.text.style import Style
 from quorate.source import Diagnostic, is_option
 from quorate.support.frozen import frozen
-from quorate.verdict import Assurance, Conformance, Conforms, Outcome, Place, PropertyResult, Verdict
+from quorate.verdict import Assurance, Conformance, Outcome, Place, PropertyResult, Verdict
 from quorate.verdict.check import COMPLETE, Entry, checklist, unchecked
 from quorate.verdict.program import ProgramVerdict
 from quorate.verdict.repair import ProofRepair
@@ -119,16 +118,6 @@ def verdict_result(verdict: Verdict, file: str = "") -> Result:
     kind: Literal["instance", "proof"] = "proof" if verdict.graph is not None else "instance"
     name = "proof" if kind == "proof" else verdict.instance
     return Result(file or _guess_file(verdict), name, kind, verdict.outcome, verdict)
-
-
-def program_result(found: ProgramVerdict, file: str) -> Result:
-    """The result of `quorate test`."""
-    from quorate.report.text import conform, program
-
-    result = Result(file, "test", "instance", found.outcome, message=program.answer(found)[0], program=found)
-    if found.run is None or (log := found.run.judgement.trace).answer is not Conforms.NO:
-        return result
-    return replace(result, verdict=conform.as_verdict(log), log=log)
 
 
 def _guess_file(verdict: Verdict) -> str:

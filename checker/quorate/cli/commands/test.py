@@ -68,7 +68,9 @@ def _is_number(text: str) -> bool:
 )
 @click.option("--preload", type=click.Choice(["python", "node"]), help="Put an unchanged program on the clock.")
 @click.option("--glue", type=click.Path(), metavar="FILE", help="Run this Python file, which translates messages.")
-@click.option("--map", type=click.Path(), metavar="FILE", help="Translate names, and list the hidden steps.")
+@click.option(
+    "--map", type=click.Path(), metavar="FILE", help="Translate names for the spec, and list the hidden steps."
+)
 @click.option(
     "--workload", metavar="NAME", help="Add clients: lin-kv, g-counter, pn-counter, g-set, broadcast or unique-ids."
 )
@@ -77,7 +79,7 @@ def _is_number(text: str) -> bool:
 @click.option("--seconds", type=float, metavar="N", help="Simulated seconds with faults in each run; default: 20.")
 @click.option("--calm", type=float, metavar="N", help="Simulated seconds without faults after them; default: half.")
 @click.option("--seeds", type=int, metavar="N", help="The number of runs; default: 20.")
-@click.option("--seed", type=int, metavar="N", help="The first seed; default: 0.")
+@click.option("--seed", type=int, metavar="N", help="Seed of the first run; default: 0.")
 @click.option(
     "--without",
     multiple=True,
@@ -86,7 +88,7 @@ def _is_number(text: str) -> bool:
 )
 @click.option("--shrink", type=click.IntRange(0), metavar="N", help="Try at most N smaller plans; default: 50.")
 @click.option("--replay", type=click.Path(), metavar="PLAN", help="Run only this saved plan.")
-@click.option("--out", type=click.Path(), metavar="DIRECTORY", help="Save a failure here; default: quorate-failure.")
+@click.option("-o", "--out", metavar="DIR", help="Output directory for a failure; default: quorate-failure.")
 @click.option(
     "--answer-limit", callback=parse_duration, metavar="TIME", help="Real time for each answer of a node; default: 10."
 )
@@ -94,7 +96,7 @@ def _is_number(text: str) -> bool:
 @click.option("--full", is_flag=True, help="Show complete states before the rejected event.")
 @json_option
 @click.option("--junit", callback=check_output_target, metavar="FILE", help="Write JUnit XML with one test case.")
-@click.option("--html", callback=check_output_target, metavar="FILE", help="Write an HTML page with the failure.")
+@click.option("--html", callback=check_output_target, metavar="FILE", help="Write an HTML page with the traces.")
 @console_options
 def command(
     task: SpecTask,
@@ -113,7 +115,6 @@ def command(
     """
     from quorate.harness.campaign import run_campaign
     from quorate.harness.options import HarnessOptions
-    from quorate.report.results import program_result
     from quorate.report.text import program
     from quorate.report.text.trace import View
 
@@ -138,7 +139,7 @@ def command(
         brief = named_answer(printable(verdict.spec), program.answer(verdict), console.style)
         console.print_result(brief if console.quiet else program.report(verdict, console.style, View(full)))
     code = exit_code_for(verdict.outcome)
-    formats.write(console, report_of([program_result(verdict, task.path)], exit_code=code), program.to_json(verdict))
+    formats.write(console, report_of([program.as_result(verdict, task.path)], exit_code=code), program.to_json(verdict))
     if verdict.run is not None:
         _save_run(verdict.run, options.out, saved, console)
     if not formats.uses_stdout:

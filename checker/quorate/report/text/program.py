@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from quorate.report.formats.json import encode
+from quorate.report.results import Result
 from quorate.report.text import conform, history
 from quorate.report.text.coverage import branch_list_lines
 from quorate.report.text.style import NBSP, Cell, Style, format_seconds, paint_answer, printable
@@ -139,6 +140,14 @@ def _totals(found: ProgramVerdict) -> str:
     counts += [count(found.operations, "successful request")] if found.operations else []
     counts += (count(number, _FAULT_NOUNS[kind]) for kind, number in found.faults)
     return ", ".join(each.replace(" ", NBSP) for each in (*counts, format_seconds(found.seconds)))
+
+
+def as_result(found: ProgramVerdict, file: str) -> Result:
+    """The result for reports. A deviation has its run, as in `quorate conform`."""
+    result = Result(file, "test", "instance", found.outcome, message=answer(found)[0], program=found)
+    if found.run is None or (log := found.run.judgement.trace).answer is not Conforms.NO:
+        return result
+    return replace(result, verdict=conform.as_verdict(log), log=log)
 
 
 def to_json(found: ProgramVerdict) -> dict[str, Any]:
