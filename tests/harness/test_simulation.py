@@ -153,13 +153,13 @@ def test_glue_that_fails_is_an_error(text, message, tmp_path):
     campaign = prepare(glue=str(tmp_path / "glue.py"))
     translator = partial(Translator, campaign.subject.program.glue, 0.2 if "while" in text else 60)
     with pytest.raises(quorate.SpecError, match=message):
-        translator().events(Step("n1", 0.0, Message("1", "c0", "n1", {"type": "init"}), ()))
+        translator().events(Step("n1", 0.0, Message("1", "c0", "n1", {"type": "init"})))
 
 
 def test_printed_events_take_the_messages_after_them():
     sent = [Message(str(i), "n1", "n2", {"type": "Tell", "count": i, "msg_id": 5}) for i in range(2)]
     logged = [{"action": "on Tell", "received": True}, {"action": "tell"}]
-    step = Step("n1", 1.0, Message("9", "n2", "n1", {"type": "Tell"}), {"9"}, sent, logged, [1, 1])
+    step = Step("n1", 1.0, Message("9", "n2", "n1", {"type": "Tell"}), True, sent, logged, [1, 1])
     events = [(e.get("action"), e.get("received"), e["sent"]) for e in Translator(None, 1).events(step)]
     first, second = ([{"id": str(i), "type": "Tell", "to": "n2", "fields": {"count": i}}] for i in range(2))
     assert events == [(None, None, first), ("on Tell", "9", []), ("tell", None, second)]
@@ -176,6 +176,12 @@ def test_a_restart_has_the_messages_of_on_restart(tmp_path):
     runs = trials(prepare(["sh", "-c", script], text, nodes=1, seeds=3))
     assert {(run.judgement.trace.answer, run.judgement.fault) for run in runs} == {(Conforms.YES, "")}
     assert any(line.get("action") == "restart" and line["sent"] for run in runs for line in run.record.trace.lines)
+
+
+@pytest.mark.slow
+def test_a_message_without_a_handler_is_no_step():
+    (run,) = trials(prepare(text=SPEC.partition("    on Tell")[0], seeds=1, seconds=2))
+    assert (run.judgement.trace.answer, run.coverage.steps) == (Conforms.YES, {"Node.tell"})
 
 
 def test_a_node_has_the_module_path_of_the_user(monkeypatch):

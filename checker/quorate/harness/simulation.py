@@ -85,6 +85,7 @@ class _Simulation:
         roles = [(name, role) for role, names in plan.groups.items() for name in names]
         self.hosts = {name: _Host(name, role, os.path.join(directory, str(i))) for i, (name, role) in enumerate(roles)}
         self.trace = begin_recording(plan.groups, program.message_names)
+        self.handlers = {(action.role, action.message) for action in spec.actions if action.kind == "on"}
         self.clients = Clients(plan)
         self.accepted_calls = 0
         self.stderr: dict[str, str] = {}
@@ -215,7 +216,8 @@ class _Simulation:
 
     def _give(self, host: _Host, message: Message | None, request: Request | None = None) -> None:
         """Give an input to a node, and carry out its answer."""
-        step = Step(host.name, self.now, message, self.trace.kinds)
+        has_handler = message is not None and (host.role, self.trace.kinds.get(message.id)) in self.handlers
+        step = Step(host.name, self.now, message, has_handler)
         line = {} if message is None else {"src": message.src, "dest": message.dest, "body": message.body}
         wake = self._read_answer(host, {**line, "now": self.now}, step)
         if request and request.action and not any(m.dest == request.client and m.type == "error" for m in step.sent):

@@ -5,7 +5,7 @@ import json
 import os
 import sys
 import traceback
-from collections.abc import Callable, Container, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -45,13 +45,14 @@ class Step:
     """One input of a node with its answer. A tick has `received` nothing.
 
     `logged` has the events that the node has printed, and `logged_after` the number of messages before each. `call`
-    has `action` and `args` if the node has accepted a call. `traced` has the ids of the messages in the trace so far.
+    has `action` and `args` if the node has accepted a call. `has_handler`: the trace has the received message,
+    and the role of the node has an `on` for it. Other messages are no steps, but the spec can read them with `sent`.
     """
 
     node: str
     time: float
     received: Message | None
-    traced: Container[str]
+    has_handler: bool = False
     sent: list[Message] = field(default_factory=list)
     logged: list[Json] = field(default_factory=list)
     logged_after: list[int] = field(default_factory=list)
@@ -68,10 +69,8 @@ class Step:
         `translate` gets the body of each message to a node. It returns a body with the `type` and the fields of the
         spec, or None if the spec has no such message.
         """
-        return {**self.call, **self._receipt(), "sent": _trace_messages(self.sent, translate), **members}
-
-    def _receipt(self) -> Json:
-        return {"received": self.received.id} if self.received and self.received.id in self.traced else {}
+        receipt = {"received": self.received.id} if self.received and self.has_handler else {}
+        return {**self.call, **receipt, "sent": _trace_messages(self.sent, translate), **members}
 
     def logged_events(self) -> Iterator[Json]:
         """Return the printed events. Each has sent the messages up to the next one, unless it lists its own."""
@@ -79,8 +78,8 @@ class Step:
         if first := _trace_messages(self.sent[: self.logged_after[0]], lambda body: body):
             yield {"sent": first}
         for event, begin, end in zip(self.logged, self.logged_after, ends, strict=True):
-            if event.get("received") is True:
-                event = {name: value for name, value in event.items() if name != "received"} | self._receipt()
+            if event.get("received") is True and self.received is not None:
+                event = event | {"received": self.received.id}
             yield {"sent": _trace_messages(self.sent[begin:end], lambda body: body), **event}
 
 
