@@ -13,6 +13,7 @@ from functools import cache, partial
 from pathlib import Path
 
 import click
+from quorate.conform.conformance import ConformanceOptions
 from quorate.conform.runs import RunChecker
 from quorate.harness.judge import judge_run, lines_text
 from quorate.language import ir
@@ -67,7 +68,8 @@ def write_lines(events: Iterable[Json], path: Path) -> str:
 
 @cache
 def checker(name: str) -> RunChecker:
-    return RunChecker(spec(name))
+    """The check of the steps. Invariants and branches need a replay, which takes longer than all the rest."""
+    return RunChecker(spec(name), options=ConformanceOptions(invariants=False), branches=False)
 
 
 def fault(run: Run) -> str | None:

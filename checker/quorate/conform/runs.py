@@ -44,7 +44,11 @@ class RunChecker:
     """Checks runs against one spec, which it prepares once. Raises SpecError (Q1004) for a map of text logs."""
 
     def __init__(
-        self, spec: ir.Spec, renaming: NameMap | None = None, options: ConformanceOptions | None = None
+        self,
+        spec: ir.Spec,
+        renaming: NameMap | None = None,
+        options: ConformanceOptions | None = None,
+        branches: bool = True,
     ) -> None:
         if renaming is not None and renaming.text is not None:
             message = "a map file with `lines` is for text logs, and these runs have events"
@@ -53,7 +57,7 @@ class RunChecker:
         while ir.new_uid() < greatest:  # the spec can be from another process, and new names must not capture its own
             pass
         self._renaming, self._options = renaming, options or ConformanceOptions()
-        self._prepared = TraceSpec(spec, self._options.invariants, branches=True)
+        self._prepared = TraceSpec(spec, self._options.invariants, branches)
 
     def check(self, lines: Iterable[Mapping[str, Json]], name: str = "run") -> CheckedRun:
         """Check the objects of a trace, of which the first can be a header. Raises SpecError if one is invalid."""
