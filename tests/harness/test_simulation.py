@@ -11,7 +11,7 @@ import pytest
 import quorate
 from quorate.harness import simulation
 from quorate.harness.options import HarnessOptions, prepare_campaign
-from quorate.harness.plan import kind_of
+from quorate.harness.plan import Request, kind_of
 from quorate.harness.plan_file import plan_text, read_plan
 from quorate.harness.shrink import deletions, shrink
 from quorate.harness.steps import Message, Step, Translator
@@ -182,6 +182,13 @@ def test_a_restart_has_the_messages_of_on_restart(tmp_path):
 def test_a_message_without_a_handler_is_no_step():
     (run,) = trials(prepare(text=SPEC.partition("    on Tell")[0], seeds=1, seconds=2))
     assert (run.judgement.trace.answer, run.coverage.steps) == (Conforms.YES, {"Node.tell"})
+
+
+def test_a_timer_that_is_due_with_a_request_is_an_input_of_its_own():
+    campaign = prepare(calls=("bump",), nodes=2)
+    plan = replace(campaign.first, items=(Request(1.0, "n1", "c1", {"type": "bump"}, "bump"),))
+    record = simulation.simulate(campaign.subject.spec, campaign.subject.program, plan, until=1.0)
+    assert [line.get("action") for line in record.trace.lines if line.get("node") == "n1"] == [None, "bump"]
 
 
 def test_a_node_has_the_module_path_of_the_user(monkeypatch):

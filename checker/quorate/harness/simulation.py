@@ -215,7 +215,9 @@ class _Simulation:
                 self._tell(other, {"type": "disconnected", "node": host.name})
 
     def _give(self, host: _Host, message: Message | None, request: Request | None = None) -> None:
-        """Give an input to a node, and carry out its answer."""
+        """Give an input to a node, and carry out its answer. A tick that is due comes first, as an input of its own."""
+        while message is not None and host.wake is not None and host.wake <= self.now:
+            self._tick(host, host.wake)
         has_handler = message is not None and (host.role, self.trace.kinds.get(message.id)) in self.handlers
         step = Step(host.name, self.now, message, has_handler)
         line = {} if message is None else {"src": message.src, "dest": message.dest, "body": message.body}
