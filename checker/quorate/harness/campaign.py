@@ -83,8 +83,7 @@ class _Tester:
         if again.judgement.fault:
             self.failed, self.drawn = again, len(again.record.plan.items)
         if again.record.digest != first.record.digest:
-            self.repeats = False
-            self.warnings[_not_repeating(first.job.plan.seed)] = None
+            self._note_no_repeat(first)
 
     def _repeat(self, trial: Trial, until: float | None) -> Trial:
         self.stage = f"repeating seed {trial.job.plan.seed}"
@@ -100,7 +99,7 @@ class _Tester:
         is_prefix = lines == failed.record.trace.lines[: len(lines)]
         self.repeats = is_prefix and again.judgement.fault == failed.judgement.fault
         if not self.repeats:
-            self.warnings[_not_repeating(failed.job.plan.seed)] = None
+            self._note_no_repeat(failed)
             return
         self.failed = best = again
         tries = 0 if self.campaign.is_replay else self.campaign.options.shrink
@@ -110,8 +109,14 @@ class _Tester:
             self.stage = f"shrinking seed {best.job.plan.seed}: {count(len(best.record.plan.items), 'item')}"
         if best.job.until != best.failure_time:
             last = self._repeat(best, best.failure_time)
-            self.repeats = last.judgement.fault == best.judgement.fault
-            self.failed = last if self.repeats else best
+            if last.judgement.fault == best.judgement.fault:
+                self.failed = last
+            else:
+                self._note_no_repeat(best)
+
+    def _note_no_repeat(self, trial: Trial) -> None:
+        self.repeats = False
+        self.warnings[_not_repeating(trial.job.plan.seed)] = None
 
     def _attempt(self, best: Trial, plans: list[Plan]) -> Iterator[Trial | None]:
         until, plan = best.failure_time, best.record.plan
