@@ -117,10 +117,16 @@ def test_coverage_includes_the_branches_of_a_base():
     assert [branch.taken for branch in verdict.branches] == [False, True, True]
 
 
-def test_a_file_of_the_user_is_not_replaced(command):
-    Path("trace.ndjson").write_text('{"trace": 1}\n')
+@pytest.mark.parametrize("text", ['{"trace": 1}\n', '{"trace": 1, "inputs": true, "ordered": true}\n'])
+def test_a_file_of_the_user_is_not_replaced(command, text):
+    Path("trace.ndjson").write_text(text)
     assert command("--out", ".", "--call", "bump", bug="forgets")[0] == 2
-    assert Path("trace.ndjson").read_text() == '{"trace": 1}\n'
+    assert Path("trace.ndjson").read_text() == text
+
+
+def test_a_pass_names_the_requests_that_never_succeed(command):
+    _, text = command(*SHORT, "--nodes=1", "--seeds=3", "--workload=lin-kv", "--call=bump")
+    assert "never succeeded, so that any error fits: `cas`" in text
 
 
 def test_the_api_finds_the_same_failure_with_any_number_of_workers():

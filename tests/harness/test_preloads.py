@@ -40,12 +40,16 @@ def start(tmp_path):
         with subprocess.Popen(command, stdin=-1, stdout=-1, env=environment, cwd=tmp_path, text=True) as process:
 
             def give(now, body=None):
+                now = exact.get(now, now)  # a wait of Python ends a microsecond late
                 print(json.dumps({"now": now} | ({"body": body} if body else {})), file=process.stdin, flush=True)
                 bodies = []
                 while "idle" not in (output := json.loads(process.stdout.readline())):
                     bodies.append(output["body"])
-                return bodies, output["idle"]
+                idle = output["idle"] and round(output["idle"], 4)
+                exact[idle] = output["idle"]
+                return bodies, idle
 
+            exact = {}
             give.process = process
             try:
                 yield give
@@ -218,6 +222,7 @@ DRAWS = {
         import { randomBytes, randomInt, randomUUID } from "node:crypto";
         say([Math.random(), randomUUID(), crypto.randomUUID(), randomBytes(8).toString("hex"), randomInt(2 ** 40)]);
         say([...crypto.getRandomValues(new Uint32Array(2))]);
+        lines();
     """,
 }
 
@@ -267,3 +272,48 @@ def test_the_preload_comes_before_the_settings_of_the_user(monkeypatch):
     monkeypatch.setenv("NODE_OPTIONS", "--no-warnings")
     assert with_preload("python", ["python"])[1]["PYTHONPATH"].endswith(f"python{os.pathsep}mine")
     assert with_preload("node", ["node"])[1]["NODE_OPTIONS"].endswith('node.cjs" --no-warnings')
+
+
+def test_a_program_that_stops_reading_ends(start):
+    with start("mjs", "const input = lines().on('line', () => { process.exitCode = 7; input.close(); });") as give:
+        print('{"now": 0, "body": "init"}', file=give.process.stdin, flush=True)
+        assert (give.process.stdout.readline(), give.process.wait()) == ("", 7)
+
+
+def test_a_program_that_waits_gets_no_event_of_its_exit(start):
+    with start("mjs", "process.on('beforeExit', () => say('exit')); for await (const _ of lines()) say(1);") as give:
+        assert give(0, "init") == ([1], None)
+
+
+def test_a_cleared_timer_cannot_be_refreshed(start):
+    text = "const timer = setTimeout(say, 200, 1); lines().on('line', () => { clearTimeout(timer); timer.refresh(); });"
+    with start("mjs", text) as give:
+        assert give(0, "init") == ([], None)
+
+
+def test_no_clock_shows_a_sleep_as_too_short(start):
+    text = """
+        for _ in range(20):
+            before = time.time(), time.monotonic()
+            time.sleep(0.1)
+            say(min(time.time() - before[0], time.monotonic() - before[1]) >= 0.1)
+        input()
+    """
+    with start("py", text) as give:
+        _, due = give(0)
+        for _ in range(20):
+            said, due = give(due)
+            assert said == [True]
+
+
+def test_a_writer_that_waits_for_its_pipe_is_not_idle(start):
+    text = """
+        async def main():
+            loop = asyncio.get_running_loop()
+            output, _ = await loop.connect_write_pipe(asyncio.Protocol, sys.stdout)
+            output.write(json.dumps({"body": "x" * 1_000_000}).encode() + b"\\n")
+            await asyncio.sleep(5)
+        asyncio.run(main())
+    """
+    with start("py", text) as give:
+        assert give(0) == (["x" * 1_000_000], 5)

@@ -52,6 +52,7 @@ def failure_of(command, **options):
 )
 def test_the_network_does_only_what_the_spec_allows(network, faults):
     text = SPEC.replace("lossy, duplicating, reordering", network)
+    text = text.replace("role Node", "role Node\n    fault crash") if "breaking" in network else text
     runs = trials(prepare(text=text, calls=("bump",), seeds=4, seed=1, seconds=10, operations=8))
     assert [run.judgement.trace.answer for run in runs] == [Conforms.YES] * 4
     assert [run.judgement.fault for run in runs] == [""] * 4
@@ -176,6 +177,23 @@ def test_a_restart_has_the_messages_of_on_restart(tmp_path):
     runs = trials(prepare(["sh", "-c", script], text, nodes=1, seeds=3))
     assert {(run.judgement.trace.answer, run.judgement.fault) for run in runs} == {(Conforms.YES, "")}
     assert any(line.get("action") == "restart" and line["sent"] for run in runs for line in run.record.trace.lines)
+
+
+@pytest.mark.slow
+def test_a_restart_leaves_a_second_message_to_the_timeout_that_sends_it():
+    text = SPEC.replace("    action bump", "    on restart\n        send Tell(count) to self\n\n    action bump")
+    tell = """echo '{"dest": "n1", "body": {"type": "Tell", "count": 0}}'"""
+    script = f'read x; [ -e "$QUORATE_DATA/up" ] && {tell}; {tell}; : > "$QUORATE_DATA/up"; {IDLE}'
+    text = text.replace("require n != self", "require true").replace("lossy, duplicating, reordering", "reordering")
+    runs = trials(prepare(["sh", "-c", f"{script}; while read x; do {IDLE}; done"], text, nodes=1, seeds=3))
+    assert {(run.judgement.trace.answer, run.judgement.fault) for run in runs} == {(Conforms.YES, "")}
+    assert {len(x["sent"]) for run in runs for x in run.record.trace.lines if x.get("action") == "restart"} == {1}
+
+
+def test_only_a_crash_of_the_spec_breaks_connections():
+    breaking = SPEC.replace("lossy, duplicating, reordering", "fifo, breaking")
+    assert "crash" not in prepare(text=breaking).faults
+    assert "crash" in prepare(text=breaking.replace("role Node", "role Node\n    fault crash")).faults
 
 
 @pytest.mark.slow

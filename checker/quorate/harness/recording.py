@@ -1,7 +1,7 @@
 """The trace of a run, and what it leaves out."""
 
 from collections import Counter
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from quorate.harness.steps import Step
@@ -38,11 +38,19 @@ class Recording:
             self.given_fields[kind] = self.given_fields.get(kind, fields) & fields
         self.untraced.update(each.type for each in step.sent if not (is_client(each.dest) or each.id in self.kinds))
 
-    def with_restart(self, step: Step, events: list[Json], kinds: Collection[str]) -> list[Json]:
-        """Return the events of a restart. It takes the messages of these kinds, which `on restart` can send."""
+    def with_restart(self, step: Step, events: list[Json], kinds: Mapping[str, bool]) -> list[Json]:
+        """Return the events of a restart. It takes the messages of the `kinds` from `restart_messages`.
+
+        If a next step can send a kind too, the restart takes only the first such message, and its copies for other nodes.
+        """
         if any(event.get("action") == "restart" for event in events):
             return events
-        sent = [each for event in events for each in _sent_of(event) if self.kind_of(each) in kinds]
+        sent: list[Json] = []
+        for each in (message for event in events for message in _sent_of(event)):
+            earlier = (x for x in sent if self.kind_of(x) == self.kind_of(each))
+            is_first = all(x.get("fields") == each.get("fields") and x.get("to") != each.get("to") for x in earlier)
+            if self.kind_of(each) in kinds and (is_first or not kinds[self.kind_of(each)]):
+                sent.append(each)
         for event in events:
             if _sent_of(event):
                 event["sent"] = [each for each in event["sent"] if each not in sent]

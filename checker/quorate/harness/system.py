@@ -3,6 +3,7 @@
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from quorate.conform.resolve.actions import is_free_step
 from quorate.conform.stepping.action_bodies import sent_kinds
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError, did_you_mean
@@ -91,7 +92,8 @@ def crashing_roles(spec: ir.Spec) -> list[str]:
         kinds = {v.kind for v in spec.variables if v.role == role.name} - {"ghost"}
         has_step = any(action.role == role.name and action.kind == "crash" for action in spec.actions)
         is_conditional = any(kind == "crash" and condition is not None for kind, condition in role.faults)
-        if (has_step or kinds == {"durable"}) and not is_conditional:
+        loses_nothing = kinds == {"durable"} and not is_breaking(spec)  # there, a crash empties queues
+        if (has_step or loses_nothing) and not is_conditional:
             roles.append(role.name)
     return roles
 
@@ -132,7 +134,9 @@ def faults_left_out(spec: ir.Spec, faults: Collection[str]) -> Iterator[str]:
         yield "the loss of unsynced writes"
 
 
-def restart_messages(spec: ir.Spec, role: str) -> set[str]:
-    """Return the kinds of messages that `on restart` of a role can send."""
-    crashes = (each for each in spec.actions if each.role == role and each.kind == "crash" and not each.interrupts)
-    return {kind for crash in crashes for kind in sent_kinds(spec, crash)}
+def restart_messages(spec: ir.Spec, role: str) -> dict[str, bool]:
+    """Return the kinds of messages that `on restart` of a role can send, each with whether a next step can too."""
+    steps = [each for each in spec.actions if each.role == role]
+    crashes = (each for each in steps if each.kind == "crash" and not each.interrupts)
+    later = {kind for step in filter(is_free_step, steps) for kind in sent_kinds(spec, step)}
+    return {kind: kind in later for crash in crashes for kind in sent_kinds(spec, crash)}

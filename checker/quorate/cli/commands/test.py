@@ -34,6 +34,8 @@ _SAVED = {
 }
 """The files of a failure, each with the beginning of an earlier one."""
 
+_NOTHING = rb"(?!)"
+
 
 def _parse_nodes(_: click.Context, __: click.Parameter, texts: tuple[str, ...]) -> int | dict[str, Any] | None:
     if len(texts) == 1 and _is_number(texts[0]):
@@ -130,8 +132,9 @@ def command(
     if os.path.lexists(options.out) and not os.path.isdir(options.out):
         raise usage_error("Q0715", f"`{options.out}` is not a directory", "name another one with `--out`")
     saved = _saved_paths(options.out, options.replay)
+    has_plan = os.path.exists(os.path.join(options.out, "plan.json"))  # a user's own trace or history can begin alike
     for name, path in saved.items():
-        require_replaceable(path, _SAVED[name])
+        require_replaceable(path, _SAVED[name] if has_plan else _NOTHING)
     spec = task.load(console, _IRRELEVANT_WARNINGS)
     with _StageProgress(console, "test") as progress:
         verdict = run_campaign(spec, words, options, progress)

@@ -25,25 +25,28 @@ let message = null; // the input that the program has not got yet
 class Timeout {
   #id = ++lastId;
   #hasRef = true;
+  #isCleared = false;
 
   constructor(callback, ms, args, repeats) {
     this.seconds = (ms >= 1 && ms <= MAX_DELAY_MS ? Math.trunc(ms) : 1) / 1000; // as in Node.js
     this.fire = () => {
       if (repeats) this.refresh();
-      else this.close();
+      else pending.delete(this.#id);
       callback.apply(this, args);
     };
     this.refresh();
   }
 
   refresh() {
-    this.close();
+    if (this.#isCleared) return this;
+    pending.delete(this.#id);
     this.due = now + this.seconds;
     pending.set(this.#id, this);
     return this;
   }
 
   close() {
+    this.#isCleared = true;
     pending.delete(this.#id);
     return this;
   }
@@ -85,7 +88,7 @@ function sleep(ms, value, { signal } = {}) {
 }
 
 function replaceTimers() {
-  const clear = (timer) => void pending.get(Number(timer))?.close();
+  const clear = (timer) => void (timer instanceof Timeout ? timer : pending.get(Number(timer)))?.close();
   const functions = {
     setTimeout: (callback, ms, ...args) => new Timeout(callback, ms, args, false),
     setInterval: (callback, ms, ...args) => new Timeout(callback, ms, args, true),
@@ -177,6 +180,12 @@ function advance() {
   }
 }
 
+// Whether Node.js would go on without the preload: the program still reads its input, or waits for a timer.
+function isKeptAlive() {
+  const reads = !stdin.destroyed && (stdin.readableFlowing || stdin.listenerCount("readable") > 0);
+  return reads || pending.values().some((timer) => timer.hasRef());
+}
+
 const writeOutput = process.stdout.write.bind(process.stdout);
 
 if (require("node:worker_threads").isMainThread) {
@@ -187,5 +196,10 @@ if (require("node:worker_threads").isMainThread) {
   replaceTimers();
   syncBuiltinESMExports();
   readInput();
-  process.on("beforeExit", () => setImmediate(advance));
+  const emit = process.emit;
+  process.emit = function (name, ...args) {
+    if (name !== "beforeExit" || !isKeptAlive()) return emit.call(this, name, ...args);
+    setImmediate(advance);
+    return true;
+  };
 }

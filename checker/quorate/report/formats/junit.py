@@ -15,8 +15,8 @@ from quorate.report.text import history
 from quorate.source import SUFFIXES
 from quorate.verdict import Consistency, Outcome
 
-_FORBIDDEN = re.compile(r"[^\t\n -\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
-"""Characters that XML 1.0 forbids, and carriage returns, which XML parsers normalise."""
+_FORBIDDEN = re.compile(r"[^\t\n -\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]|[\x7f-\x9f\u202a-\u202e\u2066-\u2069]")
+"""Characters that XML 1.0 forbids, carriage returns, which XML parsers normalise, and those that control a display."""
 
 
 def junit(report: Report) -> str:

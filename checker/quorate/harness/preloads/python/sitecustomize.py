@@ -23,6 +23,7 @@ from typing import Any, Self
 
 EPOCH_SECONDS = 1_700_000_000  # `time.time()` at the start of a run
 UPTIME_SECONDS = 1000  # `time.monotonic()` at the start of a run
+LATE_SECONDS = 1e-6  # a wait ends this much later, so that no rounded clock shows it as too short
 POLLS_TO_DETECT = 1000  # a program that polls this often within one input has a busy loop
 POLLS_OF_BUSY_LOOP = 16  # from then on, it pauses after this number of polls
 PAUSE_SECONDS = 0.05  # the length of this pause, unless a message arrives
@@ -63,7 +64,7 @@ class Scheduler:
         """Let other threads run until `is_ready()` is true, or until the time is over."""
         if is_ready():
             return
-        deadline = math.inf if seconds is None else self.now + seconds
+        deadline = math.inf if seconds is None else self.now + seconds + LATE_SECONDS * (seconds > 0)
         if deadline <= self.now:
             self.polls += 1
             if self.polls > self.max_polls:
@@ -77,6 +78,7 @@ class Scheduler:
     def pass_turn(self) -> None:
         """Wake the first thread that can continue. The calling thread must then wait for its own turn, or end."""
         while True:
+            real_select([], [1], [])  # a writer that waits for room in the output is not idle
             for waiter in self.waiters:
                 if waiter.deadline <= self.now or waiter.is_ready():
                     self.waiters.remove(waiter)
