@@ -202,7 +202,7 @@ CLOCKS = {
 def test_clocks_start_at_the_time_of_the_first_input(start, suffix):
     with start(suffix, CLOCKS[suffix]) as give:
         assert give(7, "init") == ([[0] * 5], None)
-        assert give(3607, "later") == ([[3600] * 5], None)
+        assert give(3607, "later") == ([pytest.approx([3600] * 5)], None)
 
 
 DRAWS = {
@@ -210,14 +210,14 @@ DRAWS = {
         import os, random, secrets, uuid
         say([random.random(), random.Random().random(), str(uuid.uuid4()), secrets.token_hex(), os.urandom(8).hex()])
         random.seed()
-        say([random.random(), random.SystemRandom().random()])
+        say([random.random(), random.SystemRandom().random(), random.Random(time.time()).random()])
         assert random.Random(1).random() == 0.13436424411240122
         sys.stdin.readline(), sys.stdin.readline()
     """,
     "mjs": """
         import { randomBytes, randomInt, randomUUID } from "node:crypto";
         say([Math.random(), randomUUID(), crypto.randomUUID(), randomBytes(8).toString("hex"), randomInt(2 ** 40)]);
-        say([...crypto.getRandomValues(new Uint32Array(2))]);
+        say([...crypto.getRandomValues(new Uint32Array(3))]);
     """,
 }
 
@@ -230,7 +230,7 @@ def test_random_numbers_depend_only_on_the_seed(start, suffix):
 
     first = draw(1)
     assert first == draw(1)
-    assert len({*first, *draw(2)}) == 14
+    assert len({*first, *draw(2)}) == 16
 
 
 CHILDREN = {

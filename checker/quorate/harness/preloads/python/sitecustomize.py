@@ -104,9 +104,11 @@ class Scheduler:
 
 
 def replace_clocks(scheduler: Scheduler) -> None:
-    for name, start in (("time", EPOCH_SECONDS), ("monotonic", UPTIME_SECONDS), ("perf_counter", UPTIME_SECONDS)):
+    # Clocks differ by less than 1 ms. Otherwise `random.seed(time.time())` would give all nodes the same timeouts.
+    epoch = EPOCH_SECONDS + random.getrandbits(10) / 2**20
+    for name, start in (("time", epoch), ("monotonic", UPTIME_SECONDS), ("perf_counter", UPTIME_SECONDS)):
         setattr(time, name, lambda start=start: start + scheduler.now)
-        setattr(time, f"{name}_ns", lambda start=start: start * 10**9 + round(scheduler.now * 10**9))
+        setattr(time, f"{name}_ns", lambda start=start: round(start * 10**9) + round(scheduler.now * 10**9))
     vars(threading)["_time"] = vars(queue)["time"] = time.monotonic
     vars(time)["sleep"] = lambda seconds: scheduler.wait(lambda: False, seconds)
 
