@@ -110,6 +110,8 @@ def shown(value: object) -> Json:
             return [shown(item) for item in value]
         case dict():
             return {str(key): shown(item) for key, item in value.items()}
+        case Numbered():
+            return shown(dict(enumerate(value.entries, value.base + 1)))
         case _ if hasattr(value, "shown"):
             return {name: shown(item) for name, item in value.shown().items()}
         case _ if is_dataclass(value):
