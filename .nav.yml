@@ -38,10 +38,11 @@ nav:
       - docs/editors.md
       - docs/api.md
       - docs/testing.md
+      - docs/programs.md
       - docs/conformance.md
       - docs/trace-format.md
       - docs/scenarios.md
-      - Programs: models/README.md
+      - Models: models/README.md
       - docs/*.md
   - Appendix:
       - docs/histories.md

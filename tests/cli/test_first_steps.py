@@ -66,7 +66,7 @@ def test_a_directory_that_cannot_be_created_is_an_error(quorate, tmp_path, argum
 def test_the_list_has_every_spec_with_a_sentence(quorate):
     code, printed = quorate("examples")
     specs = {path.removesuffix(".spec") for path in files(ROOT / "specs") if path.endswith(".spec")}
-    assert code == 0 and set(re.findall(r"^  (\S+) +[A-Z]", printed, re.MULTILINE)) == specs | {"Seats"}
+    assert code == 0 and set(re.findall(r"^  (\S+) +[A-Z]", printed, re.MULTILINE)) == specs | {"Seats", "lock"}
     assert [e.name for e in gallery.examples() if e.group == "Others" or not e.summary.endswith(".")] == []
 
 
@@ -81,6 +81,14 @@ def test_a_service_comes_with_its_bug(quorate, tmp_path):
     code, printed = quorate("examples", "outbox")
     assert code == 0 and "Next:\n  quorate check specs/services/outbox_bug.spec\n" in printed
     assert set(files(tmp_path)) == {"specs/services/outbox.spec", "specs/services/outbox_bug.spec"}
+
+
+def test_the_program_of_the_tutorial_comes_with_its_spec(quorate, tmp_path):
+    code, printed = quorate("examples", "lock.py", "-o", "a b")
+    assert code == 0 and "quorate test 'a b/lock.spec' --preload python -- python3 'a b/lock.py'" in printed
+    found = files(tmp_path)
+    assert set(found) == {"a b/lock.spec", "a b/lock.py"}
+    assert b"single role Store" in found["a b/lock.spec"] and b"def store(" in found["a b/lock.py"]
 
 
 @pytest.mark.slow

@@ -1,4 +1,4 @@
-"""The example specs in `specs`, in groups by subject."""
+"""The example specs in `specs`, in groups by subject, and the examples that are a module of TLA+ or a program."""
 
 import os
 import re
@@ -6,6 +6,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 from quorate.bundle import ROOT
+from quorate.bundle.manual import ManualPage
 from quorate.support.frozen import frozen
 
 _SPECS = ROOT / "specs"
@@ -25,6 +26,9 @@ _STARTERS = {
     "zab_concurrent": "ZooKeeper's protocol, Zab. Read its bases `zab` and `zab_sync` first.",
 }
 """The specs to start from, each with the reason to choose it."""
+
+PROGRAMS = {"lock": "The tutorial's lock service in Python, with a bug that `quorate test` finds."}
+"""The programs of the tutorial, each with its summary."""
 
 _GROUPS = {
     "Services": "services/*",
@@ -124,3 +128,8 @@ def module_examples() -> dict[str, str]:
 def module_texts(name: str) -> dict[str, str]:
     """An example in TLA+ and its configuration, by their file names."""
     return {file: (_MODULES / file).read_text(encoding="utf-8") for file in (f"{name}.tla", f"{name}.cfg")}
+
+
+def program_texts(name: str) -> dict[str, str]:
+    """A program of the tutorial and its spec, by their file names."""
+    return {file: ManualPage("docs/tutorial.md").file_listing(file) for file in (f"{name}.spec", f"{name}.py")}

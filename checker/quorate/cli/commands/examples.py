@@ -7,7 +7,16 @@ from pathlib import Path
 
 import click
 
-from quorate.bundle.gallery import Example, examples, find, module_examples, module_texts, starters
+from quorate.bundle.gallery import (
+    PROGRAMS,
+    Example,
+    examples,
+    find,
+    module_examples,
+    module_texts,
+    program_texts,
+    starters,
+)
 from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
@@ -17,7 +26,7 @@ from quorate.source import did_you_mean
 
 
 def _complete_example_name(_: click.Context, __: click.Parameter, incomplete: str) -> list[str]:
-    names = (*(example.name for example in examples()), *module_examples())
+    names = (*(example.name for example in examples()), *module_examples(), *PROGRAMS)
     return [name for name in names if name.startswith(incomplete)]
 
 
@@ -32,12 +41,18 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
 
     In the directory `specs`, the copies have the paths that the manual uses. No file is overwritten. If you have
     another version of a base, the copies go to a subdirectory with the name of the example. An example of a service
-    comes with NAME_bug, which shows its bug.
+    comes with NAME_bug, which shows its bug. The example `lock` is a program with its spec.
     """
     console = Console()
     spellings = {name.lower(): name for name in module_examples()}
     modules = {name: spellings[key] for name in names if (key := name.lower().removesuffix(".tla")) in spellings}
-    named = [_require_example(name) for name in names if name not in modules]
+    programs = {name: key for name in names if (key := name.lower().removesuffix(".py")) in PROGRAMS}
+    named = [_require_example(name) for name in names if name not in modules | programs]
+    for program in programs.values():
+        texts = {out / file: text for file, text in program_texts(program).items()}
+        console.print_result(_create_files(texts, console.style))
+        spec, script = (shlex.quote(str(path)) for path in texts)
+        console.print_result(f"\nNext:\n  quorate test {spec} --preload python -- python3 {script}")
     for module in modules.values():
         console.print_result(
             _create_files({out / file: text for file, text in module_texts(module).items()}, console.style)
@@ -55,7 +70,7 @@ def command(names: tuple[str, ...], everything: bool, out: Path) -> Exit:
         bugs = [example.bug for example in named if example.bug]
         console.print_result(_copy_examples([*named, *bugs, *bases], out, console.style))
         console.print_result(f"\nNext:\n{_suggested_commands(named[0], out)}")
-    elif not modules:
+    elif not names:
         console.print_result(_gallery_overview(examples(), console.style))
     return Exit.OK
 
@@ -81,7 +96,8 @@ def _gallery_overview(examples: list[Example], style: Style) -> str:
     ]
     advice = "`quorate examples NAME` copies a spec. `quorate explain gallery` shows which are proved."
     first = section("Start here", [(example.name, reason) for example, reason in starters()])
-    return "\n\n".join([first, section("TLA+ and PlusCal", [*module_examples().items()]), *groups, advice])
+    others = section("Programs", [*PROGRAMS.items()]), section("TLA+ and PlusCal", [*module_examples().items()])
+    return "\n\n".join([first, *others, *groups, advice])
 
 
 def _copy_examples(examples: list[Example], directory: Path, style: Style) -> str:
