@@ -21,7 +21,20 @@ from quorate.verdict import Assurance
 
 CHECKER = Path(__file__).parents[2] / "checker" / "quorate"
 EXPLORED = ("Q0451", "Q05", "Q06")
-ON_THE_COMMAND_LINE = ("Q07", "Q0501", "Q0502", "Q0503", "Q0217", "Q0218", "Q0616", "Q0903", "Q0904", "Q10", "Q11")
+ON_THE_COMMAND_LINE = (
+    "Q07",
+    "Q0501",
+    "Q0502",
+    "Q0503",
+    "Q0217",
+    "Q0218",
+    "Q0616",
+    "Q0903",
+    "Q0904",
+    "Q10",
+    "Q11",
+    "Q14",
+)
 """Codes that come from arguments or files, so that no spec can show them."""
 
 COMMAND_CODES = [code for code in codes() if code.startswith(ON_THE_COMMAND_LINE)]
