@@ -284,6 +284,13 @@ def test_invariants_that_are_not_tested_are_named(monkeypatch: pytest.MonkeyPatc
     assert "too many" in checker.check(lines).untested["ElectionSafety"]
 
 
+@pytest.mark.parametrize("claim", ["sent Grant", "not sent Grant", "not old(sent Grant)"])
+def test_an_invariant_brings_back_no_assertion(claim: str) -> None:
+    more = f"after Node.on Grant\n    assert {claim}\ninvariant I\n    sent Grant => sent Ask\n"
+    answer = run(HEAD, *GRANTED, more=more).answer
+    assert answer.answer is YES and any("was not checked" in note for note in answer.notes)
+
+
 # --- coverage ---------------------------------------------------------------------------------------
 
 

@@ -94,8 +94,10 @@ class TraceSpec:
 
     @cached_property
     def with_history(self) -> ir.Spec:
-        """Like `searched`, with all that the clauses read."""
-        return prepare_for_traces(self.written, [clause.formula for clause in self.clauses])
+        """Like `searched`, with all that the clauses read. It has the same steps, and so no further assertion."""
+        spec = prepare_for_traces(self.written, [clause.formula for clause in self.clauses])
+        pairs = zip(spec.actions, self.searched.actions, strict=True)
+        return replace(spec, actions=tuple(replace(new, ghost_updates=old.ghost_updates) for new, old in pairs))
 
     @cached_property
     def flagged(self) -> SpecWithBranchFlags:
