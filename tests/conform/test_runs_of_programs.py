@@ -226,6 +226,35 @@ def test_all_files_need_inputs(tmp_path: Path) -> None:
         check(tmp_path, spec_of(LOCK.format(network="fifo")), [INPUTS], [HEAD, ask()])
 
 
+REPLIES = """
+spec Replies
+message Request from Client to Server
+message Reply from Server to Client
+message Busy from Server to Client
+network {network}
+single role Server
+    on Request
+        send Reply to Client
+single role Client
+    action ask
+        send Request to Server
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("network", ["lossy, duplicating, reordering", "reordering", "lossy, fifo"])
+@pytest.mark.parametrize("handler", ["", "    on Busy\n        skip\n"])
+@pytest.mark.parametrize("window", [100, 8])
+def test_an_input_can_receive_a_message_without_a_handler(network: str, handler: str, window: int) -> None:
+    checker = RunChecker(spec_of(REPLIES.format(network=network) + handler), options=ConformanceOptions(window=window))
+    lines = [{**INPUTS, "nodes": {"Client": ["c"], "Server": ["s"]}}]
+    for i in range(4):
+        lines.append({"node": "c", "received": f"r{i - 1}" if i else None, "sent": [message(f"q{i}", "Request", "s")]})
+        lines.append({"node": "s", "received": f"q{i}", "sent": [message(f"r{i}", "Reply", "c")]})
+    assert checker.check([*lines, {"node": "c", "received": "r3"}]).answer.answer is YES
+    assert checker.check([*lines, {"node": "s", "received": "r3"}]).answer.answer is NO
+
+
 # --- invariants -------------------------------------------------------------------------------------
 
 BOTH_GRANTED = *GRANTED, ask("c", "ab"), grant("b", "c"), {"node": "c", "received": "gc"}

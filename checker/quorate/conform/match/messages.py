@@ -256,7 +256,7 @@ class MessageMatcher:
             i
             for i, (each, pattern) in enumerate(resolved.sent or ())
             if each is not None
-            and pattern.kind not in self._outputs
+            and (pattern.kind not in self._outputs or self.resolver.trace.header.inputs)  # an input can ignore it
             and (self.survey.is_piece or self.count_receipts(each))
         ]
         named: Iterable[AwaitedMessages] = (_NONE_AWAITED,)

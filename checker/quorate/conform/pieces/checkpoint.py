@@ -94,7 +94,8 @@ def piece_start(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> 
 
 def _stays_receivable(spec: ir.Spec, kind: str) -> bool:
     """Whether a message of this kind is in no bag or queue. The kind of unknown content is empty."""
-    return bool(kind) and spec.network_of(kind).kind == "set"
+    is_handled = any(action.kind == "on" and action.message == kind for action in spec.actions)
+    return bool(kind) and (spec.network_of(kind).kind == "set" or not is_handled)
 
 
 def _unread_messages(spec: ir.Spec, start: Checkpoint, survey: Survey, near: int) -> Iterator[tuple[str, Value]]:

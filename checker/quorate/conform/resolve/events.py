@@ -167,10 +167,11 @@ class EventResolver:
         changes = self.places.resolve_changes(event, node) if event.set else ()
         present = self.places.resolve_values(event, node, event.present) if event.present else ()
         sent = self.patterns.sent_patterns(event, node)
+        can_only_ignore = self.trace.header.inputs and node is not None and not (numbers or event.args)
         found = ResolvedEvent(
             event,
             node,
-            self.actions.candidates(event, node, numbers),
+            () if can_only_ignore else self.actions.candidates(event, node, numbers),
             idle=event.action is None and not needs_step(event),
             received=content if event.received_id is None else event.received_id,
             content=content,
