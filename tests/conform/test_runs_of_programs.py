@@ -255,6 +255,11 @@ def test_an_input_can_receive_a_message_without_a_handler(network: str, handler:
     assert checker.check([*lines, {"node": "s", "received": "r3"}]).answer.answer is NO
 
 
+def test_inputs_in_rounds_are_refused() -> None:
+    with pytest.raises(SpecError, match="synchronous network"):
+        RunChecker(spec_of(REPLIES.format(network="synchronous"))).check([{"trace": 1, "inputs": True}, {}])
+
+
 # --- invariants -------------------------------------------------------------------------------------
 
 BOTH_GRANTED = *GRANTED, ask("c", "ab"), grant("b", "c"), {"node": "c", "received": "gc"}

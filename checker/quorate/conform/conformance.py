@@ -102,6 +102,9 @@ def check_logs(
     guards = undecided_guards(spec, renaming.undecided)
     written, spec = spec, prepared.searched
     _check_ordered(spec, trace.header)
+    if trace.header.inputs and any(network.synchronous for network in spec.networks):
+        message = "a trace of `inputs` cannot be checked against a spec with a synchronous network"
+        raise trace.header.where.error("Q1001", message, "remove `inputs`, and log one event for each step")
     job = PieceJob(
         spec,
         trace,
