@@ -260,6 +260,41 @@ def test_inputs_in_rounds_are_refused() -> None:
         RunChecker(spec_of(REPLIES.format(network="synchronous"))).check([{"trace": 1, "inputs": True}, {}])
 
 
+COUNTER = """
+spec Counter
+sort Node
+constant faulty: Set[Node]
+message Ping from Node to Node
+message Pong from Node to Node
+network lossy, duplicating, reordering
+role Node
+    fault {fault}
+    durable x: 0..3 = 0
+    action up
+        require x < 3
+        x := x + 1
+    on Ping(m)
+        send Pong to m.from
+"""
+
+
+@pytest.mark.parametrize(
+    ("fault", "event", "expected"),
+    [
+        ("link", {"action": "cut Node"}, NO),
+        ("link", {"action": "cut Node", "is": {"x": 2}}, NO),
+        ("link", {"action": "cut Node", "set": {"x": 2}}, YES),
+        ("stop", {"action": "stop"}, NO),
+        ("crash", {"action": "crash"}, YES),
+        ("byzantine where self in faulty", {"action": "lie Pong"}, NO),
+    ],
+)
+def test_only_a_crash_hides_a_change_of_a_complete_field(fault: str, event: Json, expected: Conforms) -> None:
+    head = {**INPUTS, "complete": ["x"], "constants": {"faulty": ["a"]}}
+    lines = head, {"node": "a", **event}, {"is": {"a.x": 2}}
+    assert RunChecker(spec_of(COUNTER.format(fault=fault))).check(lines).answer.answer is expected
+
+
 # --- invariants -------------------------------------------------------------------------------------
 
 BOTH_GRANTED = *GRANTED, ask("c", "ab"), grant("b", "c"), {"node": "c", "received": "gc"}

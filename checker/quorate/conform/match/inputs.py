@@ -15,6 +15,7 @@ from quorate.conform.match.messages import MAX_ASSIGNMENTS, Hypothesis
 from quorate.conform.match.successors import MAX_TRIED, Attempt, Successors
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import ResolvedEvent
+from quorate.conform.resolve.members import EventForm
 from quorate.conform.resolve.patterns import MessagePattern, group_copies
 from quorate.conform.stepping.action_bodies import always_sends
 from quorate.conform.stepping.folding import UndecidedStep
@@ -54,14 +55,21 @@ class InputSteps:
         self.needs_more = False
 
     def runs_after_event(self, run: Hypothesis, resolved: ResolvedEvent, tried: list[Attempt]) -> Iterator[Hypothesis]:
-        """Like `Successors.runs_after_event`. Silent steps can also come before a fault of a node that is up."""
+        """Like `Successors.runs_after_event`. Silent steps can also come before a fault of a node that is up.
+
+        Their changes are those of the event, except before a crash: there they are an input that has no line.
+        """
         is_down = resolved.restored and not resolved.killed
         if resolved.node is None or is_down or self.steps.is_unchecked(run, resolved):
             yield from self.steps.runs_after_event(run, resolved, tried)
         elif resolved.core is None:
             for before in self._finished_runs(_Progress(run, (), False), resolved, [], trailing=True):
                 try:
-                    yield from self.steps.runs_after_event(before, resolved, tried)
+                    for after in self.steps.runs_after_event(before, resolved, tried):
+                        if before is run or resolved.reading is not EventForm.STEP:
+                            yield after
+                        else:
+                            yield from self.steps.runs_with_fields(run.state, resolved, after)
                 except UndecidedStep as reason:
                     self.steps.note_undecided(reason)
         else:
