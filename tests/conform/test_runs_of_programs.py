@@ -295,6 +295,36 @@ def test_only_a_crash_hides_a_change_of_a_complete_field(fault: str, event: Json
     assert RunChecker(spec_of(COUNTER.format(fault=fault))).check(lines).answer.answer is expected
 
 
+LEASE = """
+spec Lease
+sort Node
+role Node
+    durable holds: Bool = false
+    action take
+        holds := true
+    timeout expire
+        require holds
+        holds := false
+action grant(n in Node)
+    require forall p in Node: not p.holds
+    n.holds := true
+"""
+
+
+@pytest.mark.parametrize(
+    "events",
+    [
+        [{"action": "grant", "args": {"n": "a"}}] * 2,
+        [{"action": "grant", "args": {"n": "a"}}, {"is": {"a.holds": False}}],
+        [{"node": "a", "action": "take", "is": {"holds": True}}, {"action": "grant", "args": {"n": "b"}}],
+    ],
+)
+def test_a_hidden_step_that_others_see_needs_no_input(events: list[Json]) -> None:
+    for hidden, expected in (("Node.expire", YES), ("Node.take", NO)):
+        checker = RunChecker(spec_of(LEASE), NameMap(hidden=(hidden,), most_hidden=1))
+        assert checker.check([INPUTS, *events]).answer.answer is expected
+
+
 # --- invariants -------------------------------------------------------------------------------------
 
 BOTH_GRANTED = *GRANTED, ask("c", "ab"), grant("b", "c"), {"node": "c", "received": "gc"}

@@ -240,9 +240,11 @@ def _fit_axis(order: str, numbers: Set[int], margin: int, single: Set[int], leas
     return axis
 
 
-def _is_only_in_inputs(spec: ir.Spec, action: ir.ActionDecl) -> bool:
-    """Whether a hidden action is always a silent step. Other hidden steps come between the inputs."""
-    return is_free_step(action) and not sent_kinds(spec, action)
+def _are_only_in_inputs(spec: ir.Spec, survey: Survey, hidden: Sequence[int]) -> bool:
+    """Whether the hidden actions need not be tried between the events: they are silent, and no other node sees them."""
+    if not hidden or not all(is_free_step(spec.actions[i]) and not sent_kinds(spec, spec.actions[i]) for i in hidden):
+        return False
+    return Commutativity(spec, survey, hidden=False).all_isolated()
 
 
 class _PieceSearch:
@@ -265,7 +267,7 @@ class _PieceSearch:
         self.driver.monitor.overrun.update(before.overrun)
         listed = tuple(self._hidden_action_index(name) for name in job.renaming.hidden)
         has_inputs = job.trace.header.inputs
-        self.hidden = tuple(i for i in listed if not (has_inputs and _is_only_in_inputs(spec, spec.actions[i])))
+        self.hidden = () if has_inputs and _are_only_in_inputs(spec, survey, listed) else listed
         reader = ValueReader(spec, survey.names, made.valuations[0].domains)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
         self.states = list(self.driver.initial())
@@ -314,8 +316,7 @@ class _PieceSearch:
         """Whether neither an event nor a step of another node can tell in which input a silent step is taken."""
         survey = self.survey
         has_fields = self.job.trace.header.complete or any(own or others for _, own, others in survey.kinds)
-        is_isolated = all(commuting.is_isolated(role.name) for role in self.job.spec.roles)
-        return is_isolated and not (has_fields or survey.is_piece or survey.gaps)
+        return commuting.all_isolated() and not (has_fields or survey.is_piece or survey.gaps)
 
     def _fully_logged_kinds(self) -> frozenset[str]:
         """The kinds of messages that can be received only with an id that the trace has sent."""
