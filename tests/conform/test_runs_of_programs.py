@@ -390,6 +390,22 @@ def test_an_invariant_brings_back_no_assertion(claim: str) -> None:
     assert answer.answer is YES and any("was not checked" in note for note in answer.notes)
 
 
+@pytest.mark.parametrize(
+    "more",
+    [
+        "invariant I\n    forall p in Node: p.asked <= (choose n in Node where true).asked\n",
+        "define leader = choose n in Node where true\ninvariant I\n    forall p in Node: p.asked <= leader.asked\n",
+    ],
+)
+def test_choose_in_an_invariant_needs_the_order_of_the_header(more: str) -> None:
+    events = [{"node": node, "action": "ask", "args": {"n": n}} for node, n in (("a", 1), ("b", 2))]
+    found = run({"trace": 1}, *events, more=more)
+    assert found.answer.answer is YES and "`choose`" in found.untested["I"]
+    for nodes, expected in (("ab", NO), ("ba", YES)):
+        found = run({"trace": 1, "nodes": {"Node": [*nodes]}}, *events, more=more)
+        assert found.answer.answer is expected and not found.untested
+
+
 # --- coverage ---------------------------------------------------------------------------------------
 
 

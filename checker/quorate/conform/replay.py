@@ -24,6 +24,7 @@ from quorate.interpret.witness import explain_false
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.analyses.first_elements import sorts_ordered_by_choose
 from quorate.language.analyses.unbounded_types import unbounded_types_in
 from quorate.language.passes.branches import SpecWithBranchFlags, with_branch_flags
 from quorate.language.passes.pipelines import prepare_for_traces
@@ -98,6 +99,11 @@ class TraceSpec:
         spec = prepare_for_traces(self.written, [clause.formula for clause in self.clauses])
         pairs = zip(spec.actions, self.searched.actions, strict=True)
         return replace(spec, actions=tuple(replace(new, ghost_updates=old.ghost_updates) for new, old in pairs))
+
+    @cached_property
+    def ordered_sorts(self) -> list[set[str]]:
+        """For each clause, the sorts whose order `choose` needs."""
+        return [set(sorts_ordered_by_choose(self.with_history, clause.formula)) for clause in self.clauses]
 
     @cached_property
     def flagged(self) -> SpecWithBranchFlags:
@@ -175,6 +181,11 @@ class _Replay:
         }
         self._clauses = prepared.clauses
         self._left = dict.fromkeys(range(len(self._clauses)), MAX_VALUES + MAX_VALUES_PER_STEP * len(self._items))
+        for number, sorts in enumerate(prepared.ordered_sorts):
+            if unlisted := sorts - job.trace.header.nodes.keys():
+                del self._left[number]
+                reason = f"`choose` needs the elements of {min(unlisted)} in `nodes` of the header"
+                self._untested.setdefault(self._clauses[number].name, reason)
         self._reads = [[i for i, v in enumerate(spec.variables) if v.name in each.reads] for each in self._clauses]
         instance = self._driver.instance
         self._evaluator = _CountingEvaluator(instance.valuations[0].domains, state_readers(instance))
