@@ -153,6 +153,18 @@ def test_a_number_beyond_a_bound_that_the_user_sets_does_not_deviate() -> None:
         run(HEAD, {"action": "tick", "set": {"count": 3}}, more=more, overrides={"Count": "2"})
 
 
+@pytest.mark.parametrize(
+    ("variable", "value"), [("0..N = 0", 3), ("0..N + 1 = 0", 4), ("Seq[0..N, Bool] = []", [True] * 3)]
+)
+def test_a_bound_is_fixed_only_if_its_constant_is_given(variable: str, value: Json) -> None:
+    text = f"spec S\nsort Value\nconstant N: 0..9\nassume N == size(Value)\nstate x: {variable}\naction go\n    skip\n"
+    checker, event = RunChecker(spec_of(text)), {"action": "go", "set": {"x": value}}
+    with pytest.raises(SpecError) as error:
+        checker.check([event])
+    assert "set `N`" in error.value.diagnostics[0].hint
+    assert checker.check([{"trace": 1, "constants": {"N": 1}}, event]).answer.answer is NO
+
+
 # --- inputs -----------------------------------------------------------------------------------------
 
 

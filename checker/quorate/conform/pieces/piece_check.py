@@ -268,7 +268,8 @@ class _PieceSearch:
         listed = tuple(self._hidden_action_index(name) for name in job.renaming.hidden)
         has_inputs = job.trace.header.inputs
         self.hidden = () if has_inputs and _are_only_in_inputs(spec, survey, listed) else listed
-        reader = ValueReader(spec, survey.names, made.valuations[0].domains)
+        self.given = {*job.trace.header.constants, *job.overrides}
+        reader = ValueReader(spec, survey.names, made.valuations[0].domains, self.given)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
         self.states = list(self.driver.initial())
         self.matcher = EventMatcher(self.driver, resolver, first_state(self.driver))
@@ -291,7 +292,6 @@ class _PieceSearch:
         self.caveats = RejectionCaveats(
             self.steps, job.side_by_side, doubt or ("" if survey.names.of_nodes else unclear)
         )
-        self.given = {*job.trace.header.constants, *job.overrides}
         self.bounded = self.given.intersection(unbounded_types(spec))
         self.events, self.has_rejected = events, False
         self.found = replace(

@@ -5,7 +5,7 @@ A trace is read twice: first to find the elements of each sort (`ElementNames` g
 
 import json
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, assert_never
 
@@ -110,11 +110,15 @@ class ElementNames:
 
 @dataclass
 class ValueReader:
-    """Converts JSON values. Without `domains`, it only records names and sizes, and the results must not be used."""
+    """Converts JSON values. Without `domains`, it only records names and sizes, and the results must not be used.
+
+    `given` has the constants whose values the user states.
+    """
 
     spec: ir.Spec
     names: ElementNames
     domains: Domains | None = None
+    given: Collection[str] = ()
 
     def __post_init__(self) -> None:
         self._fields: dict[ty.Type, tuple[tuple[str, ty.Type], ...]] = {}
@@ -235,15 +239,19 @@ class ValueReader:
         if self.domains is not None:
             low, high = self.domains.bounds(type_)
             if not low <= value <= high:
-                raise self._range_error(type_, value)(f"{value} is outside {low}..{high}")
+                raise self._range_error(type_, value, f"{value} is outside {low}..{high}")
         return value
 
-    def _range_error(self, type_: ty.Range, value: int) -> type[InvalidValue]:
+    def _range_error(self, type_: ty.Range, value: int, message: str) -> InvalidValue:
         """A bound that depends on a size or a constant may only be too small in the instance for the trace."""
         assert self.domains is not None
         bound = type_.low if value < self.domains.bounds(type_)[0] else type_.high
-        is_fixed = not any(isinstance(part, ir.SizeOf | ir.Binder) for part in walk_with_callees(self.spec, bound))
-        return OutsideOfType if is_fixed and not type_bounds_read(bound) else InvalidValue
+        parts = list(walk_with_callees(self.spec, bound))
+        if type_bounds_read(bound) or any(isinstance(part, ir.SizeOf | ir.Binder) for part in parts):
+            return InvalidValue(message)
+        if open_ := {part.name for part in parts if isinstance(part, ir.Read)}.difference(self.given):
+            return InvalidValue(message, f"set `{min(open_)}` with `--set`, or in `constants` of the trace's header")
+        return OutsideOfType(message)
 
     def _read_enum(self, name: str, raw: Json) -> int:
         known = self._enums[name]
@@ -332,8 +340,10 @@ class ValueReader:
         if isinstance(type_.index, ty.Order):
             self.names.record_number(type_.index.name, len(items))
         elif self.domains is not None and len(items) > (longest := self.domains.max_length(type_)):
-            error = self._range_error(type_.index, len(items)) if isinstance(type_.index, ty.Range) else InvalidValue
-            raise error(f"the sequence has {len(items)} items, but its type allows at most {longest}")
+            message = f"the sequence has {len(items)} items, but its type allows at most {longest}"
+            if isinstance(type_.index, ty.Range):
+                raise self._range_error(type_.index, len(items), message)
+            raise InvalidValue(message)
         return tuple(items)
 
     def _read_map(self, key: ty.Type, item: ty.Type, raw: Mapping[str, Json]) -> Value:
