@@ -337,6 +337,21 @@ def test_a_hidden_step_that_others_see_needs_no_input(events: list[Json]) -> Non
         assert checker.check([INPUTS, *events]).answer.answer is expected
 
 
+@pytest.mark.parametrize(
+    ("fault", "constants", "action", "expected"),
+    [
+        ("byzantine where self in faulty", {"faulty": ["a"]}, None, UNKNOWN),
+        ("byzantine where self in faulty", {}, None, UNKNOWN),
+        ("byzantine where self in faulty", {"faulty": ["b"]}, None, NO),
+        ("byzantine where self in faulty", {"faulty": ["a"]}, "lie Pong", YES),
+        ("crash", {}, None, NO),
+    ],
+)
+def test_an_input_may_be_a_lie(fault: str, constants: Json, action: str | None, expected: Conforms) -> None:
+    lines = {**INPUTS, "constants": constants}, {"node": "a", "action": action, "sent": [message("1", "Pong", "b")]}
+    assert RunChecker(spec_of(COUNTER.format(fault=fault))).check(lines).answer.answer is expected
+
+
 # --- invariants -------------------------------------------------------------------------------------
 
 BOTH_GRANTED = *GRANTED, ask("c", "ab"), grant("b", "c"), {"node": "c", "received": "gc"}

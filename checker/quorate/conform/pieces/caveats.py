@@ -13,6 +13,7 @@ from quorate.conform.match.trace_instance import (
 from quorate.conform.pieces.checkpoint import Checkpoint
 from quorate.conform.resolve.patterns import MessagePattern
 from quorate.conform.stepping.folding import UndecidedStep, require_known
+from quorate.language import ir
 
 CUT_OFF = "the earlier events allow several states or orders, and only one was kept; try a larger `--window`"
 """The caveat about a deviation that other choices in an earlier piece can have avoided."""
@@ -84,7 +85,22 @@ class RejectionCaveats:
             return f"a step depends on whether {min(orders)} has a last element; try a larger `--window`"
         if self.steps.survey.gaps and self.steps.matcher.resolver.trace.header.inputs and not self.earlier:
             return "a missing line can be an input of several steps, and only one step was tried for it"
+        if not self.earlier and self._has_byzantine_input():
+            return "an input of a node that can be Byzantine may be a lie; log each lie with its `action`"
         return self.earlier or (UNCHECKED if self.steps.reported.guessed else "")
+
+    def _has_byzantine_input(self) -> bool:
+        """Whether a node with an input is Byzantine for some values of the constants. No input is tried as a lie."""
+        driver, nodes = self.steps.driver, self.steps.matcher.resolver.with_inputs
+        return any(
+            driver.evaluate(guard.condition, state, {action.parameters[0].uid: number})
+            for action in driver.spec.actions
+            for guard in action.body
+            if isinstance(guard, ir.Require) and action.kind == "lie" and guard.origin is ir.Origin.BYZANTINE
+            for role, number in nodes
+            if role == action.role
+            for state in driver.initial()
+        )
 
 
 def division_caveat(survey: Survey, start: Checkpoint | None, commuting: Commutativity, unseen: Set[str]) -> str:

@@ -92,6 +92,7 @@ class EventResolver:
         self.late_crashes = crashes_at_restart(spec)
         self._interrupted: set[tuple[str, int]] = set()  # the nodes whose last event is a crash within a step
 
+        self.with_inputs: set[tuple[str, int]] = set()  # the nodes that have had an input
         self._nodes: dict[str | int, tuple[str, int]] = {}
         self._counts: dict[EventSource, int] = {}
 
@@ -193,6 +194,7 @@ class EventResolver:
             return resolved
         if event.received is not None and event.received_id is None:
             raise event.where.error("Q1001", "an input needs the `id` of the message that it receives")
+        self.with_inputs.add(node)
         core = resolved.candidates
         if event.action is None:
             has_core = event.received is not None or bool(event.args)
