@@ -17,7 +17,7 @@ _GROUPS = {
     "Input": "--config --library --without --retranslate --only-specs --format --ignore --follow --initial "
     "--negative-balances --merge --concatenate",
     "Method": "--engine --deadlock --liveness --look --symmetry --hash-compact --assurance --finite --k --recheck "
-    "--hunt --first --seed --cache",
+    "--hunt --first --no-invariants --seed --cache",
     "Steering": "--from --run --via --waypoints",
     "Long searches": "--disk --disk-space --resume --checkpoint --cluster --shards",
     "Output": "--json --brief --junit --sarif --gitlab --github --itf --dump --graph --dot --by --proof-graph --smt2 "
