@@ -57,7 +57,7 @@ def _asserting_job(job: PieceJob, prepared: TraceSpec, asserted: list[tuple[Inva
 
     spec = replace(prepared.with_history, actions=tuple(map(asserting, prepared.with_history.actions)))
     foldable = FoldingAnalysis(spec, job.trace.header.nodes, job.trace.header.constants, job.overrides)
-    return replace(job, spec=spec, foldable=foldable, all_deviations=False)
+    return replace(job, spec=spec, unasserted=prepared.searched, foldable=foldable, all_deviations=False)
 
 
 def _why_uncertain(others: Findings) -> str:

@@ -87,6 +87,7 @@ class PieceJob:
     progress: Callable[[int, int], None] | None
     side_by_side: bool = True
     keeps_run: bool = False  # of a whole trace, for a replay
+    unasserted: ir.Spec | None = None  # if `spec` asserts invariants, the spec that has the same steps without them
     min_margin: int = MAX_UNNAMED  # of a folded order; a trace that needs a smaller one is divided
 
     @property
@@ -267,7 +268,7 @@ class _PieceSearch:
         self.driver.monitor.overrun.update(before.overrun)
         listed = tuple(self._hidden_action_index(name) for name in job.renaming.hidden)
         has_inputs = job.trace.header.inputs
-        self.hidden = () if has_inputs and _are_only_in_inputs(spec, survey, listed) else listed
+        self.hidden = () if has_inputs and _are_only_in_inputs(job.unasserted or spec, survey, listed) else listed
         self.given = {*job.trace.header.constants, *job.overrides}
         reader = ValueReader(spec, survey.names, made.valuations[0].domains, self.given)
         resolver = EventResolver(spec, job.trace, reader, survey.earlier.down, survey.earlier.running)
