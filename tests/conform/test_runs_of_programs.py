@@ -153,6 +153,18 @@ def test_a_number_beyond_a_bound_that_the_user_sets_does_not_deviate() -> None:
         run(HEAD, {"action": "tick", "set": {"count": 3}}, more=more, overrides={"Count": "2"})
 
 
+@pytest.mark.parametrize(
+    ("variable", "value"), [("0..N = 0", 3), ("0..N + 1 = 0", 4), ("Seq[0..N, Bool] = []", [True] * 3)]
+)
+def test_a_bound_is_fixed_only_if_its_constant_is_given(variable: str, value: Json) -> None:
+    text = f"spec S\nsort Value\nconstant N: 0..9\nassume N == size(Value)\nstate x: {variable}\naction go\n    skip\n"
+    checker, event = RunChecker(spec_of(text)), {"action": "go", "set": {"x": value}}
+    with pytest.raises(SpecError) as error:
+        checker.check([event])
+    assert "set `N`" in error.value.diagnostics[0].hint
+    assert checker.check([{"trace": 1, "constants": {"N": 1}}, event]).answer.answer is NO
+
+
 # --- inputs -----------------------------------------------------------------------------------------
 
 
@@ -226,6 +238,120 @@ def test_all_files_need_inputs(tmp_path: Path) -> None:
         check(tmp_path, spec_of(LOCK.format(network="fifo")), [INPUTS], [HEAD, ask()])
 
 
+REPLIES = """
+spec Replies
+message Request from Client to Server
+message Reply from Server to Client
+message Busy from Server to Client
+network {network}
+single role Server
+    on Request
+        send Reply to Client
+single role Client
+    action ask
+        send Request to Server
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("network", ["lossy, duplicating, reordering", "reordering", "lossy, fifo"])
+@pytest.mark.parametrize("handler", ["", "    on Busy\n        skip\n"])
+@pytest.mark.parametrize("window", [100, 8])
+def test_an_input_can_receive_a_message_without_a_handler(network: str, handler: str, window: int) -> None:
+    checker = RunChecker(spec_of(REPLIES.format(network=network) + handler), options=ConformanceOptions(window=window))
+    lines = [{**INPUTS, "nodes": {"Client": ["c"], "Server": ["s"]}}]
+    for i in range(4):
+        lines.append({"node": "c", "received": f"r{i - 1}" if i else None, "sent": [message(f"q{i}", "Request", "s")]})
+        lines.append({"node": "s", "received": f"q{i}", "sent": [message(f"r{i}", "Reply", "c")]})
+    assert checker.check([*lines, {"node": "c", "received": "r3"}]).answer.answer is YES
+    assert checker.check([*lines, {"node": "s", "received": "r3"}]).answer.answer is NO
+
+
+def test_inputs_in_rounds_are_refused() -> None:
+    with pytest.raises(SpecError, match="synchronous network"):
+        RunChecker(spec_of(REPLIES.format(network="synchronous"))).check([{"trace": 1, "inputs": True}, {}])
+
+
+COUNTER = """
+spec Counter
+sort Node
+constant faulty: Set[Node]
+message Ping from Node to Node
+message Pong from Node to Node
+network lossy, duplicating, reordering
+role Node
+    fault {fault}
+    durable x: 0..3 = 0
+    action up
+        require x < 3
+        x := x + 1
+    on Ping(m)
+        send Pong to m.from
+"""
+
+
+@pytest.mark.parametrize(
+    ("fault", "event", "expected"),
+    [
+        ("link", {"action": "cut Node"}, NO),
+        ("link", {"action": "cut Node", "is": {"x": 2}}, NO),
+        ("link", {"action": "cut Node", "set": {"x": 2}}, YES),
+        ("stop", {"action": "stop"}, NO),
+        ("crash", {"action": "crash"}, YES),
+        ("byzantine where self in faulty", {"action": "lie Pong"}, NO),
+    ],
+)
+def test_only_a_crash_hides_a_change_of_a_complete_field(fault: str, event: Json, expected: Conforms) -> None:
+    head = {**INPUTS, "complete": ["x"], "constants": {"faulty": ["a"]}}
+    lines = head, {"node": "a", **event}, {"is": {"a.x": 2}}
+    assert RunChecker(spec_of(COUNTER.format(fault=fault))).check(lines).answer.answer is expected
+
+
+LEASE = """
+spec Lease
+sort Node
+role Node
+    durable holds: Bool = false
+    action take
+        holds := true
+    timeout expire
+        require holds
+        holds := false
+action grant(n in Node)
+    require forall p in Node: not p.holds
+    n.holds := true
+"""
+
+
+@pytest.mark.parametrize(
+    "events",
+    [
+        [{"action": "grant", "args": {"n": "a"}}] * 2,
+        [{"action": "grant", "args": {"n": "a"}}, {"is": {"a.holds": False}}],
+        [{"node": "a", "action": "take", "is": {"holds": True}}, {"action": "grant", "args": {"n": "b"}}],
+    ],
+)
+def test_a_hidden_step_that_others_see_needs_no_input(events: list[Json]) -> None:
+    for hidden, expected in (("Node.expire", YES), ("Node.take", NO)):
+        checker = RunChecker(spec_of(LEASE), NameMap(hidden=(hidden,), most_hidden=1))
+        assert checker.check([INPUTS, *events]).answer.answer is expected
+
+
+@pytest.mark.parametrize(
+    ("fault", "constants", "action", "expected"),
+    [
+        ("byzantine where self in faulty", {"faulty": ["a"]}, None, UNKNOWN),
+        ("byzantine where self in faulty", {}, None, UNKNOWN),
+        ("byzantine where self in faulty", {"faulty": ["b"]}, None, NO),
+        ("byzantine where self in faulty", {"faulty": ["a"]}, "lie Pong", YES),
+        ("crash", {}, None, NO),
+    ],
+)
+def test_an_input_may_be_a_lie(fault: str, constants: Json, action: str | None, expected: Conforms) -> None:
+    lines = {**INPUTS, "constants": constants}, {"node": "a", "action": action, "sent": [message("1", "Pong", "b")]}
+    assert RunChecker(spec_of(COUNTER.format(fault=fault))).check(lines).answer.answer is expected
+
+
 # --- invariants -------------------------------------------------------------------------------------
 
 BOTH_GRANTED = *GRANTED, ask("c", "ab"), grant("b", "c"), {"node": "c", "received": "gc"}
@@ -282,6 +408,29 @@ def test_invariants_that_are_not_tested_are_named(monkeypatch: pytest.MonkeyPatc
     assert "middle" in checker.check([{**lines[0], "start": {}}, lines[1]]).untested["ElectionSafety"]
     monkeypatch.setattr(replay, "MAX_VALUES", -1000)
     assert "too many" in checker.check(lines).untested["ElectionSafety"]
+
+
+@pytest.mark.parametrize("claim", ["sent Grant", "not sent Grant", "not old(sent Grant)"])
+def test_an_invariant_brings_back_no_assertion(claim: str) -> None:
+    more = f"after Node.on Grant\n    assert {claim}\ninvariant I\n    sent Grant => sent Ask\n"
+    answer = run(HEAD, *GRANTED, more=more).answer
+    assert answer.answer is YES and any("was not checked" in note for note in answer.notes)
+
+
+@pytest.mark.parametrize(
+    "more",
+    [
+        "invariant I\n    forall p in Node: p.asked <= (choose n in Node where true).asked\n",
+        "define leader = choose n in Node where true\ninvariant I\n    forall p in Node: p.asked <= leader.asked\n",
+    ],
+)
+def test_choose_in_an_invariant_needs_the_order_of_the_header(more: str) -> None:
+    events = [{"node": node, "action": "ask", "args": {"n": n}} for node, n in (("a", 1), ("b", 2))]
+    found = run({"trace": 1}, *events, more=more)
+    assert found.answer.answer is YES and "`choose`" in found.untested["I"]
+    for nodes, expected in (("ab", NO), ("ba", YES)):
+        found = run({"trace": 1, "nodes": {"Node": [*nodes]}}, *events, more=more)
+        assert found.answer.answer is expected and not found.untested
 
 
 # --- coverage ---------------------------------------------------------------------------------------
