@@ -27,7 +27,8 @@ def with_reading_warnings(
         undone = f"not checked: {'; '.join(each.text for each in not_done)}" if not_done and has_checks else ""
         if reason := unclear[0] if unclear else undone:
             answer = replace(answer, answer=Conforms.UNKNOWN, reason=reason)
-    unused = (*_unmatched_pattern_warnings(() if has_checks else logs), *renaming.unused_warnings()) if is_read else ()
+    of_map = renaming.unused_warnings(has_inputs=trace.header.inputs)
+    unused = (*_unmatched_pattern_warnings(() if has_checks else logs), *of_map) if is_read else ()
     doubtful = (each for each in unclear if each not in answer.reason)
     warnings = (*doubtful, *_unread_line_warnings(trace, logs, decisive=False), *unused)
     return replace(answer, logs=logs, warnings=warnings, not_done=(*not_done, *answer.not_done))

@@ -278,7 +278,9 @@ class _PieceSearch:
         unseen = received_kinds(spec.actions if survey.gaps else [spec.actions[i] for i in self.hidden])
         self.messages = MessageMatcher(self.matcher, survey, self._fully_logged_kinds(), unseen)
         most = job.renaming.most_hidden
-        hidden = HiddenSteps(self.hidden, 1 if most is None else most, most is not None and bool(listed))
+        hidden = HiddenSteps(
+            self.hidden, 1 if most is None else most, most is not None and (bool(listed) or has_inputs)
+        )
         self.steps = Successors(self.messages, job.guards, slack, job.max_states, job.budget)
         inputs = None
         if has_inputs:

@@ -86,14 +86,14 @@ class NameMap:
     text: TextFormat | None = field(default=None, compare=False)
     used: set[tuple[str, str]] = field(default_factory=set, compare=False)
 
-    def unused_warnings(self) -> Iterator[str]:
+    def unused_warnings(self, *, has_inputs: bool = False) -> Iterator[str]:
         """A warning for each table with entries that have not applied."""
         tables = {name: getattr(self, name) for name in _TRANSLATING}
         tables |= {f"values.{name}": table for name, table in self.values.items()}
         for name, table in tables.items():
             if keys := sorted(f"`{key}`" for key in table if (name, key) not in self.used):
                 yield f"the trace has no match for {', '.join(keys)} in `{name}` of the map file"
-        if self.most_hidden is not None and not self.hidden:
+        if self.most_hidden is not None and not (self.hidden or has_inputs):
             yield "`most_hidden` in the map file has no effect without `hidden`"
 
     def _use_entry(self, table: str, key: str) -> bool:
