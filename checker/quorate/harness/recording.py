@@ -41,7 +41,7 @@ class Recording:
     def with_restart(self, step: Step, events: list[Json], kinds: Mapping[str, bool]) -> list[Json]:
         """Return the events of a restart. It takes the messages of the `kinds` from `restart_messages`.
 
-        If a next step can send a kind too, the restart takes only the first such message, and its copies for other nodes.
+        If a next step can send a kind too, the restart takes only the first such message with its copies.
         """
         if any(event.get("action") == "restart" for event in events):
             return events

@@ -11,6 +11,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.order_bounds import can_pass_the_end
 from quorate.language.analyses.preconditions import Preconditions
 from quorate.language.ir import build
+from quorate.language.traverse import with_fresh_uids
 
 _RELATIONS: tuple[ir.BinaryOperator, ...] = ("<", "==", ">")
 _TRUE_FOR = {"<": {"<"}, "<=": {"<", "=="}, "==": {"=="}, "!=": {"<", ">"}, ">=": {"==", ">"}, ">": {">"}}
@@ -69,6 +70,13 @@ class Conditions(Preconditions):
         conditions = self.conditions(operand)
         return build.compare(build.all_of(conditions), "=>", formula) if conditions else formula
 
+    def conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
+        found = super().conditions(expr)
+        if isinstance(expr, ir.Extreme):  # it also needs an element
+            test = build.boolean(True, expr.span) if expr.where is None else expr.where
+            return (*found, with_fresh_uids(build.quantified("exists", (expr.binder,), test)))
+        return found
+
     def root_conditions(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
         span = operation.span
         match operation:
@@ -78,6 +86,10 @@ class Conditions(Preconditions):
                 return (_is_positive(operand),)
             case ir.At(ir.Node(type=ty.Seq()) as sequence, key):
                 return _is_positive(key), build.compare(key, "<=", ir.Length(sequence, type=key.type, span=span))
+            case ir.Divide(right=divisor) if not self.analysis.is_total_root(operation):
+                return (_is_positive(divisor),)
+            case ir.At(ir.Node(type=ty.Map(key=ty.Range(low, high))), key):
+                return build.compare(low, "<=", key), build.compare(key, "<=", high)
             case ir.Call():
                 return ()
             case _ if self.analysis.is_total_root(operation) or can_pass_the_end(operation):

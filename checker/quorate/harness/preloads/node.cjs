@@ -16,7 +16,7 @@ const { promisify } = require("node:util");
 const EPOCH_MS = 1_700_000_000_000; // `Date.now()` at the start of a run
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
-const stdin = new PassThrough();
+const stdin = Object.assign(new PassThrough(), { ref: () => stdin, unref: () => stdin });
 const pending = new Map(); // the timers by their ids, in the order in which they were set
 let lastId = 0;
 let now = 0; // in seconds

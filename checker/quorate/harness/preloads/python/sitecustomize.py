@@ -112,7 +112,13 @@ def replace_clocks(scheduler: Scheduler) -> None:
         setattr(time, name, lambda start=start: start + scheduler.now)
         setattr(time, f"{name}_ns", lambda start=start: round(start * 10**9) + round(scheduler.now * 10**9))
     vars(threading)["_time"] = vars(queue)["time"] = time.monotonic
-    vars(time)["sleep"] = lambda seconds: scheduler.wait(lambda: False, seconds)
+
+    def sleep(seconds: float, /) -> None:
+        if seconds < 0:
+            raise ValueError("sleep length must be non-negative")
+        scheduler.wait(lambda: False, seconds)
+
+    vars(time)["sleep"] = sleep
 
     class Datetime(datetime.datetime):
         @classmethod
@@ -202,6 +208,13 @@ def replace_threads(scheduler: Scheduler) -> None:
     def join_all() -> None:
         scheduler.wait(lambda: all(t.daemon or t is threading.main_thread() for t in threading.enumerate()))
 
+    def report_and_exit(arguments: threading.ExceptHookArgs) -> None:
+        threading.__excepthook__(arguments)
+        if arguments.exc_type is not SystemExit:  # otherwise the node would go on without this thread, and pass
+            sys.stderr.flush()
+            os._exit(1)
+
+    threading.excepthook = report_and_exit
     vars(threading).update(_start_joinable_thread=start, _thread_shutdown=join_all)
     threading.Thread.is_alive, threading.Thread.join = is_alive, join  # type: ignore[assignment, method-assign]
 
