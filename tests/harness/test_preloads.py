@@ -317,3 +317,12 @@ def test_a_writer_that_waits_for_its_pipe_is_not_idle(start):
     """
     with start("py", text) as give:
         assert give(0) == (["x" * 1_000_000], 5)
+
+
+@pytest.mark.parametrize(
+    "text", ["threading.Thread(target=lambda: 1 / 0).start()\ntime.sleep(9)", "time.sleep(-1)\ninput(), input()"]
+)
+def test_a_dying_thread_and_a_negative_sleep_end_the_node(start, text):
+    with start("py", text) as give:
+        print('{"now": 0}', file=give.process.stdin, flush=True)
+        assert (give.process.stdout.readline(), give.process.wait()) == ("", 1)

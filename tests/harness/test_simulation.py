@@ -271,3 +271,50 @@ def test_shrinking_keeps_only_what_a_failure_needs(needed):
 
     *_, smallest = shrink(tuple(range(20)), deletions, attempt, tries=200)
     assert {*smallest} == needed
+
+
+ECHO = """spec Echo
+message Ping from Asker to Peer
+message Pong from Peer to Asker
+network lossy, duplicating, reordering
+single role Asker
+    timeout ask
+        send Ping to Peer
+single role Peer
+    on Ping(m)
+        send Pong to Asker
+"""
+POLLING = """
+import json, os, sys
+inbox = []
+for line in map(json.loads, sys.stdin):
+    if "body" in line:
+        inbox += [line] * (line["body"]["type"] == "Ping" or sys.argv[1] == "unasked")
+    elif os.environ["QUORATE_NODE"] == "Asker":
+        sys.argv[1] == "unasked" or print('{"dest": "Peer", "body": {"type": "Ping"}}')
+    elif inbox and inbox.pop():
+        print('{"dest": "Asker", "body": {"type": "Pong"}}')
+    print(json.dumps({"idle": int(line["now"]) + 1}), flush=True)
+"""
+LATE_GLUE = """
+inbox = []
+def events(step):
+    if step.received and step.received.type == "Ping":
+        inbox.append(step.received.id)
+    elif step.node == "Peer" and step.sent:
+        yield step.event(received=inbox.pop())
+    else:
+        yield step.event()
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("mode", "has_glue", "answer"),
+    [("late", False, Conforms.UNKNOWN), ("late", True, Conforms.YES), ("unasked", False, Conforms.NO)],
+)
+def test_a_late_reply_is_no_deviation(mode, has_glue, answer, tmp_path):
+    (glue := tmp_path / "glue.py").write_text(LATE_GLUE)
+    command = [sys.executable, "-S", "-c", POLLING, mode]
+    (run,) = trials(prepare(command, ECHO, glue=str(glue) if has_glue else None, seeds=1, seconds=6))
+    assert run.judgement.trace.answer is answer

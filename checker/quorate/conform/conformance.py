@@ -132,7 +132,7 @@ def check_logs(
         doubts.append("the map file removes a field from `start`; take it out of `unlogged`")
     doubts += [why for check, why in _UNCERTAIN_REJECTIONS.items() if check in answer.not_done]
     if answer.answer is Conforms.NO and doubts:
-        answer = _make_inconclusive(answer, doubts[0])
+        answer = make_inconclusive(answer, doubts[0])
     if answer.answer is Conforms.YES:
         limits = () if trace.translation is None else (trace.translation.limits,)
         not_done = (*answer.not_done, *trace.unchecked.checks_not_done())
@@ -141,7 +141,7 @@ def check_logs(
     return replace(answer, notes=notes, seconds=budget.clock.seconds), replayed
 
 
-def _make_inconclusive(answer: Conformance, why: str) -> Conformance:
+def make_inconclusive(answer: Conformance, why: str) -> Conformance:
     """The answer for a rejection that may rest on a wrong reading of the trace."""
     reason = f"an event is rejected, but {why}"
     deviations = tuple(replace(each, doubt=each.doubt or reason) for each in answer.deviations)

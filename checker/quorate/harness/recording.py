@@ -3,10 +3,13 @@
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from itertools import takewhile
 
+from quorate.conform.stepping.action_bodies import sent_kinds
 from quorate.harness.steps import Step
 from quorate.harness.system import OTHER, Groups, is_client
 from quorate.harness.workloads import Json
+from quorate.language import ir
 
 
 @dataclass
@@ -37,6 +40,15 @@ class Recording:
             fields = {*each["fields"]} if isinstance(each.get("fields"), dict) else set()
             self.given_fields[kind] = self.given_fields.get(kind, fields) & fields
         self.untraced.update(each.type for each in step.sent if not (is_client(each.dest) or each.id in self.kinds))
+
+    def may_answer_late(self, spec: ir.Spec, line: int) -> bool:
+        """Whether the event in this line is a tick that may handle a message which its node has only put aside."""
+        *earlier, tick = (each for each in self.lines[:line] if each.get("node") == self.lines[line - 1].get("node"))
+        silent = takewhile(lambda event: not (_sent_of(event) or "action" in event), reversed(earlier))
+        waiting = {self.kinds.get(str(event.get("received"))) for event in silent}
+        handlers = (action for action in spec.actions if action.kind == "on" and action.message in waiting)
+        replies = {kind for handler in handlers for kind in sent_kinds(spec, handler)}
+        return not tick.keys() & {"action", "received"} and any(self.kind_of(x) in replies for x in _sent_of(tick))
 
     def with_restart(self, step: Step, events: list[Json], kinds: Mapping[str, bool]) -> list[Json]:
         """Return the events of a restart. It takes the messages of the `kinds` from `restart_messages`.

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import replace
 
-from quorate.conform.conformance import ConformanceOptions
+from quorate.conform.conformance import ConformanceOptions, make_inconclusive
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.runs import RunChecker, RunCoverage
 from quorate.harness.judge import CHECK_SECONDS, HISTORY_FILE, TRACE_FILE, judge_run, lines_text
@@ -13,9 +13,13 @@ from quorate.harness.workloads import WORKLOADS
 from quorate.language import ir
 from quorate.source import Diagnostic, SpecError
 from quorate.support.frozen import frozen
+from quorate.verdict import Conforms
 from quorate.verdict.program import Judgement
 
 _MISFIT_HINT = "if the program's messages differ from those of the spec, translate them: `quorate explain testing`"
+_LATE = (
+    "its node may handle a message later than it gets it; then give `received` in the glue: `quorate explain testing`"
+)
 
 
 @frozen
@@ -81,6 +85,9 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
         )
     except SpecError as error:
         raise SpecError(_in_seed(each, job.plan.seed) for each in error.diagnostics) from None
+    fault = judgement.trace.fault
+    if judgement.trace.answer is Conforms.NO and fault and record.trace.may_answer_late(subject.spec, fault.line):
+        judgement = replace(judgement, trace=make_inconclusive(judgement.trace, _LATE))
     return Trial(job, record, replace(judgement, failure=record.failure), checked.coverage, dict(checked.untested))
 
 

@@ -33,7 +33,10 @@ _QUOTED = {
     "output": "the line",
     "no answer": "the request",
 }
-_HANG_HINT = "end each answer with a line that has `idle`, and flush it; for an unchanged program, add `--preload`"
+_HANG_HINT = (
+    "end each answer with a line that has `idle`, and flush it; "
+    "an unchanged program needs `--preload`, and must read its input as `quorate explain programs` lists"
+)
 
 
 def report(found: ProgramVerdict, style: Style, view: View = DEFAULT_VIEW, *, with_steps: bool = True) -> str:
