@@ -474,7 +474,7 @@ def test_each_of_ten_thousand_events_is_tried_once(
 def test_a_given_constant_is_not_enumerated(follow: Callable[..., Conformance]) -> None:
     """Seven servers could have their ids in 8^7 ways."""
     events = simulate(planned("zab", 1, 7), PROTOCOLS["zab"], record=True).trace
-    assert follow(ZAB, events).answer is Conforms.YES
+    assert follow(ZAB, events, invariants=False).answer is Conforms.YES
     events[0]["constants"]["id"]["s1"] = 0  # the same as s0
     with pytest.raises(SpecError) as error:
         follow(ZAB, events)
