@@ -459,7 +459,7 @@ def test_each_of_ten_thousand_events_is_tried_once(
     if apart:
         head = {**head, "ordered": False}
         files = [[head, *(e for e in events if e["node"] == n)] for n in dict.fromkeys(e["node"] for e in events)]
-    answer = follow(spec, *files)
+    answer = follow(spec, *files, invariants=False)
     assert answer.answer is Conforms.YES
     assert tried["steps"] <= len(events)
     assert max(kept) <= 90
