@@ -8,8 +8,8 @@ from typing import NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.language.analyses.order_bounds import can_pass_the_end
 from quorate.language.analyses.preconditions import Preconditions
+from quorate.language.analyses.ranges import has_value_formula, in_range_conditions
 from quorate.language.ir import build
 from quorate.language.traverse import with_fresh_uids
 
@@ -33,7 +33,10 @@ def text_of(expr: ir.Expr) -> str:
 
 
 class Conditions(Preconditions):
-    """Splits conditions. Its preconditions are those under which an expression is certainly defined."""
+    """Splits conditions. Where one of its preconditions is false, the expression is certainly undefined.
+
+    An operation without a rule has none. So a missing rule can make the formula of a goal undefined, but never true.
+    """
 
     def cases(self, condition: ir.Expr, value: bool, names: Mapping[int, ir.Expr]) -> Iterator[Case]:
         """Yield the cases in which a condition has this value. `names` has the values of the locals."""
@@ -66,39 +69,48 @@ class Conditions(Preconditions):
         return build.all_of([*conjuncts[:position], new, *later])
 
     def true_if_undefined(self, operand: ir.Expr, formula: ir.Expr) -> ir.Expr:
-        """The formula, but true where its `operand` may be undefined."""
+        """The formula, but true where its `operand` is certainly undefined."""
         conditions = self.conditions(operand)
         return build.compare(build.all_of(conditions), "=>", formula) if conditions else formula
 
     def conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
         found = super().conditions(expr)
-        if isinstance(expr, ir.Extreme):  # it also needs an element
-            test = build.boolean(True, expr.span) if expr.where is None else expr.where
-            return (*found, with_fresh_uids(build.quantified("exists", (expr.binder,), test)))
-        return found
+        return (*found, *self.root_conditions(expr)) if isinstance(expr, ir.Extreme) else found
 
     def root_conditions(self, operation: ir.Expr) -> tuple[ir.Expr, ...]:
-        span = operation.span
         match operation:
             case ir.Unwrap(operand=operand):
-                return (build.compare(operand, "!=", ir.NoneValue(type=operand.type, span=span)),)
+                return (has_value_formula(operand),)
             case ir.Previous(operand=operand):
                 return (_is_positive(operand),)
-            case ir.At(ir.Node(type=ty.Seq()) as sequence, key):
-                return _is_positive(key), build.compare(key, "<=", ir.Length(sequence, type=key.type, span=span))
             case ir.Divide(right=divisor) if not self.analysis.is_total_root(operation):
                 return (_is_positive(divisor),)
-            case ir.At(ir.Node(type=ty.Map(key=ty.Range(low, high))), key):
-                return build.compare(low, "<=", key), build.compare(key, "<=", high)
-            case ir.Call():
-                return ()
-            case _ if self.analysis.is_total_root(operation) or can_pass_the_end(operation):
-                return ()
+            case ir.First(operand=operand):
+                return (_is_positive(ir.Size(operand, type=ty.Int(), span=operation.span)),)
+            case ir.Extreme(binder=binder, where=where):
+                test = build.boolean(True, operation.span) if where is None else where
+                return (with_fresh_uids(build.quantified("exists", (binder,), test)),)
+            case ir.At(operand, key) | ir.WithAt(operand, key):
+                if isinstance(operand.type, ty.Map):
+                    return in_range_conditions(key, operand.type.key, self.analysis.spec)
+                return _is_positive(key), _is_within_length(key, operand)
+            case ir.Prefix(operand, end):
+                return (_is_within_length(end, operand),)
+            case ir.Suffix(operand, start) if not isinstance(start.type, ty.Order):
+                one = ir.Const(1, type=ty.Int(), span=start.span)
+                before = ir.Binary("-", start, one, type=ty.Int(), span=start.span)
+                return _is_positive(start), _is_within_length(before, operand)
+            case ir.Append(operand, type=ty.Seq(ty.Range(high=high))) if not ty.is_unbounded_sequence(operation.type):
+                return (build.not_(_is_within_length(high, operand)),)
             case _:
-                return self.fallback_conditions(operation)
+                return ()
 
     def fallback_conditions(self, expr: ir.Expr) -> tuple[ir.Expr, ...]:
-        return (build.boolean(False, expr.span),)
+        return ()
+
+
+def _is_within_length(position: ir.Expr, sequence: ir.Expr) -> ir.Expr:
+    return build.compare(position, "<=", ir.Length(sequence, type=position.type, span=position.span))
 
 
 def _is_positive(number: ir.Expr) -> ir.Expr:
