@@ -16,8 +16,6 @@ state s: Set[0..2] = {{}}
 state q: Seq[0..2, 0..2] = []
 state seen: Map[0..2, Bool] = []
 state alarm: Bool = false
-define total(n in 0..2): 0..3 = if n == 0 then 0 else n + total(n - 1)
-    decreases n
 action toggle
     open := not open
 action up
@@ -27,6 +25,8 @@ action up
     q := append(q, x)
     seen[x] := true
 action look{}
+invariant Anything
+    true
 instance one
 """
 
@@ -56,7 +56,8 @@ def steps_by_goal(found):
     ],
 )
 def test_a_part_is_only_the_only_false_one_where_the_later_ones_are_true(part):
-    found = steps_by_goal(generated(SPEC.format(f"\n    if open and {part}\n        alarm := true")))
+    total = "define total(n in 0..2): 0..3 = if n == 0 then 0 else n + total(n - 1)\n    decreases n"
+    found = steps_by_goal(generated(SPEC.format(f"\n    if open and {part}\n        alarm := true\n{total}")))
     claims = [goal for goal in found if "`open` is false" in goal]
     assert {goal.split()[0] for goal in claims} == {"condition", "case"}
     for goal in claims:  # the part is true only after `up` has run twice
@@ -89,3 +90,89 @@ def test_no_goal_is_claimed_or_called_unreachable_if_its_formula_is_undefined():
         SPEC.format("\n    if x < 2 and (max e in s union {0} by e / 2 + e % 2) == 0\n        alarm := true")
     )
     assert "condition look: only `x < 2` is false" in map(str, found.missed_goals) and not found.exhausted
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "\n    x := x - 1",
+        "\n    x := x - 1\n    x := 0",
+        "\n    assert x == 2\n    alarm := true",
+        "\n    let unused = q[2]\n    alarm := true",
+        "\n    s := s union {x - 2}",
+        "\n    seen[x - 1] := false",
+        "\n    q := tail(q)",
+        "\n    q := updated(q, 1, x - 2)",
+        "(k in 0..2)\n    require 2 / k == x\n    alarm := true",
+        "\n    pick k in 0..2 where q[k] == 2\n    x := k",
+    ],
+)
+def test_a_goal_is_found_although_its_step_fails_in_the_first_states(body):
+    found = generated(SPEC.format(body))
+    assert not found.missed_goals
+    assert "look" in [step["action"] for step in steps_by_goal(found)["path look"]]
+
+
+COUNTS = """
+spec Counts
+type Count = 0..
+state n: Count = 0
+state q: Seq[Count, Count] = []
+action up
+    n := n + 1
+action push
+    q := append(q, n - 1)
+instance one
+    Count <= 2
+"""
+
+
+def test_an_unbounded_type_has_a_border_above_and_an_error_below():
+    assert {"path push", "border Count <= 2"} <= steps_by_goal(generated(COUNTS)).keys()
+
+
+SENDS = """
+spec Sends
+message Ping(n: 0..1) from Node to Node
+network {}
+sort Node
+role Node
+    durable x: 0..2 = 0
+    action up
+        require x < 2
+        x := x + 1
+    action ping
+        send Ping(x - 2) to self
+    on Ping(m)
+        x := m.n
+instance one
+    Node = 1
+"""
+
+
+@pytest.mark.parametrize("network", ["lossy, duplicating, reordering", "lossy, reordering", "fifo"])
+def test_a_goal_is_found_although_its_first_message_is_out_of_range(network):
+    assert not generated(SENDS.format(network)).missed_goals
+
+
+CRASHES = """
+spec Crashes
+{}role Node
+    fault crash where {}
+    durable d: 0..3 = 0
+    volatile busy: Bool = false
+    action count
+        require d < 3
+        d := d + 1
+        busy := not busy
+define is_even(n in 0..3) = n % 2 == 0
+instance one
+{}
+"""
+
+
+@pytest.mark.parametrize("where", ["d != 1", "not busy", "is_even(d)"])
+@pytest.mark.parametrize(("role", "sizes"), [("single ", ""), ("sort Node\n", "    Node = 2\n    crashes <= 1")])
+def test_a_crash_follows_the_first_change_after_which_it_is_allowed(where, role, sizes):
+    steps = steps_by_goal(generated(CRASHES.format(role, where, sizes)))["crash after Node.count changes d"]
+    assert [step["action"] for step in steps[:3]] == ["count", "count", "crash"]

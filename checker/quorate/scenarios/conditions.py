@@ -102,6 +102,8 @@ class Conditions(Preconditions):
                 return _is_positive(start), _is_within_length(before, operand)
             case ir.Append(operand, type=ty.Seq(ty.Range(high=high))) if not ty.is_unbounded_sequence(operation.type):
                 return (build.not_(_is_within_length(high, operand)),)
+            case ir.Enqueue(message=message):  # the queue is always stored
+                return in_range_conditions(message, message.type, self.analysis.spec)
             case _:
                 return ()
 

@@ -1,13 +1,14 @@
 """The goals of scenarios, as formulas about one state, so that each engine can search for them in the unchanged spec.
 
 Most goals are steps. The formula of such a goal is true in each state from which such a step is possible. It may be
-true in others too, so the interpreter must confirm what a search finds.
+true in others too, so the interpreter must confirm what a search finds. A search finds only one state for each goal, so
+the formula also excludes the steps that are undefined or out of range, as far as there are conditions for that.
 """
 
 from collections.abc import Hashable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import chain, zip_longest
+from itertools import chain, takewhile, zip_longest
 from typing import assert_never
 
 from quorate.bounds import EndOf, Limit
@@ -18,9 +19,11 @@ from quorate.language import control_paths as cp
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis, conjuncts
+from quorate.language.analyses.failures import RangeAnalysis
 from quorate.language.analyses.order_bounds import guard_against_order_ends, passed_orders
+from quorate.language.analyses.ranges import in_range_conditions
 from quorate.language.ir import build
-from quorate.language.traverse import free_uids, with_fresh_uids
+from quorate.language.traverse import Body, free_uids, with_fresh_uids
 from quorate.scenarios.conditions import Conditions, text_of
 from quorate.scenarios.path_labels import PathLabels
 from quorate.scenarios.runs import CoverageGoal
@@ -60,6 +63,8 @@ class Goals:
         self._spec, self._labels = spec, labels
         self._analysis = Analysis(spec)
         self._conditions = Conditions(self._analysis)
+        self._ranges = RangeAnalysis(spec)
+        self._types = {variable.name: variable.type for variable in spec.variables}
         self._reachables = {CoverageGoal("reachable", p.name): p for p in spec.properties if p.kind == "reachable"}
         self.ways: dict[CoverageGoal, list[Way]] = {CoverageGoal("path", name): [] for name in labels.all_paths()}
         self.ways |= {goal: [] for goal in self._reachables}
@@ -102,13 +107,18 @@ class Goals:
 
     # --- the kinds of goals -------------------------------------------------------------------------
 
-    def _goals_of_action(self, action: ir.ActionDecl) -> Iterator[tuple[CoverageGoal, _Items]]:
+    def _paths(self, action: ir.ActionDecl, then: Body = ()) -> Iterator[tuple[cp.Path, _Items]]:
+        """The paths through an action and `then` through further statements, with all that their steps must pass."""
         last = ir.Require(build.boolean(True, action.span), action.span)  # makes each bound an item of the path
-        for path in cp.control_paths_of(self._spec, replace(action, body=(*action.body, last), ghost_updates=())):
-            items = (*path.items, *(cp.Check(each.variable, each.value, each.span) for each in path.updates))
+        longer = replace(action, body=(*action.body, *then, last), ghost_updates=())
+        for path in cp.control_paths_of(self._spec, longer):
+            yield path, (*path.items, *(cp.Check(each.variable, each.value, each.span) for each in path.updates))
+
+    def _goals_of_action(self, action: ir.ActionDecl) -> Iterator[tuple[CoverageGoal, _Items]]:
+        yield from self._crash_goals(action)
+        for path, items in self._paths(action):
             name = self._labels.path(action.qualified, path.branches)
             yield CoverageGoal("path", name), items
-            yield from self._crash_goals(action, path, items)
             yield from self._border_goals(items)
             branches = {span for _, span in path.branches if self._labels.is_branch(action.qualified, span)}
             effect = [*self._field_changes(path).values()]
@@ -150,22 +160,25 @@ class Goals:
         self._cases.setdefault((guard.span, text), []).append(goal)
         return goal
 
-    def _crash_goals(
-        self, action: ir.ActionDecl, path: cp.Path, items: _Items
-    ) -> Iterator[tuple[CoverageGoal, _Items]]:
-        """The steps that change a durable field while the instance still allows a crash."""
-        crash = crash_action(self._spec, action.role)
-        if crash is None or action.kind not in ("action", "timeout", "on"):
+    def _crash_goals(self, action: ir.ActionDecl) -> Iterator[tuple[CoverageGoal, _Items]]:
+        """The steps that change a durable field, and after which the spec and the instance allow a crash."""
+        number = crash_action(self._spec, action.role)
+        if number is None or action.kind not in ("action", "timeout", "on"):
             return
-        bounds = [each for each in self._spec.actions[crash].body if isinstance(each, ir.Within)]
+        crash = self._spec.actions[number]
+        bounds = [each for each in crash.body if isinstance(each, ir.Within)]
         limits = [each for each in bounds if isinstance(each.bound, Limit) and each.bound.name == "crashes"]
         if any(each.bound == Limit("crashes", 0) for each in limits):
             return
-        for variable, change in self._field_changes(path).items():
-            if variable.kind == "durable" and variable.role == action.role:
-                guards = (cp.Guard(each, action.span) for each in (change, *(x.condition for x in limits)))
-                goal = CoverageGoal("crash", f"after {action.qualified} changes {variable.short_name}")
-                yield goal, (*items, *guards)
+        nodes = zip(crash.parameters, action.parameters, strict=False)
+        same_node = (ir.Let(crashing, build.use(acting), crash.span) for crashing, acting in nodes)
+        guards = takewhile(lambda each: isinstance(each, ir.Require), crash.body)
+        allowed = (ir.Require(each.condition, each.span) for each in limits)
+        for path, items in self._paths(action, (*same_node, *guards, *allowed)):
+            for variable, change in self._field_changes(path).items():
+                if variable.kind == "durable" and variable.role == action.role:
+                    goal = CoverageGoal("crash", f"after {action.qualified} changes {variable.short_name}")
+                    yield goal, (*items, cp.Guard(change, action.span))
 
     def _field_changes(self, path: cp.Path) -> dict[ir.VariableDecl, ir.Expr]:
         """For each field or variable of the program that a path assigns, the condition that its value changes."""
@@ -199,16 +212,28 @@ class Goals:
                     guards = () if where is None else [cp.Guard(where, item.span)]
                     inner = self._formula([*guards, _Guarded(rest)], is_supposed=is_supposed)
                     rest = build.quantified("exists", (binder,), inner)
-                case cp.Define() | cp.Check():
+                case cp.Check(variable, value):
+                    rest = build.all_of([*self._range_conditions(variable, value), *conjuncts(rest)])
+                case cp.Define():
                     pass
                 case _:
                     assert_never(item)
             if (part := _evaluated_part(item)) is not None:
+                if not is_supposed:
+                    rest = build.all_of([*self._conditions.conditions(part), *conjuncts(rest)])
                 if self._passed_orders(part):
                     rest = build.all_of([self._within_orders(part), rest])
                 if is_supposed:
                     rest = self._conditions.true_if_undefined(part, rest)
         return rest
+
+    def _range_conditions(self, variable: str, value: ir.Expr) -> tuple[ir.Expr, ...]:
+        """The conditions that a variable can have a value. For a queue, `Conditions` has those of each new message."""
+        type_ = self._types[variable]
+        has_queue = any(isinstance(part, ty.Queue) for part in ty.types_in(type_))
+        if has_queue or self._ranges.is_in_range(value, type_):
+            return ()
+        return in_range_conditions(value, type_, self._spec)
 
     def _passed_orders(self, value: ir.Expr) -> frozenset[ty.Order]:
         return frozenset() if self._analysis.is_total(value) else passed_orders(self._spec, value)
