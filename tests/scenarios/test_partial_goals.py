@@ -176,3 +176,21 @@ instance one
 def test_a_crash_follows_the_first_change_after_which_it_is_allowed(where, role, sizes):
     steps = steps_by_goal(generated(CRASHES.format(role, where, sizes)))["crash after Node.count changes d"]
     assert [step["action"] for step in steps[:3]] == ["count", "count", "crash"]
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "require x > 1 and x < 1\n    x := 0",
+        "require x > 1\n    require x < 1\n    if open\n        x := 0",
+        "require false",
+    ],
+)
+def test_an_action_is_impossible_if_all_its_paths_are(body):
+    found = generated(SPEC.format(f"\n    {body}"))
+    assert "action look" in map(str, found.impossible) and not found.missed_goals
+
+
+def test_an_action_with_a_possible_path_is_not_impossible():
+    found = generated(SPEC.format("\n    require x > 1\n    if x < 1\n        x := 0"))
+    assert [*map(str, found.impossible)] == ["path look: x < 1"] and "action look" in steps_by_goal(found)

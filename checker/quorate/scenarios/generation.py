@@ -162,7 +162,8 @@ class Scenarios:
     """The suites of a spec, one for each instance, and the reasons why some goals are not covered.
 
     `impossible`: paths whose conditions contradict each other; `excluded`: paths that are disabled in all states that
-    satisfy the invariants; `proved`: whether these invariants are proved; `missed`: all other goals.
+    satisfy the invariants; `proved`: whether these invariants are proved. Both include the actions that have only
+    such paths.
     """
 
     spec: ir.Spec
@@ -219,23 +220,25 @@ def _unreached_goals(suites: Sequence[Suite]) -> tuple[CoverageGoal, ...]:
 
 
 def _prover_path_names(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]]:
-    """The names that the prover uses for each path. It also distinguishes branches that only update ghost variables."""
+    """The prover's names for the paths of each path or action. It also has branches that only update ghost state."""
     labels, found = PathLabels(spec), dict[CoverageGoal, set[tuple[str, str]]]()
     for action in spec.actions:
+        found[whole := CoverageGoal("action", action.qualified)] = set()
         for path in control_paths_of(spec, action):
             goal = CoverageGoal("path", labels.path(action.qualified, path.branches))
-            found.setdefault(goal, set()).add((action.qualified, path.label))
+            for each in (goal, whole):
+                found.setdefault(each, set()).add((action.qualified, path.label))
     return found
 
 
 def _impossible_paths(spec: ir.Spec, budget: Budget) -> tuple[CoverageGoal, ...]:
-    """The paths whose conditions contradict each other; none if the prover does not support the spec."""
+    """The paths whose conditions contradict each other, and the actions that have no others."""
     from quorate.prove.infeasible_paths import find_contradictory_paths
 
     try:
         never = find_contradictory_paths(spec, budget)
-    except SpecError:
-        return ()
+    except SpecError:  # the prover does not support the spec
+        never = frozenset()
     return tuple(goal for goal, ways in sorted(_prover_path_names(spec).items(), key=str) if ways <= never)
 
 
