@@ -93,6 +93,7 @@ def test_a_saved_plan_gives_the_same_run(tmp_path):
         ("read x; cat /dev/zero", "flood", "more than 8 MiB"),
     ],
 )
+@pytest.mark.slow
 def test_a_node_that_breaks_the_protocol_fails(script, kind, message, monkeypatch):
     monkeypatch.setattr(simulation, "MAX_MESSAGES", 50)
     failure = failure_of(["sh", "-c", script])
@@ -101,6 +102,7 @@ def test_a_node_that_breaks_the_protocol_fails(script, kind, message, monkeypatc
 
 
 @pytest.mark.parametrize("script", ["sleep 600", "read x; printf '{'; sleep 600", "yes >&2"])
+@pytest.mark.slow
 def test_a_node_that_never_says_idle_fails(script):
     failure = failure_of(["sh", "-c", script], answer_limit=0.1, nodes=1)
     assert (failure.kind, json.loads(failure.line)["body"]["type"]) == ("hang", "init")
@@ -113,6 +115,7 @@ def test_messages_that_never_end_are_a_flood(monkeypatch):
 
 
 @pytest.mark.parametrize("options", [{"calls": ("bump",)}, {"workload": "lin-kv"}, {"workload": "g-set"}])
+@pytest.mark.slow
 def test_a_node_that_never_replies_fails(options):
     failure = failure_of(["sh", "-c", f"while read x; do {IDLE}; done"], without=("crash",), **options)
     assert (failure.kind, "never replies" in failure.message) == ("no answer", True)
@@ -126,6 +129,7 @@ def test_a_node_that_never_replies_fails(options):
         ('{"type": "generate_ok"}', "must have the member `id`"),
     ],
 )
+@pytest.mark.slow
 def test_a_node_that_replies_wrongly_fails(body, message):
     reply = f"""x=${{x#*: }}; echo '{{"dest": '${{x%%,*}}', "body": {body}}}'"""
     script = f"read x; {IDLE}; while read x; do {reply}; {IDLE}; done"
@@ -149,6 +153,7 @@ def test_a_node_that_exits_after_its_last_answer_fails(monkeypatch):
         ("def events(", "SyntaxError"),
     ],
 )
+@pytest.mark.slow
 def test_glue_that_fails_is_an_error(text, message, tmp_path):
     (tmp_path / "glue.py").write_text(text)
     campaign = prepare(glue=str(tmp_path / "glue.py"))
@@ -202,6 +207,7 @@ def test_a_message_without_a_handler_is_no_step():
     assert (run.judgement.trace.answer, run.coverage.steps) == (Conforms.YES, {"Node.tell"})
 
 
+@pytest.mark.slow
 def test_a_timer_that_is_due_with_a_request_is_an_input_of_its_own():
     campaign = prepare(calls=("bump",), nodes=2)
     plan = replace(campaign.first, items=(Request(1.0, "n1", "c1", {"type": "bump"}, "bump"),))
