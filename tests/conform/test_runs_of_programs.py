@@ -488,3 +488,45 @@ def test_a_spec_with_several_networks_is_checked_in_pieces() -> None:
     answer = run(HEAD, *GRANTED, again, network="fifo", window=4).answer
     assert answer.answer is YES and not answer.notes
     assert run(HEAD, *GRANTED, GRANTED[-1], network="fifo", window=4).answer.answer is NO
+
+
+def test_each_input_has_its_own_number_of_silent_steps() -> None:
+    text = """
+spec Tick
+sort Node
+message Ping from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable n: 0..2 = 0
+    timeout tick
+        require n < 2
+        n := n + 1
+    action fire(p in Node)
+        require n == 2
+        send Ping to p
+    on Ping
+        skip
+"""
+    checker = RunChecker(spec_of(text), NameMap(hidden=("Node.tick",), most_hidden=1))
+    head = {"trace": 1, "inputs": True, "nodes": {"Node": ["a", "b"]}}
+    fired = {"node": "a", "sent": [{"id": "1", "type": "Ping", "to": "b"}]}
+    assert checker.check([head, {"node": "a", "sent": []}, fired]).answer.answer is YES
+    assert checker.check([head, fired]).answer.answer is NO
+
+
+def test_an_invariant_that_is_undefined_in_another_run_is_not_certainly_violated() -> None:
+    text = """
+spec Partial
+state s: Set[0..3] = {1}
+state bad: Bool = false
+action go(b in Bool)
+    if b
+        s := {}
+    else
+        bad := true
+invariant Good
+    not bad and (max x in s) < 3
+"""
+    checker = RunChecker(spec_of(text))
+    assert checker.check([{"action": "go"}]).answer.answer is not NO
+    assert checker.check([{"action": "go", "args": {"b": False}}]).answer.answer is NO

@@ -64,7 +64,7 @@ def _why_uncertain(others: Findings) -> str:
     """Why a run without a violation can exist, although the search for one has failed; empty if it cannot."""
     if not others.deviates:
         return others.stopped or next((each.doubt for each in others.deviations), INEXACT)
-    return "in another run, it needs an element past the end of an order" if others.has_passed_end else ""
+    return "in another run, it or a step is undefined" if others.has_undefined_step else ""
 
 
 def _with_violation(found: Findings, violation: Violation, doubt: str) -> Findings:

@@ -30,6 +30,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.unbounded_types import unbounded_types, unbounded_types_in
 from quorate.language.passes.transit_reads import replace_transit_reads_by_sent, transit_variables_read
 from quorate.support.budget import Budget
+from quorate.verdict.check import FAILED_ASSERTION
 
 MAX_TRIED = 1000
 """How many failed attempts are kept for the explanation."""
@@ -75,7 +76,7 @@ class Successors:
         self.undecided_since = self.survey.events  # the least number of events before such a step
         self.here = 0  # the number of events before the event that is tried
         self.assumed: set[EventIndex] = set()
-        self.has_passed_end = False  # of an order, in an `after` block
+        self.has_undefined_step = False  # for another reason than a false assertion
         self.left_of_input: dict[EventIndex, ResolvedEvent] = {}  # the part that no run has explained
         self.unnamed = UnnamedChoices(self.matcher.domains, slack)
         self.cells = Cells(self.driver, self.matcher.domains)
@@ -236,7 +237,7 @@ class Successors:
                 self.note_undecided(result.stop)
             elif isinstance(result, BlockedStep) and isinstance(result.stop, EvaluationError):
                 self.at_bound.update(unbounded_types(self.driver.spec))
-                self.has_passed_end |= result.stop.code == "Q0607"
+                self.has_undefined_step |= result.stop.code != FAILED_ASSERTION
             elif self.guards.reasons and not self.excuse and (excuse := self.guards.first_reason([result])):
                 others = self.driver.try_action(state, candidate.action, given, self._passes_if_undecided)
                 self.excuse = excuse if any(isinstance(each, TakenStep) or each.stop for each in others) else ""

@@ -145,7 +145,7 @@ class Findings:
     spellings: Mapping[str, str] = field(default_factory=dict)
     not_done: tuple[CheckNotDone, ...] = ()
     run: FittingRun | None = None
-    has_passed_end: bool = False  # as in `Successors`
+    has_undefined_step: bool = False  # as in `Successors`
 
     @property
     def deviates(self) -> bool:
@@ -316,10 +316,14 @@ class _PieceSearch:
         return names.index(name)
 
     def _may_defer(self, commuting: Commutativity) -> bool:
-        """Whether neither an event nor a step of another node can tell in which input a silent step is taken."""
+        """Whether neither an event nor a step of another node can tell in which input a silent step is taken.
+
+        A stated number of silent steps holds for each input, so those of several inputs must not share it.
+        """
         survey = self.survey
         has_fields = self.job.trace.header.complete or any(own or others for _, own, others in survey.kinds)
-        return commuting.all_isolated() and not (has_fields or survey.is_piece or survey.gaps)
+        is_counted = bool(self.job.renaming.most_hidden)
+        return commuting.all_isolated() and not (has_fields or is_counted or survey.is_piece or survey.gaps)
 
     def _fully_logged_kinds(self) -> frozenset[str]:
         """The kinds of messages that can be received only with an id that the trace has sent."""
@@ -525,7 +529,7 @@ class _PieceSearch:
             sizes=tuple(
                 each for each in self.driver.instance.sizes if each[0] not in varying and each[1] != str(NO_BOUND)
             ),
-            has_passed_end=self.steps.has_passed_end,
+            has_undefined_step=self.steps.has_undefined_step,
             overrun=frozenset(self.driver.monitor.overrun),
             margins={order: min(self.slack[order], _MAX_KEPT_MARGIN) for order in axes},
         )
