@@ -10,7 +10,7 @@ import pytest
 from quorate.conform import replay
 from quorate.conform.conformance import ConformanceOptions
 from quorate.conform.read.events import TraceFiles
-from quorate.conform.resolve.map_file import NameMap
+from quorate.conform.resolve.map_file import NameMap, read_map
 from quorate.conform.runs import CheckedRun, RunChecker, RunCoverage
 from quorate.language.load import load
 from quorate.report.text.conform import answer_sentence
@@ -530,3 +530,33 @@ invariant Good
     checker = RunChecker(spec_of(text))
     assert checker.check([{"action": "go"}]).answer.answer is not NO
     assert checker.check([{"action": "go", "args": {"b": False}}]).answer.answer is NO
+
+
+COUNTER = """
+spec Counter
+sort Node
+message Count(n: 0..3) from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable n: 0..3 = 0
+    action bump
+        require n < 3
+        n := n + 1
+    timeout tell
+        send Count(n) to self
+    on Count
+        skip
+"""
+COUNTER_HEAD = {"trace": 1, "inputs": True, "nodes": {"Node": ["a"]}}
+
+
+def test_an_empty_list_of_hidden_steps_allows_no_silent_step(tmp_path: Path) -> None:
+    (path := tmp_path / "map.toml").write_text("hidden = []")
+    lines = [COUNTER_HEAD, {"node": "a", "sent": [message("1", "Count", "a", n=1)]}]
+    assert RunChecker(spec_of(COUNTER)).check(lines).answer.answer is YES
+    assert RunChecker(spec_of(COUNTER), read_map(str(path))).check(lines).answer.answer is NO
+
+
+def test_an_action_that_a_line_names_can_still_be_silent() -> None:
+    lines = [COUNTER_HEAD, {"node": "a", "action": "bump"}, {"node": "a", "sent": [message("1", "Count", "a", n=2)]}]
+    assert RunChecker(spec_of(COUNTER)).check(lines).answer.answer is YES

@@ -1,12 +1,14 @@
 """Conformance of many runs in memory to one spec, and the steps and branches that they cover."""
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from quorate.conform.conformance import ConformanceOptions, check_logs
 from quorate.conform.read.events import Json, TraceLine
 from quorate.conform.read.log_files import LogFile
 from quorate.conform.replay import TraceSpec
+from quorate.conform.resolve.actions import is_free_step
 from quorate.conform.resolve.map_file import NameMap
 from quorate.language import ir
 from quorate.language.traverse import walk_parts
@@ -59,12 +61,29 @@ class RunChecker:
         self._renaming, self._options = renaming, options or ConformanceOptions()
         self._prepared = TraceSpec(spec, self._options.invariants, branches)
 
-    def check(self, lines: Iterable[Mapping[str, Json]], name: str = "run") -> CheckedRun:
+    def check(self, lines: Sequence[Mapping[str, Json]], name: str = "run") -> CheckedRun:
         """Check the objects of a trace, of which the first can be a header. Raises SpecError if one is invalid."""
-        log = LogFile(name, content=(_encode_line(line, name, number) for number, line in enumerate(lines, 1)))
-        answer, replayed = check_logs(self._prepared, [log], self._renaming, self._options)
+        encoded = [_encode_line(line, name, number) for number, line in enumerate(lines, 1)]
+        for renaming in self._readings(lines):
+            log = LogFile(name, content=iter(encoded))
+            answer, replayed = check_logs(self._prepared, [log], renaming, self._options)
+            if answer.answer is Conforms.YES:
+                break
         coverage = RunCoverage(frozenset(action for action, _ in answer.actions), replayed.branches)
         return CheckedRun(answer, coverage if answer.answer is Conforms.YES else RunCoverage(), replayed.untested)
+
+    def _readings(self, lines: Sequence[Mapping[str, Json]]) -> Iterator[NameMap]:
+        """Yield the map, and before it one in which no action that a line names is also a silent step of an input.
+
+        That can only accept a run sooner. Otherwise a silent `broadcast(v)` is tried with each value in each input.
+        """
+        renaming, names = self._renaming or NameMap(), [line.get("action") for line in lines]
+        actions = filter(is_free_step, self._prepared.searched.actions)
+        named = {each.qualified for each in actions if each.name in names or each.qualified in names}
+        has_silent = bool(lines and lines[0].get("inputs")) and not renaming.hidden and renaming.most_hidden != 0
+        if has_silent and not named <= renaming.requested:
+            yield replace(renaming, requested=renaming.requested | named)
+        yield renaming
 
     def missed_steps(self, coverage: RunCoverage) -> tuple[str, ...]:
         """The actions that no run has taken. A loss is none of them, because no trace shows it."""

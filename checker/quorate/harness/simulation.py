@@ -101,6 +101,7 @@ class _Simulation:
         self.message_faults = [item for item in plan.items if isinstance(item, MessageFault)]
         self.sent_at: dict[tuple[str, str, str], list[float]] = {}  # by link and type
         self.sent_on: Counter[tuple[str, str]] = Counter()
+        self.sent_types: Counter[str] = Counter()
         self.last_arrival: dict[tuple[str, str, ir.Network | None], float] = {}
 
     # --- the run ----------------------------------------------------------------------------------
@@ -282,6 +283,7 @@ class _Simulation:
     def _transmit(self, host: _Host, message: Message) -> None:
         link = host.name, message.dest
         self.sent_on[link] += 1
+        self.sent_types[message.type] += 1
         if self.sent_on.total() > MAX_MESSAGES:
             raise self._flood(message)
         kind = self.trace.kinds.get(message.id, self.trace.kind_of(message.body))
@@ -338,4 +340,5 @@ class _Simulation:
     def _flood(self, message: Message) -> NodeFailed:
         (sender, receiver), most = self.sent_on.most_common(1)[0]
         text = f"the nodes send more than {MAX_MESSAGES:,} messages, {most:,} of them from {sender} to {receiver}"
+        text += ", and {1:,} of the type `{0}`".format(*self.sent_types.most_common(1)[0])
         return NodeFailed("flood", sender, f"{text}; if that is normal, lower `--seconds`", message.line)

@@ -93,7 +93,7 @@ class NameMap:
         for name, table in tables.items():
             if keys := sorted(f"`{key}`" for key in table if (name, key) not in self.used):
                 yield f"the trace has no match for {', '.join(keys)} in `{name}` of the map file"
-        if self.most_hidden is not None and not (self.hidden or has_inputs):
+        if self.most_hidden and not (self.hidden or has_inputs):
             yield "`most_hidden` in the map file has no effect without `hidden`"
 
     def _use_entry(self, table: str, key: str) -> bool:
@@ -284,6 +284,8 @@ def read_map(path: str) -> NameMap:
             raise _map_file_error(path, f"`{name}` must be a list of names")
     if content.get("most_hidden", 0) < 0:
         raise _map_file_error(path, "`most_hidden` must be 0 or greater")
+    if content.get("hidden") == []:
+        content.setdefault("most_hidden", 0)
     for name in ("ignore", "unlogged"):
         content[name] = frozenset(content.get(name, ()))
     for name in content.keys() & {"hidden", "node_sorts"}:
