@@ -324,3 +324,59 @@ def test_a_late_reply_is_no_deviation(mode, has_glue, answer, tmp_path):
     command = [sys.executable, "-S", "-c", POLLING, mode]
     (run,) = trials(prepare(command, ECHO, glue=str(glue) if has_glue else None, seeds=1, seconds=6))
     assert run.judgement.trace.answer is answer
+
+
+EPOCHS = """spec Epochs
+order Epoch from zero
+message Hello(epoch: Epoch) from Store to Monitor
+network lossy, duplicating, reordering
+single role Store
+    fault crash
+    durable epoch: Epoch = zero
+    buffered epoch
+    send Hello after sync
+    on restart
+        epoch := epoch.next
+        send Hello(epoch) to Monitor
+single role Monitor
+    durable top: Epoch = zero
+    on Hello(m)
+        top := max(top, m.epoch)
+invariant Known
+    Monitor.top <= Store.epoch
+"""
+EPOCH_NODE = """
+import json, os, pathlib, sys
+disk = pathlib.Path(os.environ["QUORATE_DATA"], "epoch")
+for body in (json.loads(line)["body"] for line in sys.stdin):
+    if body["type"] == "init" and body["role"] == "Store":
+        disk.write_text(str(epoch := int(disk.read_text()) + 1 if disk.exists() else 0))
+        epoch and print(json.dumps({"dest": "Monitor", "body": {"type": "Hello", "epoch": epoch}}))
+    print('{"idle": null}', flush=True)
+"""
+
+
+@pytest.mark.slow
+def test_a_message_that_waits_for_the_disk_is_no_part_of_the_restart():
+    runs = trials(prepare([sys.executable, "-S", "-c", EPOCH_NODE], EPOCHS, seeds=3, seconds=4))
+    assert {run.judgement.trace.answer for run in runs} == {Conforms.YES}
+    assert any("Store.send Hello" in run.coverage.steps for run in runs)
+
+
+def test_a_spec_that_starts_with_messages_is_refused():
+    with pytest.raises(quorate.SpecError, match="`initially` sends"):
+        prepare(text=ECHO + "initially send Ping from Asker to Peer\n")
+
+
+def test_nodes_of_an_order_are_numbers():
+    assert prepare(text=SPEC.replace("sort Node", "order Node")).first.groups == {"Node": ("0", "1", "2")}
+
+
+@pytest.mark.slow
+def test_each_input_is_an_event_if_a_silent_step_reads_shared_state():
+    text = SPEC.replace("role Node", "shared open: Bool = false\nrole Node").replace("count > 900", "open", 1)
+    silent = ["sh", "-c", f"while read x; do {IDLE}; done"]
+    counts = [
+        len(trials(prepare(silent, each, seeds=1, without=("crash",)))[0].record.trace.lines) for each in (SPEC, text)
+    ]
+    assert counts == [1, 4]

@@ -194,3 +194,23 @@ def test_an_action_is_impossible_if_all_its_paths_are(body):
 def test_an_action_with_a_possible_path_is_not_impossible():
     found = generated(SPEC.format("\n    require x > 1\n    if x < 1\n        x := 0"))
     assert [*map(str, found.impossible)] == ["path look: x < 1"] and "action look" in steps_by_goal(found)
+
+
+def test_a_goal_that_only_one_instance_has_is_reported():
+    text = """spec G2
+state x: 0..50 = 0
+action up
+    require x < 50
+    x := x + 1
+invariant Small
+    x <= 50
+reachable High
+    x == 40
+instance all
+    allow deadlock
+instance safety
+    check Small
+    allow deadlock
+"""
+    spec = load_source(Source("x.spec", text.replace("50", "5000").replace("40", "4000"))).spec
+    assert [*map(str, generate_all(spec, spec.instances, 10).missed_goals)] == ["reachable High"]

@@ -18,7 +18,15 @@ from quorate.harness.node import NodeFailed, NodeProcess
 from quorate.harness.plan import Item, Plan, Request, describe_item
 from quorate.harness.recording import Recording, begin_recording
 from quorate.harness.steps import Message, Step, Translator
-from quorate.harness.system import all_nodes, crashing_roles, is_breaking, is_client, network_faults, restart_messages
+from quorate.harness.system import (
+    all_nodes,
+    crashing_roles,
+    is_breaking,
+    is_client,
+    network_faults,
+    restart_messages,
+    roles_reading_shared_state,
+)
 from quorate.harness.workloads import Json
 from quorate.language import ir
 from quorate.source import Source
@@ -86,6 +94,7 @@ class _Simulation:
         self.hosts = {name: _Host(name, role, os.path.join(directory, str(i))) for i, (name, role) in enumerate(roles)}
         self.trace = begin_recording(plan.groups, program.message_names)
         self.handlers = {(action.role, action.message) for action in spec.actions if action.kind == "on"}
+        self.timed_roles = roles_reading_shared_state(spec)
         self.clients = Clients(plan)
         self.accepted_calls = 0
         self.stderr: dict[str, str] = {}
@@ -230,6 +239,8 @@ class _Simulation:
         events = self.translator.events(step)
         if host.starts > 1 and message is not None and (message.src, message.type) == (_HARNESS, "init"):
             events = self.trace.with_restart(step, events, restart_messages(self.spec, host.role))
+        if host.role in self.timed_roles and not any("sent" in event for event in events):
+            events.append({**step.stamp, "sent": []})  # a silent step may be possible only now
         self.trace.add(step, events)
         for each in step.sent:
             if (each.dest, each.type) == (_HARNESS, "error"):

@@ -6,6 +6,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from quorate.conform.resolve.actions import is_free_step
 from quorate.conform.stepping.action_bodies import sent_kinds
 from quorate.language import ir
+from quorate.language.passes.limits import may_start_with_messages
+from quorate.language.traverse import walk_with_callees
 from quorate.source import Diagnostic, SpecError, did_you_mean
 
 type Groups = Mapping[str, tuple[str, ...]]
@@ -50,6 +52,8 @@ def choose_nodes(spec: ir.Spec, request: NodeRequest) -> Groups:
             groups[sort] = (size,) if isinstance(size, str) else tuple(size)
         elif sort in spec.fixed_sizes and size == 1:
             groups[sort] = (sort,)
+        elif any(order.name == sort for order in spec.orders):
+            groups[sort] = tuple(map(str, range(min(size, MAX_NODES + 1))))
         else:
             prefix = "n" if len(sizes) == 1 else sort.lower() + "_" * is_client(f"{sort.lower()}1")
             groups[sort] = tuple(f"{prefix}{i + 1}" for i in range(min(size, MAX_NODES + 1)))
@@ -61,6 +65,8 @@ def check_nodes(spec: ir.Spec, groups: Groups) -> None:
     """Raise SpecError (Q1400) unless these nodes can run the spec."""
     if any(network.synchronous for network in spec.networks):
         raise option_error("`test` cannot run a synchronous network", "record the program, and use `quorate conform`")
+    if any(may_start_with_messages(spec, each) for each in spec.variables if each.holds_messages):
+        raise option_error("`test` cannot run a spec in which `initially` sends", "let a first step of a node send")
     if not groups:
         raise option_error(f"`{spec.name}` has no role", "name the sort of its nodes, as in `--nodes Server=3`")
     known = [*(each.name for each in (*spec.sorts, *spec.orders)), OTHER]
@@ -139,4 +145,15 @@ def restart_messages(spec: ir.Spec, role: str) -> dict[str, bool]:
     steps = [each for each in spec.actions if each.role == role]
     crashes = (each for each in steps if each.kind == "crash" and not each.interrupts)
     later = {kind for step in filter(is_free_step, steps) for kind in sent_kinds(spec, step)}
-    return {kind: kind in later for crash in crashes for kind in sent_kinds(spec, crash)}
+    waiting = {each.name for each in spec.variables if each.kind == "queued" and each.role == role}
+    return {kind: kind in later for crash in crashes for kind in sent_kinds(spec, crash, but=waiting)}
+
+
+def roles_reading_shared_state(spec: ir.Spec) -> set[str]:
+    """Return the roles whose own steps can depend on the time at which they are taken."""
+    shared = {each.name for each in spec.variables if each.kind == "state"}
+    return {
+        str(step.role)
+        for step in filter(is_free_step, spec.actions if shared else ())
+        if any(isinstance(part, ir.Read) and part.name in shared for part in walk_with_callees(spec, step))
+    }

@@ -213,10 +213,9 @@ def generate_all(
 
 
 def _unreached_goals(suites: Sequence[Suite]) -> tuple[CoverageGoal, ...]:
-    """The goals that all instances have missed. One without crashes does not have the goals for them."""
+    """The goals that no instance has reached. Not each instance has each goal."""
     reached = {goal for suite in suites for scenario in suite.scenarios for goal in scenario.covers}
-    missed = dict.fromkeys(goal for suite in suites for goal in suite.missed if goal not in reached)
-    return tuple(goal for goal in missed if goal.kind == "crash" or all(goal in suite.missed for suite in suites))
+    return tuple(dict.fromkeys(goal for suite in suites for goal in suite.missed if goal not in reached))
 
 
 def _prover_path_names(spec: ir.Spec) -> dict[CoverageGoal, set[tuple[str, str]]]:

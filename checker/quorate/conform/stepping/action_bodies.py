@@ -1,6 +1,6 @@
 """The statements of actions, through branches and procedures."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Container, Iterable, Iterator
 
 from quorate.language import ir, traverse
 from quorate.language import types as ty
@@ -34,14 +34,17 @@ def pick_binders(spec: ir.Spec, body: Iterable[ir.Statement]) -> Iterator[ir.Bin
     yield from (statement.binder for statement in statements(spec, body) if isinstance(statement, ir.Pick))
 
 
-def sent_kinds(spec: ir.Spec, action: ir.ActionDecl) -> set[str]:
-    """The kinds of messages that an action may send."""
-    return {kind for kind, _ in _built_messages(spec, action)}
+def sent_kinds(spec: ir.Spec, action: ir.ActionDecl, but: Container[str] = ()) -> set[str]:
+    """The kinds of messages that an action may send or put aside, `but` not into these variables."""
+    return {kind for kind, _ in _built_messages(spec, action, but)}
 
 
-def _built_messages(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[tuple[str, tuple[ir.Expr, ...]]]:
+def _built_messages(
+    spec: ir.Spec, action: ir.ActionDecl, but: Container[str] = ()
+) -> Iterator[tuple[str, tuple[ir.Expr, ...]]]:
     """The kind and the fields of each message that an action builds."""
-    exprs = (e for s in statements(spec, action.body) if isinstance(s, ir.Assign) for e in traverse.subterms(s.value))
+    values = (s.value for s in statements(spec, action.body) if isinstance(s, ir.Assign) and s.variable not in but)
+    exprs = (e for value in values for e in traverse.subterms(value))
     return ((e.type.name, e.fields) for e in exprs if isinstance(e, ir.Construct) and isinstance(e.type, ty.Message))
 
 
