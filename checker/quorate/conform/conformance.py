@@ -18,7 +18,7 @@ from quorate.conform.read.formats import adapter_for
 from quorate.conform.read.log_files import LogFile
 from quorate.conform.read.text_logs import open_text
 from quorate.conform.reading import with_reading_warnings
-from quorate.conform.replay import LONG, Replayed, TraceSpec
+from quorate.conform.replay import LONG, ReplayResult, TraceSpec
 from quorate.conform.resolve.events import crashes_at_restart
 from quorate.conform.resolve.first_state import unclear_starts
 from quorate.conform.resolve.map_file import NameMap
@@ -89,7 +89,7 @@ def check_logs(
     options: ConformanceOptions,
     progress: ProgressCallback | None = None,
     announce: Callable[[Deviation], None] | None = None,
-) -> tuple[Conformance, Replayed]:
+) -> tuple[Conformance, ReplayResult]:
     """Like `conform`, and also returns the results of the replay."""
     budget, spec = Budget(options.timeout), prepared.written
     renaming = replace(renaming or NameMap(), used=set())
@@ -177,7 +177,7 @@ def _check_ordered(spec: ir.Spec, header: Header) -> None:
             raise SpecError([Diagnostic("Q0616", message, span, hint)])
 
 
-def _check_whole_trace(job: PieceJob, prepared: TraceSpec) -> tuple[Conformance, Replayed] | None:
+def _check_whole_trace(job: PieceJob, prepared: TraceSpec) -> tuple[Conformance, ReplayResult] | None:
     """The answer for a trace that is short, or that cannot be divided; None for others. Raises SpecError (Q1021)."""
     long = job.trace.follow or job.trace.is_longer(job.window)
     if long and not _why_indivisible(job):

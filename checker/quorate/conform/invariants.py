@@ -7,7 +7,7 @@ that asserts this invariant after each step. So it then tries all orders and cho
 from dataclasses import replace
 
 from quorate.conform.pieces.piece_check import Findings, PieceJob, ShownRejection, TooManyElements, check_piece
-from quorate.conform.replay import INEXACT, InvariantClause, Replayed, TraceSpec, Violation, replay
+from quorate.conform.replay import INEXACT, InvariantClause, ReplayResult, TraceSpec, Violation, replay
 from quorate.conform.stepping.foldable import FoldingAnalysis
 from quorate.language import ir
 from quorate.language.elaborate.assertions import assertion_statement
@@ -18,7 +18,7 @@ from quorate.support.budget import STOPS
 from quorate.verdict import Deviation, EventAtFault, Obstacle
 
 
-def judge_invariants(job: PieceJob, prepared: TraceSpec, found: Findings) -> tuple[Findings, Replayed]:
+def judge_invariants(job: PieceJob, prepared: TraceSpec, found: Findings) -> tuple[Findings, ReplayResult]:
     """The findings for a whole trace, if its run must also satisfy the invariants."""
     if found.deviations or found.stopped or not found.events:
         return found, prepared.not_replayed("there is no run")

@@ -65,7 +65,7 @@ class Violation:
 
 
 @frozen
-class Replayed:
+class ReplayResult:
     """The result of a replay. `untested` has the reason for each invariant that was not tested in full."""
 
     untested: Mapping[str, str]
@@ -115,10 +115,10 @@ class TraceSpec:
         flags = (replace(each, kind="observer") for each in found.spec.variables[len(spec.variables) :])  # not shown
         return replace(found, spec=replace(found.spec, variables=(*spec.variables, *flags)))
 
-    def not_replayed(self, reason: str) -> Replayed:
-        return Replayed({**{clause.name: reason for clause in self.clauses}, **self.untested})
+    def not_replayed(self, reason: str) -> ReplayResult:
+        return ReplayResult({**{clause.name: reason for clause in self.clauses}, **self.untested})
 
-    def notes(self, replayed: Replayed) -> Iterator[str]:
+    def notes(self, replayed: ReplayResult) -> Iterator[str]:
         """The sentences that say which invariants hold in the run, and which were not tested."""
         if held := dict.fromkeys(clause.name for clause in self.clauses if clause.name not in replayed.untested):
             yield f"invariants that hold in this run: {', '.join(held)}"
@@ -160,7 +160,7 @@ class _CountingEvaluator(NarrowEvaluator):
         return counted
 
 
-def replay(job: PieceJob, prepared: TraceSpec, run: FittingRun) -> Replayed:
+def replay(job: PieceJob, prepared: TraceSpec, run: FittingRun) -> ReplayResult:
     """Take the steps of the run again, up to the first violation. Raises Stopped."""
     return _Replay(job, prepared, run).result()
 
@@ -191,7 +191,7 @@ class _Replay:
         self._evaluator = _CountingEvaluator(instance.valuations[0].domains, state_readers(instance))
         self._tests: dict[int, Callable[[StateValues, Env], Value]] = {}
 
-    def result(self) -> Replayed:
+    def result(self) -> ReplayResult:
         state, branches = self._first_state(), set[int]()
         past: deque[tuple[State, TakenStep]] = deque(maxlen=KEPT_STEPS)
         false, position = self._false_clause(None, state), 0
@@ -205,7 +205,7 @@ class _Replay:
                 if (false := self._false_clause(before, state)) is not None:
                     break
         violation = None if false is None else self._violation(false, state, past, position)
-        return Replayed(self._untested, frozenset(branches), violation)
+        return ReplayResult(self._untested, frozenset(branches), violation)
 
     def _first_state(self) -> State:
         assert isinstance(self._first, tuple)

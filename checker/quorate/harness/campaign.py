@@ -116,7 +116,7 @@ class _Tester:
 
     def _note_no_repeat(self, trial: Trial) -> None:
         self.repeats = False
-        self.warnings[_not_repeating(trial.job.plan.seed)] = None
+        self.warnings[_describe_unrepeatable(trial.job.plan.seed)] = None
 
     def _attempt(self, best: Trial, plans: list[Plan]) -> Iterator[Trial | None]:
         until, plan = best.failure_time, best.record.plan
@@ -191,7 +191,7 @@ def _require_trial(answer: Trial | SpecError) -> Trial:
     return answer
 
 
-def _not_repeating(seed: int) -> str:
+def _describe_unrepeatable(seed: int) -> str:
     return (
         f"seed {seed} does not repeat: the same inputs gave other outputs. To shrink and replay a failure, take all "
         "times from `now` and all random numbers from QUORATE_SEED, and keep files only in QUORATE_DATA"

@@ -34,7 +34,7 @@ class Recording:
     def add(self, step: Step, events: list[Json]) -> None:
         self.lines += events
         self.times += [step.time] * len(events)
-        messages = [each for event in events for each in _sent_of(event)]
+        messages = [each for event in events for each in _sent_messages(event)]
         for each in messages:
             self.kinds[str(each.get("id"))] = kind = self.kind_of(each)
             fields = {*each["fields"]} if isinstance(each.get("fields"), dict) else set()
@@ -44,11 +44,13 @@ class Recording:
     def may_answer_late(self, spec: ir.Spec, line: int) -> bool:
         """Whether the event in this line is a tick that may handle a message which its node has only put aside."""
         *earlier, tick = (each for each in self.lines[:line] if each.get("node") == self.lines[line - 1].get("node"))
-        silent = takewhile(lambda event: not (_sent_of(event) or "action" in event), reversed(earlier))
+        silent = takewhile(lambda event: not (_sent_messages(event) or "action" in event), reversed(earlier))
         waiting = {self.kinds.get(str(event.get("received"))) for event in silent}
         handlers = (action for action in spec.actions if action.kind == "on" and action.message in waiting)
         replies = {kind for handler in handlers for kind in sent_kinds(spec, handler)}
-        return not tick.keys() & {"action", "received"} and any(self.kind_of(x) in replies for x in _sent_of(tick))
+        return not tick.keys() & {"action", "received"} and any(
+            self.kind_of(x) in replies for x in _sent_messages(tick)
+        )
 
     def with_restart(self, step: Step, events: list[Json], kinds: Mapping[str, bool]) -> list[Json]:
         """Return the events of a restart. It takes the messages of the `kinds` from `restart_messages`.
@@ -58,13 +60,13 @@ class Recording:
         if any(event.get("action") == "restart" for event in events):
             return events
         sent: list[Json] = []
-        for each in (message for event in events for message in _sent_of(event)):
+        for each in (message for event in events for message in _sent_messages(event)):
             earlier = (x for x in sent if self.kind_of(x) == self.kind_of(each))
             is_first = all(x.get("fields") == each.get("fields") and x.get("to") != each.get("to") for x in earlier)
             if self.kind_of(each) in kinds and (is_first or not kinds[self.kind_of(each)]):
                 sent.append(each)
         for event in events:
-            if _sent_of(event):
+            if _sent_messages(event):
                 event["sent"] = [each for each in event["sent"] if each not in sent]
         return [{**step.stamp, "action": "restart", "sent": sent}, *events]
 
@@ -74,6 +76,6 @@ def begin_recording(groups: Groups, message_names: Mapping[str, str]) -> Recordi
     return Recording(message_names, [{"trace": 1, "inputs": True, "ordered": True, "nodes": nodes}], [0.0])
 
 
-def _sent_of(event: Json) -> list[Json]:
+def _sent_messages(event: Json) -> list[Json]:
     """Return the messages of an event. One that is malformed is left to the check of the trace."""
     return [each for each in event["sent"] if isinstance(each, dict)] if isinstance(event.get("sent"), list) else []

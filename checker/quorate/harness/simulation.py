@@ -53,7 +53,7 @@ class Program:
 
 @frozen
 class Record:
-    """What has happened in a run. Its `plan` has the items that had an effect, in their order.
+    """The course of a run. Its `plan` has the items that had an effect, in their order.
 
     `stderr` has the end of each node's standard error, and `digest` covers all their outputs.
     """

@@ -1,4 +1,4 @@
-"""What the runs of a test add up to."""
+"""The totals of the runs of a test."""
 
 from collections import Counter
 from collections.abc import Iterator

@@ -24,7 +24,7 @@ _LATE = (
 
 @frozen
 class Subject:
-    """What all runs of a test share. A failure is saved in `directory`."""
+    """The parts that all runs of a test share. A failure is saved in `directory`."""
 
     spec: ir.Spec
     program: Program
@@ -84,14 +84,14 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
             checker, record.trace.lines, history, workload.model, workload.level, subject.directory
         )
     except SpecError as error:
-        raise SpecError(_in_seed(each, job.plan.seed) for each in error.diagnostics) from None
+        raise SpecError(_add_seed(each, job.plan.seed) for each in error.diagnostics) from None
     fault = judgement.trace.fault
     if judgement.trace.answer is Conforms.NO and fault and record.trace.may_answer_late(subject.spec, fault.line):
         judgement = replace(judgement, trace=make_inconclusive(judgement.trace, _LATE))
     return Trial(job, record, replace(judgement, failure=record.failure), checked.coverage, dict(checked.untested))
 
 
-def _in_seed(diagnostic: Diagnostic, seed: int) -> Diagnostic:
+def _add_seed(diagnostic: Diagnostic, seed: int) -> Diagnostic:
     is_misfit = diagnostic.code in ("Q1002", "Q1003")
     hints = filter(None, (diagnostic.hint, _MISFIT_HINT * is_misfit))
     return replace(

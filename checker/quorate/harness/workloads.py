@@ -1,4 +1,4 @@
-"""What clients request: Maelstrom's workloads, whose history is checked, and calls of the spec's actions."""
+"""The requests of clients: Maelstrom's workloads, whose history is checked, and calls of the spec's actions."""
 
 import random
 from collections.abc import Callable, Mapping
