@@ -132,9 +132,7 @@ class Translator:
         try:
             with ResourceGuard(self._seconds, strict=True):
                 yield
-        except KeyboardInterrupt:
-            raise
-        except BaseException as error:  # also an attempt to exit
+        except (Exception, Stopped, SystemExit) as error:
             is_late = isinstance(error, Stopped) and error.limit == "time"
             why = f"it needs more than {self._seconds:g} s" if is_late else f"{type(error).__name__}: {error}"
             frames = traceback.walk_tb(error.__traceback__)
