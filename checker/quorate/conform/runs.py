@@ -75,7 +75,7 @@ class RunChecker:
     def _readings(self, lines: Sequence[Mapping[str, Json]]) -> Iterator[NameMap]:
         """Yield the map, and before it one in which no action that a line names is also a silent step of an input.
 
-        That can only accept a run sooner. Otherwise a silent `broadcast(v)` is tried with each value in each input.
+        The first map can only accept a run. Without it, each input tries a silent `broadcast(v)` with each value.
         """
         renaming, names = self._renaming or NameMap(), [line.get("action") for line in lines]
         actions = filter(is_free_step, self._prepared.searched.actions)

@@ -316,7 +316,7 @@ class _PieceSearch:
         return names.index(name)
 
     def _may_defer(self, commuting: Commutativity) -> bool:
-        """Whether neither an event nor a step of another node can tell in which input a silent step is taken.
+        """Whether a silent step can move to its node's next input, because no event or other node depends on it.
 
         A stated number of silent steps holds for each input, so those of several inputs must not share it.
         """
