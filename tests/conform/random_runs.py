@@ -152,7 +152,7 @@ class Run:
         return None if found is None else found[0]
 
     def found(self, **options: Any) -> Conformance:
-        return checker(self.writer, self.silent, **options).check(with_copies(self.lines)).answer
+        return checker(self.writer, self.silent, **options).check(list(with_copies(self.lines))).answer
 
 
 @cache

@@ -532,8 +532,8 @@ invariant Good
     assert checker.check([{"action": "go", "args": {"b": False}}]).answer.answer is NO
 
 
-COUNTER = """
-spec Counter
+TELLER = """
+spec Teller
 sort Node
 message Count(n: 0..3) from Node to Node
 network lossy, duplicating, reordering
@@ -547,16 +547,16 @@ role Node
     on Count
         skip
 """
-COUNTER_HEAD = {"trace": 1, "inputs": True, "nodes": {"Node": ["a"]}}
+TELLER_HEAD = {"trace": 1, "inputs": True, "nodes": {"Node": ["a"]}}
 
 
 def test_an_empty_list_of_hidden_steps_allows_no_silent_step(tmp_path: Path) -> None:
     (path := tmp_path / "map.toml").write_text("hidden = []")
-    lines = [COUNTER_HEAD, {"node": "a", "sent": [message("1", "Count", "a", n=1)]}]
-    assert RunChecker(spec_of(COUNTER)).check(lines).answer.answer is YES
-    assert RunChecker(spec_of(COUNTER), read_map(str(path))).check(lines).answer.answer is NO
+    lines = [TELLER_HEAD, {"node": "a", "sent": [message("1", "Count", "a", n=1)]}]
+    assert RunChecker(spec_of(TELLER)).check(lines).answer.answer is YES
+    assert RunChecker(spec_of(TELLER), read_map(str(path))).check(lines).answer.answer is NO
 
 
 def test_an_action_that_a_line_names_can_still_be_silent() -> None:
-    lines = [COUNTER_HEAD, {"node": "a", "action": "bump"}, {"node": "a", "sent": [message("1", "Count", "a", n=2)]}]
-    assert RunChecker(spec_of(COUNTER)).check(lines).answer.answer is YES
+    lines = [TELLER_HEAD, {"node": "a", "action": "bump"}, {"node": "a", "sent": [message("1", "Count", "a", n=2)]}]
+    assert RunChecker(spec_of(TELLER)).check(lines).answer.answer is YES
