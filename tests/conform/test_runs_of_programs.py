@@ -560,3 +560,38 @@ def test_an_empty_list_of_hidden_steps_allows_no_silent_step(tmp_path: Path) -> 
 def test_an_action_that_a_line_names_can_still_be_silent() -> None:
     lines = [TELLER_HEAD, {"node": "a", "action": "bump"}, {"node": "a", "sent": [message("1", "Count", "a", n=2)]}]
     assert RunChecker(spec_of(TELLER)).check(lines).answer.answer is YES
+
+
+PINGER = """
+spec Pinger
+sort Node
+message Ping(n: 0..3) from Node
+network lossy, duplicating, reordering
+role Node
+    durable count: 0..3 = 0
+    action ping
+        require count < 3
+        count := count + 1
+        send Ping(count)
+    on Ping
+        skip
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("receivers", "fields", "count", "expected", "is_whole"),
+    [
+        ("bcd", {}, 1, YES, True),
+        ("bcd", {}, 2, YES, False),
+        ("bcd", {}, 3, YES, False),
+        ("bc", {}, 3, NO, False),
+        ("bcd", {"n": 1}, 2, NO, True),
+    ],
+)
+def test_copies_without_a_field_can_be_of_different_broadcasts(receivers, fields, count, expected, is_whole):
+    head = {**INPUTS, "nodes": {"Node": [*"abcd"]}}
+    event = {"node": "a", "set": {"count": count}, "sent": [message(to, "Ping", to, **fields) for to in receivers]}
+    answer = RunChecker(spec_of(PINGER)).check([head, event]).answer
+    assert answer.answer is expected
+    assert any("`to` of `Ping`" in each.text for each in answer.not_done) is not is_whole

@@ -6,6 +6,7 @@ or is *silent*. The runs with the fewest silent steps come first, and the others
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from heapq import heappop, heappush
 from itertools import chain, combinations, count, islice
 from typing import NamedTuple
@@ -16,7 +17,7 @@ from quorate.conform.match.successors import MAX_TRIED, Attempt, Successors
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.members import EventForm
-from quorate.conform.resolve.patterns import MessagePattern, group_copies
+from quorate.conform.resolve.patterns import MessagePattern, group_copies, unchecked_end
 from quorate.conform.stepping.action_bodies import always_sends
 from quorate.conform.stepping.folding import UndecidedStep
 from quorate.conform.stepping.single_step import TakenStep
@@ -73,9 +74,9 @@ class InputSteps:
                 except UndecidedStep as reason:
                     self.steps.note_undecided(reason)
         else:
-            sends = tuple(map(tuple, group_copies([pattern for _, pattern in resolved.sent or ()])))
-            first = _Progress(run, sends, bool(resolved.core) or resolved.received is not None)
-            for after in self._finished_runs(first, resolved, tried, trailing=not self._defers):
+            trailing = not self._defers
+            finished = (self._finished_runs(first, resolved, tried, trailing) for first in _beginnings(run, resolved))
+            for after in chain.from_iterable(finished):
                 yield from (runs := self.steps.runs_with_fields(run.state, resolved, after))
                 if not runs and after.past is not run.past and len(tried) < MAX_TRIED:
                     tried.append((run.state, after.past[-1][1]))
@@ -207,6 +208,7 @@ class InputSteps:
         forced = {i for each in fitting if len(each) == 1 for i in each}
         optional = sorted(set[int]().union(*fitting) - forced)
         repeats = any(kind not in self._matcher.transit_kinds for kind, _ in sent)  # a set can merge equal messages
+        repeats |= any(patterns[i].copy_for and patterns[i].full is None for i in optional)
         sizes = range(len(optional) if repeats else len(sent) - len(forced), -1, -1)
         choices = (more for size in sizes for more in combinations(optional, size))
         for more in islice(choices, MAX_ASSIGNMENTS):
@@ -222,6 +224,18 @@ class InputSteps:
             for earlier, later in combinations(queued, 2)
             if later in chosen and earlier not in chosen
         )
+
+
+def _beginnings(run: Hypothesis, resolved: ResolvedEvent) -> Iterator[_Progress]:
+    """The run before an input. Copies that leave out a field are one broadcast, or else parts of different ones."""
+    patterns = [pattern for _, pattern in resolved.sent or ()]
+    groups = group_copies(patterns)
+    needs_core = bool(resolved.core) or resolved.received is not None
+    yield _Progress(run, tuple(map(tuple, groups)), needs_core)
+    if may_differ := [group for group in groups if len(group) > 1 and patterns[group[0]].full is None]:
+        sends = [*(tuple(group) for group in groups if group not in may_differ), *((i,) for i in chain(*may_differ))]
+        unchecked = (unchecked_end("to", patterns[group[0]].kind).text for group in may_differ)
+        yield _Progress(replace(run, not_done=run.not_done.union(unchecked)), tuple(sorted(sends)), needs_core)
 
 
 def _listed(resolved: ResolvedEvent, sends: Iterable[_Send]) -> tuple[tuple[str | None, MessagePattern], ...]:
