@@ -55,3 +55,9 @@ def test_a_planted_bug_fails_at_its_step(protocol, bug, step):
     verdict = run(protocol, bug, seconds=0.5, seeds=20)
     assert not verdict.passed
     assert verdict.run.judgement.trace.fault.action == step, as_text(verdict)
+
+
+def test_a_commit_of_an_older_term_fails():
+    """It needs a fault while an entry is under way."""
+    verdict = run("raft", "commits entry of older term", seconds=2, seed=1, seeds=20, operations=40)
+    assert verdict.run.judgement.fault == "deviation of advance_commit: `has(n, term)` is false", as_text(verdict)

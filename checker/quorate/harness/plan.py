@@ -92,18 +92,27 @@ def draw_plan(
     """Return the plan with requests and faults for its seed. Each seed has its own mixture, which can lack any kind."""
     rng = random.Random(f"plan {empty.seed}")
     seconds, nodes = empty.seconds, all_nodes(empty.groups)
-    items: list[Item] = [*_draw_requests(spec, empty, calls, operations, rng)]
+    requests = _draw_requests(spec, empty, calls, operations, rng)
+    items: list[Item] = [*requests]
     for _ in range(rng.choice((0, 1, 2, 4)) if "partition" in faults and len(nodes) > 1 else 0):
-        at = _short(rng.uniform(0, 0.95) * seconds)
+        at = _draw_fault_time(empty, requests, rng)
         lasts = _short(min(rng.uniform(0.05, 0.35) * seconds, seconds - at))
         items.append(draw_partition(rng, at, lasts, nodes, len(nodes) // 2))
     crashing = [node for role in crashing_roles(spec) for node in empty.groups[role]]
     for _ in range(rng.choice((0, 1, 3, 6)) if "crash" in faults else 0):
-        at = _short(rng.uniform(0, 0.95) * seconds)
+        at = _draw_fault_time(empty, requests, rng)
         down = 0.0 if is_breaking(spec) else rng.choice((0.0, rng.uniform(0, 0.2) * seconds))
         items.append(Crash(at, rng.choice(crashing), _short(min(down, seconds - at))))
     rates = {mishap: rng.choice((0.0, 0.05, 0.2)) for mishap in _MISHAPS if mishap in faults}
     return replace(empty, items=tuple(items), rates=rates, mean_delay=rng.choice((0.002, 0.025, 0.1)) * seconds)
+
+
+def _draw_fault_time(plan: Plan, requests: Sequence[Request], rng: random.Random) -> float:
+    """Half of the faults come while a request is under way, which takes too little of a run to be hit by chance."""
+    latest = 0.95 * plan.seconds
+    if requests and rng.random() < 0.5:
+        return _short(min(rng.choice(requests).at + rng.uniform(0, 4) * plan.latency, latest))
+    return _short(rng.uniform(0, latest))
 
 
 def _draw_requests(
