@@ -195,6 +195,51 @@ def test_a_restart_leaves_a_second_message_to_the_timeout_that_sends_it():
     assert {len(x["sent"]) for run in runs for x in run.record.trace.lines if x.get("action") == "restart"} == {1}
 
 
+@pytest.mark.slow
+def test_a_deviation_after_a_guessed_restart_is_unknown():
+    """After a restart, the timeout sends the message. The guess gives it to `on restart`, which cannot have sent it."""
+    restart = "    on restart\n        if count > 0\n            send Tell(count) to self\n\n"
+    text = SPEC.replace("    action bump", f"{restart}    action bump").replace("require n != self", "require true")
+    text = text.replace("    action bump\n", "    action bump\n        require false\n")
+    tell = """echo '{"dest": "n1", "body": {"type": "Tell", "count": 0}}'"""
+    command = ["sh", "-c", f"read x; {tell}; {IDLE}; while read x; do {IDLE}; done"]
+    answers = [run.judgement.trace for run in trials(prepare(command, text, nodes=1, seeds=4))]
+    assert Conforms.NO not in {each.answer for each in answers}
+    assert any("`on restart` and another step" in each.reason for each in answers)
+
+
+STOPS_READING = {
+    "paused.cjs": "process.stdin.once('data', () => process.stdin.pause());",
+    "closed.cjs": "const rl = require('readline').createInterface(process.stdin); rl.on('line', () => rl.close());",
+    "destroyed.cjs": "process.stdin.once('data', () => process.stdin.destroy());",
+    "returned.py": "threading.Thread(target=input).start()",
+}
+READS_LATE = {
+    "late.cjs": "const s = process.stdin.on('data', () => { s.pause(); setTimeout(() => s.resume(), 10) });",
+    "late.py": "threading.Thread(target=lambda: [time.sleep(0.01) for _ in sys.stdin]).start()",
+}
+KEEPS_TELLING = {
+    "cjs": """{reading}
+setInterval(() => console.log('{{"dest": "n1", "body": {{"type": "Tell", "count": 0}}}}'), 500);""",
+    "py": """import sys, threading, time
+{reading}
+while True:
+    time.sleep(0.5)
+    print('{{"dest": "n1", "body": {{"type": "Tell", "count": 0}}}}')""",
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", [*STOPS_READING, *READS_LATE])
+def test_a_node_that_stops_reading_fails_although_its_timer_goes_on(tmp_path, name):
+    suffix = name.partition(".")[2]
+    (path := tmp_path / name).write_text(KEEPS_TELLING[suffix].format(reading=(STOPS_READING | READS_LATE)[name]))
+    program, preload = (sys.executable, "python") if suffix == "py" else ("node", "node")
+    failure = failure_of([program, str(path)], preload=preload, nodes=1, seconds=4, without=("crash",))
+    assert (failure is not None and "leaves input unread" in failure.message) == (name in STOPS_READING)
+    assert (failure is None) == (name in READS_LATE)
+
+
 def test_only_a_crash_of_the_spec_breaks_connections():
     breaking = SPEC.replace("lossy, duplicating, reordering", "fifo, breaking")
     assert "crash" not in prepare(text=breaking).faults

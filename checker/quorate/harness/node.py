@@ -174,7 +174,7 @@ def _why_invalid(output: Any) -> str:
     if _is_too_deep(output, _MAX_DEPTH):
         return f"is nested more than {_MAX_DEPTH} levels deep"
     match output:
-        case {"idle": wake, **rest} if not rest:
+        case {"idle": wake, **rest} if rest.keys() <= {"unread"}:
             is_time = wake is None or (type(wake) in (int, float) and abs(wake) < 1e300)
             return "" if is_time else "needs a number of seconds or null as `idle`"
         case {"event": dict(), **rest} if not rest:

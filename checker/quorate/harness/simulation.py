@@ -78,6 +78,7 @@ class _Host:
     down_until: float = 0.0
     last_tick: float = 0.0
     ticks_at_once: int = 0
+    unread_since: float | None = None  # since then, its program has had input that it has not read
 
 
 def simulate(spec: ir.Spec, program: Program, plan: Plan, until: float | None = None) -> Record:
@@ -121,6 +122,7 @@ class _Simulation:
             self._begin()
             if until is None:
                 self._advance(self.plan.seconds + self.plan.calm)
+                self._check_inputs_read()
                 self.clients.check_calls_answered()
                 for requests in self.clients.last_requests():
                     for request in requests:
@@ -139,6 +141,13 @@ class _Simulation:
         plan = replace(self.plan, items=tuple(self.used), rates={}, mean_delay=0.0)
         digest = self.digest.hexdigest()
         return Record(plan, self.trace, self.clients.history, self.accepted_calls, failure, self.stderr, digest)
+
+    def _check_inputs_read(self) -> None:
+        """A node may ignore each message, so the spec cannot tell that one has stopped reading."""
+        for host in self.hosts.values():
+            if host.unread_since is not None and host.unread_since <= self.plan.seconds + self.plan.calm / 2:
+                message = f"{host.name} leaves input unread from {host.unread_since:g} s to the end of the run"
+                raise NodeFailed("no answer", host.name, message)
 
     def _begin(self) -> None:
         timed = (item for item in self.plan.items if not isinstance(item, MessageFault))
@@ -204,7 +213,7 @@ class _Simulation:
         if host.process is not None:
             host.process.kill()
             self.stderr[host.name] = host.process.stderr
-        host.process = host.wake = None
+        host.process = host.wake = host.unread_since = None
 
     def _crash(self, host: _Host, down: float) -> None:
         assert host.process is not None
@@ -272,6 +281,10 @@ class _Simulation:
             step.sent.append(Message(str(next(self.ids)), src, dest, output["body"]))
             if len(step.sent) > MAX_MESSAGES:
                 raise host.process.wrong_output(output, f"follows {MAX_MESSAGES:,} messages of one answer", "flood")
+        if not output.get("unread"):
+            host.unread_since = None
+        elif host.unread_since is None:
+            host.unread_since = self.now
         return None if output["idle"] is None else float(output["idle"])
 
     def _tick(self, host: _Host, wake: float) -> None:

@@ -17,9 +17,6 @@ from quorate.verdict import Conforms
 from quorate.verdict.program import Judgement
 
 _MISFIT_HINT = "if the program's messages differ from those of the spec, translate them: `quorate explain testing`"
-_LATE = (
-    "its node may handle a message later than it gets it; then give `received` in the glue: `quorate explain testing`"
-)
 
 
 @frozen
@@ -86,8 +83,12 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
     except SpecError as error:
         raise SpecError(_add_seed(each, job.plan.seed) for each in error.diagnostics) from None
     fault = judgement.trace.fault
-    if judgement.trace.answer is Conforms.NO and fault and record.trace.may_answer_late(subject.spec, fault.line):
-        judgement = replace(judgement, trace=make_inconclusive(judgement.trace, _LATE))
+    if (
+        judgement.trace.answer is Conforms.NO
+        and fault
+        and (doubt := record.trace.doubt_about(subject.spec, fault.line))
+    ):
+        judgement = replace(judgement, trace=make_inconclusive(judgement.trace, doubt))
     return Trial(job, record, replace(judgement, failure=record.failure), checked.coverage, dict(checked.untested))
 
 

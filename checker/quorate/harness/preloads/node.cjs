@@ -21,6 +21,7 @@ const pending = new Map(); // the timers by their ids, in the order in which the
 let lastId = 0;
 let now = 0; // in seconds
 let message = null; // the input that the program has not got yet
+let hasDroppedInput = false;
 
 class Timeout {
   #id = ++lastId;
@@ -173,10 +174,12 @@ function advance() {
   if (next && next.due <= now) {
     next.fire();
   } else if (message) {
+    hasDroppedInput ||= stdin.destroyed;
     stdin.write(message);
     message = null;
   } else {
-    writeOutput(`${JSON.stringify({ idle: next?.due ?? null })}\n`, readInput);
+    const isUnread = stdin.readableLength > 0 || hasDroppedInput;
+    writeOutput(`${JSON.stringify({ idle: next?.due ?? null, unread: isUnread })}\n`, readInput);
   }
 }
 

@@ -54,9 +54,8 @@ class Scheduler:
         self.max_polls = POLLS_TO_DETECT
         self.inputs = os.fdopen(os.dup(0), "rb")
         self.unwritten = b""  # the part of the messages for which the pipe had no room
-        reader, self.pipe = os.pipe()
-        os.dup2(reader, 0)
-        os.close(reader)
+        self.reader, self.pipe = os.pipe()
+        os.dup2(self.reader, 0)
         os.set_blocking(self.pipe, False)
         self.read_input()
 
@@ -95,7 +94,9 @@ class Scheduler:
             if stream and not stream.closed:
                 stream.flush()
         deadline = min(waiter.deadline for waiter in self.waiters)
-        os.write(1, json.dumps({"idle": None if deadline == math.inf else deadline}).encode() + b"\n")
+        is_unread = bool(real_select([self.reader], [], [], 0)[0])
+        idle = {"idle": None if deadline == math.inf else deadline, "unread": is_unread}
+        os.write(1, json.dumps(idle).encode() + b"\n")
 
     def read_input(self) -> None:
         message = json.loads(self.inputs.readline() or os._exit(0))
