@@ -120,7 +120,7 @@ def check_logs(
     )
     answer, replayed = _check_whole_trace(job, prepared) or (
         _check_in_pieces(job, announce),
-        prepared.not_replayed(LONG),
+        prepared.result_without_replay(LONG),
     )
     doubts = []
     for each in unclear_starts(trace, renaming):
@@ -197,7 +197,7 @@ def _check_whole_trace(job: PieceJob, prepared: TraceSpec) -> tuple[Conformance,
     job.trace.check_unchanged()
     if long:
         note = f"the trace was not checked in pieces: {_why_indivisible(job)}"
-        return replace(answer, notes=(*answer.notes, note)), prepared.not_replayed(LONG)
+        return replace(answer, notes=(*answer.notes, note)), prepared.result_without_replay(LONG)
     return answer, replayed
 
 

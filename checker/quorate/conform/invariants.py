@@ -21,9 +21,9 @@ from quorate.verdict import Deviation, EventAtFault, Obstacle
 def judge_invariants(job: PieceJob, prepared: TraceSpec, found: Findings) -> tuple[Findings, ReplayResult]:
     """The findings for a whole trace, if its run must also satisfy the invariants."""
     if found.deviations or found.stopped or not found.events:
-        return found, prepared.not_replayed("there is no run")
+        return found, prepared.result_without_replay("there is no run")
     if found.run is None:
-        return found, prepared.not_replayed(INEXACT)
+        return found, prepared.result_without_replay(INEXACT)
     asserted: list[tuple[InvariantClause, bool]] = []  # each with whether it is also asserted before a step
     try:
         while found.run is not None and (violation := (replayed := replay(job, prepared, found.run)).violation):
@@ -37,7 +37,7 @@ def judge_invariants(job: PieceJob, prepared: TraceSpec, found: Findings) -> tup
                 return _with_violation(replace(found, notes=others.notes, cut=others.cut), violation, doubt), replayed
             found = others
     except STOPS as reason:
-        return found.with_stop_reason(reason), prepared.not_replayed("the check was stopped")
+        return found.with_stop_reason(reason), prepared.result_without_replay("the check was stopped")
     return found, replayed
 
 

@@ -115,7 +115,7 @@ class TraceSpec:
         flags = (replace(each, kind="observer") for each in found.spec.variables[len(spec.variables) :])  # not shown
         return replace(found, spec=replace(found.spec, variables=(*spec.variables, *flags)))
 
-    def not_replayed(self, reason: str) -> ReplayResult:
+    def result_without_replay(self, reason: str) -> ReplayResult:
         return ReplayResult({**{clause.name: reason for clause in self.clauses}, **self.untested})
 
     def notes(self, replayed: ReplayResult) -> Iterator[str]:

@@ -64,7 +64,7 @@ class EventMatcher:
 
     def with_shown_parameters(self, candidate: Candidate, pattern: MessagePattern) -> Candidate:
         """The candidate, with the values that its parameters must have if it sends this message."""
-        if not (binders := self._shown[candidate.action].get(pattern.kind)):
+        if not (binders := self._parameters_in_messages[candidate.action].get(pattern.kind)):
             return candidate
         shown = {
             binder.uid: value
@@ -79,7 +79,7 @@ class EventMatcher:
         return outside is None or outside(value) is None
 
     @cached_property
-    def _shown(self) -> list[dict[str, dict[int, ir.Binder]]]:
+    def _parameters_in_messages(self) -> list[dict[str, dict[int, ir.Binder]]]:
         return [parameters_in_messages(self.driver.spec, action) for action in self.driver.spec.actions]
 
     def required_effects(self, resolved: ResolvedEvent, state: State) -> tuple[set[int], set[str]]:

@@ -75,7 +75,9 @@ class InputSteps:
                     self.steps.note_undecided(reason)
         else:
             trailing = not self._defers
-            finished = (self._finished_runs(first, resolved, tried, trailing) for first in _beginnings(run, resolved))
+            finished = (
+                self._finished_runs(first, resolved, tried, trailing) for first in _initial_progress(run, resolved)
+            )
             for after in chain.from_iterable(finished):
                 yield from (runs := self.steps.runs_with_fields(run.state, resolved, after))
                 if not runs and after.past is not run.past and len(tried) < MAX_TRIED:
@@ -90,7 +92,7 @@ class InputSteps:
         # The cost, a number that puts the latest first, the silent steps in a row, and a source of such runs.
         todo: list[tuple[int, int, int, Iterator[_Progress]]] = [(0, 0, 0, iter([first]))]
         if resolved.received is not None and resolved.event.action is None and not resolved.event.args:
-            todo.append((_IGNORING_COST, 0, 0, self._after_ignoring(first, resolved)))
+            todo.append((_IGNORING_COST, 0, 0, self._ignore_message(first, resolved)))
         numbers, beyond = count(-1, -1), list[Iterator[_Progress]]()
         seen: dict[_Progress, int] = {}
         failed: dict[int, list[Attempt]] = defaultdict(list)  # by the number of unsent messages
@@ -107,15 +109,17 @@ class InputSteps:
             self._note_progress(here, resolved)
             attempts = failed[sum(map(len, here.unsent))]
             if here.unsent or here.needs_core:
-                heappush(todo, (cost, next(numbers), 0, self._after_visible(here, resolved, free, attempts)))
+                heappush(todo, (cost, next(numbers), 0, self._take_visible_steps(here, resolved, free, attempts)))
             else:
                 yield here.run
                 if not trailing:
                     continue
             if row < self._max_silent:
-                heappush(todo, (cost + _SILENT_COST, next(numbers), row + 1, self._after_silent(here, resolved, free)))
+                heappush(
+                    todo, (cost + _SILENT_COST, next(numbers), row + 1, self._take_silent_steps(here, resolved, free))
+                )
             else:
-                beyond.append(self._after_silent(here, resolved, free))
+                beyond.append(self._take_silent_steps(here, resolved, free))
         tried += failed[len(self.steps.left_of_input[resolved.place].sent or ())]  # if this run came furthest
         source = chain.from_iterable(beyond)
         while not self.needs_more and (here := self._next_progress(source)) is not None:
@@ -127,7 +131,7 @@ class InputSteps:
         if old is None or (unsent, here.needs_core) < (len(old.sent or ()), old.received is not None):
             received = resolved.received if here.needs_core else None
             self.steps.left_of_input[resolved.place] = resolved._replace(
-                sent=_listed(resolved, here.unsent), received=received
+                sent=_listed_messages(resolved, here.unsent), received=received
             )
 
     def _next_progress(self, source: Iterator[_Progress]) -> _Progress | None:
@@ -139,14 +143,16 @@ class InputSteps:
 
     # --- single steps ---------------------------------------------------------------------------------
 
-    def _after_ignoring(self, here: _Progress, resolved: ResolvedEvent) -> Iterator[_Progress]:
+    def _ignore_message(self, here: _Progress, resolved: ResolvedEvent) -> Iterator[_Progress]:
         assert isinstance(resolved.received, str)
         actions = [candidate.action for candidate in resolved.core or ()]
         for before in self.steps.runs_with_losses(here.run, resolved.node, actions, resolved.received):
             for run in self._messages.runs_after_ignoring(before, resolved):
                 yield _Progress(run, here.unsent, False)
 
-    def _after_silent(self, here: _Progress, resolved: ResolvedEvent, free: Sequence[Candidate]) -> Iterator[_Progress]:
+    def _take_silent_steps(
+        self, here: _Progress, resolved: ResolvedEvent, free: Sequence[Candidate]
+    ) -> Iterator[_Progress]:
         for candidate in (each for each in free if each.action in self._silent):
             part = _single_step(resolved, (candidate,), is_core=False)
             for result in self.steps.attempt(here.run.state, candidate, candidate.given):
@@ -154,7 +160,7 @@ class InputSteps:
                     for run in self.steps.runs_after_step(here.run, part._replace(sent=()), result):
                         yield here._replace(run=run)
 
-    def _after_visible(
+    def _take_visible_steps(
         self, here: _Progress, resolved: ResolvedEvent, free: Sequence[Candidate], tried: list[Attempt]
     ) -> Iterator[_Progress]:
         """The progress after the core, or after another step that sends."""
@@ -165,11 +171,11 @@ class InputSteps:
                 for candidate, given in self._messages.candidates(before, core):
                     chosen = Candidate(candidate.action, given, candidate.picks)
                     after = _Progress(before, here.unsent, False)
-                    yield from self._after_action(after, resolved, chosen, True, tried)
+                    yield from self._take_action(after, resolved, chosen, True, tried)
         for candidate in free:
-            yield from self._after_action(here, resolved, candidate, False, tried)
+            yield from self._take_action(here, resolved, candidate, False, tried)
 
-    def _after_action(
+    def _take_action(
         self, here: _Progress, resolved: ResolvedEvent, candidate: Candidate, is_core: bool, tried: list[Attempt]
     ) -> Iterator[_Progress]:
         part = _single_step(resolved, (candidate,), is_core)
@@ -180,7 +186,7 @@ class InputSteps:
                 if isinstance(result, TakenStep):
                     sent = self._matcher.sent_messages(here.run.state, result)
                     for chosen in self._possible_sends(here.unsent, patterns, sent) if sent or is_core else ():
-                        own = part._replace(sent=_listed(resolved, chosen))
+                        own = part._replace(sent=_listed_messages(resolved, chosen))
                         unsent = tuple(send for send in here.unsent if send not in chosen)
                         for run in self.steps.runs_after_step(here.run, own, result):
                             is_used = True
@@ -226,7 +232,7 @@ class InputSteps:
         )
 
 
-def _beginnings(run: Hypothesis, resolved: ResolvedEvent) -> Iterator[_Progress]:
+def _initial_progress(run: Hypothesis, resolved: ResolvedEvent) -> Iterator[_Progress]:
     """The run before an input. Copies that leave out a field are one broadcast, or else parts of different ones."""
     patterns = [pattern for _, pattern in resolved.sent or ()]
     groups = group_copies(patterns)
@@ -238,7 +244,7 @@ def _beginnings(run: Hypothesis, resolved: ResolvedEvent) -> Iterator[_Progress]
         yield _Progress(replace(run, not_done=run.not_done.union(unchecked)), tuple(sorted(sends)), needs_core)
 
 
-def _listed(resolved: ResolvedEvent, sends: Iterable[_Send]) -> tuple[tuple[str | None, MessagePattern], ...]:
+def _listed_messages(resolved: ResolvedEvent, sends: Iterable[_Send]) -> tuple[tuple[str | None, MessagePattern], ...]:
     """These messages of an event, in its order."""
     return tuple((resolved.sent or ())[i] for i in sorted(chain(*sends)))
 

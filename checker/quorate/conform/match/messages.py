@@ -102,7 +102,7 @@ class Hypothesis:
         path = self.path and RunPath(self.path, ChosenStep(done.taken.action, tuple(v for _, v in done.taken.choices)))
         return Hypothesis(state, known, past, steps, self.unseen + unseen, self.lost, posted, self.not_done, path)
 
-    def after_event(self, event: Event) -> Hypothesis:
+    def with_event_in_path(self, event: Event) -> Hypothesis:
         return self if self.path is None else replace(self, path=RunPath(self.path, event))
 
 

@@ -72,7 +72,7 @@ class Commutativity:
                 if action.role in (gap.node and gap.node[0], None):
                     self._lanes.setdefault(self._actions[number], set()).add(lane)
         # Silent steps can also come before a fault, and are not in its footprint.
-        self._never |= has_inputs and not self.all_isolated()
+        self._never |= has_inputs and not self.are_roles_isolated()
         self._known: dict[tuple[EventKind, EventSource], bool] = {}
 
     def commutes_with_all(self, resolved: ResolvedEvent) -> bool:
@@ -101,7 +101,7 @@ class Commutativity:
         own = (each for each, action in zip(self._actions, self._spec.actions, strict=True) if action.role == role)
         return self.has_private_fields(role) and not any(each.reads or each.writes for each in own)
 
-    def all_isolated(self) -> bool:
+    def are_roles_isolated(self) -> bool:
         return all(self.is_isolated(role.name) for role in self._spec.roles)
 
     def _event_footprint(self, kind: EventKind) -> Footprint:

@@ -365,7 +365,9 @@ class BehaviourSearch:
         gaps = self._gaps_after_event(point, ordered) if self.survey.gaps else ()
         event = ordered.resolved.event
         return [
-            SearchPoint(first, ahead, run.after_event(event), 0, gaps, trail=self._extend_trail(point, run, event))
+            SearchPoint(
+                first, ahead, run.with_event_in_path(event), 0, gaps, trail=self._extend_trail(point, run, event)
+            )
             for run in runs
         ]
 

@@ -245,7 +245,7 @@ def _are_only_in_inputs(spec: ir.Spec, survey: Survey, hidden: Sequence[int]) ->
     """Whether the hidden actions need not be tried between the events: they are silent, and no other node sees them."""
     if not hidden or not all(is_free_step(spec.actions[i]) and not sent_kinds(spec, spec.actions[i]) for i in hidden):
         return False
-    return Commutativity(spec, survey, hidden=False).all_isolated()
+    return Commutativity(spec, survey, hidden=False).are_roles_isolated()
 
 
 class _PieceSearch:
@@ -323,7 +323,7 @@ class _PieceSearch:
         survey = self.survey
         has_fields = self.job.trace.header.complete or any(own or others for _, own, others in survey.kinds)
         is_counted = bool(self.job.renaming.most_hidden)
-        return commuting.all_isolated() and not (has_fields or is_counted or survey.is_piece or survey.gaps)
+        return commuting.are_roles_isolated() and not (has_fields or is_counted or survey.is_piece or survey.gaps)
 
     def _fully_logged_kinds(self) -> frozenset[str]:
         """The kinds of messages that can be received only with an id that the trace has sent."""
