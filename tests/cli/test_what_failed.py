@@ -98,10 +98,10 @@ def test_a_typed_step_has_names_or_numbers(text) -> None:
     assert matching_indices(text, names) == ([0, 1] if text == "raise" else [0])
 
 
-def test_key_steps_are_not_marked_if_most_steps_are_ones(check) -> None:
+def test_at_most_half_of_the_steps_are_marked(check) -> None:
     def chain(length):
         actions = "".join(f"action a{i}\n    require x == {i}\n    x := {i + 1}\n" for i in range(length))
         return f"spec S\nstate x: 0..30 = 0\n{actions}invariant Low\n    x < {length}\ninstance one\n"
 
-    assert "*" not in check(text=chain(17))
+    assert check(text=chain(17)).count("\n  * ") == 8
     assert check(text=chain(30)).count("\n  * ") == 15

@@ -57,6 +57,7 @@ def named(trace):
 def any_length(monkeypatch):
     """Short runs get key steps too."""
     monkeypatch.setattr(key_steps, "LONG_RUN", 1)
+    monkeypatch.setattr(key_steps, "_MAX_KEY_SHARE", 1)
 
 
 def slice_of_relay(body):
@@ -262,3 +263,38 @@ Ends == <>done
 def test_a_long_run_of_a_module_has_key_steps(tmp_path, checked, setting):
     (result,) = checked(written(tmp_path, LEAKING_MODULE + setting)).violations
     assert sorted(result.trace.key_steps) == [1, 2, 31]
+
+
+PLAN = """spec Plan
+sort Node
+enum Stage = idle, planned, done
+state leader: Node? = none
+state stage: Map[Node, Stage] = [n in Node -> idle]
+state is_deposed: Map[Node, Bool] = []
+action elect(n in Node)
+    require leader == none and not is_deposed[n]
+    leader := n
+action plan(n in Node)
+    require leader == n
+    stage[n] := planned
+timeout expire(n in Node)
+    require leader == n
+    leader := none
+    is_deposed[n] := true
+action carry_out(n in Node)
+    require stage[n] == planned and leader != none and leader != n
+    stage[n] := done
+invariant NoneIsStale
+    forall n in Node: stage[n] != done
+instance two
+    Node = 2
+    allow deadlock
+"""
+
+
+@pytest.mark.slow
+def test_a_run_in_which_most_steps_matter_has_marks_at_its_disruptions(monkeypatch):
+    monkeypatch.setattr(key_steps, "LONG_RUN", 1)
+    trace = first_violation(PLAN).trace
+    assert [step.action for step in trace.steps] == ["elect", "plan", "expire", "elect", "carry_out"]
+    assert sorted(trace.key_steps) == [3, 5]

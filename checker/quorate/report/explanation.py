@@ -62,16 +62,16 @@ class RunExplanation:
 
 
 def key_steps(trace: Trace, clauses: Sequence[Clause]) -> list[int]:
-    """Return the numbers of the key steps in order. There are none in a short run, or if most steps would be ones.
+    """Return the numbers of the key steps in order. There are none in a short run, and at most half of the steps.
 
     If a trace does not name them, they are its last step and those that wrote the values of the clauses.
     """
     if len(trace.steps) < LONG_RUN:
         return []
-    if not (numbers := set(trace.key_steps)):
+    if not (numbers := trace.key_steps):
         values = _Explainer(trace, clauses, DEFAULT_VIEW, clips=False).values
-        numbers = {len(trace.steps), *(each.since for each in values if each.since)}
-    return sorted(numbers) if 2 * len(numbers) <= len(trace.steps) else []
+        numbers = tuple(sorted({len(trace.steps), *(each.since for each in values if each.since)}, reverse=True))
+    return sorted(numbers[: len(trace.steps) // 2])
 
 
 def explain_run(trace: Trace, clauses: Sequence[Clause]) -> RunExplanation:

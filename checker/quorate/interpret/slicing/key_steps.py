@@ -5,7 +5,7 @@ The slice has all steps on which the end of the run depends. What is stuck also 
 ignored or lost. Nearly all steps of a shortest run are in its slice, but many do the same, such as the votes of a
 quorum. So the sorts of steps take turns, and within a turn, the steps that are nearer to the end come first. A sort is
 one turn ahead if it changes a variable of the clause, and one more if it is not a handler, which only answers another
-step.
+step. If that would mark most of the run, only its `disruptions` are marked, if it has any.
 """
 
 from bisect import bisect_left
@@ -14,8 +14,10 @@ from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
+from heapq import nlargest
 from typing import Protocol
 
+from quorate.interpret.slicing.disruptions import find_disruptions
 from quorate.interpret.slicing.writes import Writes
 from quorate.support.frozen import frozen
 from quorate.verdict import RecordValue, Trace
@@ -23,6 +25,7 @@ from quorate.verdict.folds import changed_variables, find_folds
 from quorate.verdict.trace import LONG_RUN, MOST_KEY_STEPS, ReadPart
 
 _MAX_FOLLOWED = 300  # steps of a slice
+_MAX_KEY_SHARE = 0.5  # of the steps of a run
 
 
 @frozen
@@ -61,16 +64,24 @@ def with_key_steps(trace: Trace, reader: Callable[[], RunReader], *, is_stuck: b
 
 
 def find_key_steps(trace: Trace, reader: RunReader, *, is_stuck: bool) -> tuple[int, ...]:
-    """Return the first steps of the slice by rank."""
+    """Return the first steps of the slice by rank, or its disruptions if those would be most steps of the run."""
     clause = reader.read_clause()
     read = {part.variable for part in clause.parts}
     seen: Counter[Hashable] = Counter()
     ranks = {}
-    for n in _Slicer(trace, reader).slice(clause, is_stuck=is_stuck):
+    slicer = _Slicer(trace, reader)
+    obstacles = reader.read_obstacles() if is_stuck else None
+    for n in slicer.slice(clause, obstacles):
         seen[sort := _sort_of_step(trace, n)] += 1
         changes_clause = any(trace.variables[i].name in read for i in changed_variables(trace, n))
         ranks[n] = seen[sort] - changes_clause - (trace.steps[n - 1].kind != "on")
-    return tuple(sorted(ranks, key=ranks.__getitem__)[:MOST_KEY_STEPS])
+    most = int(_MAX_KEY_SHARE * len(trace.steps))
+    chosen = sorted(ranks, key=ranks.__getitem__)[:MOST_KEY_STEPS]
+    losses = obstacles.losses if obstacles else ()
+    if len(chosen) > most and (disruptions := find_disruptions(trace, ranks, losses, slicer.find_causes)):
+        ignoring = slicer.find_ignoring_steps(clause, obstacles) if obstacles else ()
+        chosen = [*dict.fromkeys((*disruptions, *nlargest(1, ignoring)))]
+    return tuple(chosen[:most])
 
 
 def _sort_of_step(trace: Trace, n: int) -> Hashable:
@@ -83,7 +94,7 @@ class _Slicer:
     """A step within a fold is represented by the one that it repeats, so the work does not grow with the rounds."""
 
     def __init__(self, trace: Trace, reader: RunReader) -> None:
-        self._trace, self._reader, self._writes = trace, reader, Writes(trace)
+        self._trace, self._writes = trace, Writes(trace)
         self._read_step = cache(reader.read_step)
         self._last = len(trace.steps)
         self._originals = {n: fold.original(n) for fold in find_folds(trace) for n in fold.steps}
@@ -92,23 +103,22 @@ class _Slicer:
             for message in step.sent:
                 self._senders[message].append(n)
 
-    def slice(self, clause: Reads, *, is_stuck: bool) -> list[int]:
+    def slice(self, clause: Reads, obstacles: Reads | None) -> list[int]:
         """Return the steps of the slice by their distance from the end. Of equally near ones, the later come first."""
         level = {*self._source_steps(clause, self._last), *(self._trace.loop or [self._last])}
         waiting: set[int] = set()
-        if is_stuck:
-            obstacles = self._reader.read_obstacles()
-            level.update(self._steps_ignoring_messages({part.variable for part in (*clause.parts, *obstacles.parts)}))
+        if obstacles is not None:
+            level.update(self.find_ignoring_steps(clause, obstacles))
             level.update(obstacles.losses)
             waiting.update(self._source_steps(obstacles, self._last))
         found: dict[int, None] = {}
         while level:
             new = sorted({self._originals.get(n, n) for n in level} - found.keys(), reverse=True)
             found |= dict.fromkeys(new := new[: _MAX_FOLLOWED - len(found)])
-            level, waiting = waiting.union(*map(self._causes, new)), set()
+            level, waiting = waiting.union(*map(self.find_causes, new)), set()
         return list(found)
 
-    def _causes(self, n: int) -> Iterable[int]:
+    def find_causes(self, n: int) -> Iterable[int]:
         reads, received = self._read_step(n), self._trace.steps[n - 1].received
         return self._source_steps(replace(reads, messages=(*reads.messages, received)) if received else reads, n - 1)
 
@@ -121,12 +131,12 @@ class _Slicer:
             if count := bisect_left(senders, state + 1):
                 yield senders[count - 1]
 
-    def _steps_ignoring_messages(self, awaited: set[str]) -> Iterator[int]:
+    def find_ignoring_steps(self, clause: Reads, obstacles: Reads) -> Iterator[int]:
         """Yield the last step of each sort and node in which a handler has skipped a branch, if that may matter.
 
-        It may if the handler has changed no variable, or if the branch assigns one of the `awaited` ones.
+        It may if the handler has changed no variable, or if the branch assigns one that the run waits for.
         """
-        trace = self._trace
+        trace, awaited = self._trace, {part.variable for part in (*clause.parts, *obstacles.parts)}
         handlers = (n for n, step in enumerate(trace.steps, start=1) if step.kind == "on" and n not in self._originals)
         for n in {(trace.steps[n - 1].node, _sort_of_step(trace, n)): n for n in handlers}.values():
             if (skipped := self._read_step(n).skipped) and (skipped & awaited or not changed_variables(trace, n)):
