@@ -45,7 +45,11 @@ def test_the_results_are_those_with_a_constant_volatile_field(claim: str, networ
 
 
 def test_an_inherited_crash_warns_at_the_field_that_became_durable() -> None:
-    base = "spec Base" + replaced(TEXT, ("durable heard", "volatile heard"))
+    base = "spec Base" + replaced(TEXT, ("durable heard", "volatile heard"), ("reordering", "synchronous"))
     text = "spec Repaired extends base\nrole Node\n    replace durable heard: Bool = false\n"
     loaded = load_source(Source("repaired.spec", text), read=lambda name: Source(name, base))
     assert [each.span.line for each in loaded.warnings if each.code == "Q0819" and each.span] == [3]
+
+
+def test_a_crash_for_the_tests_of_a_program_has_no_warning() -> None:
+    assert "Q0819" not in {each.code for each in load_source(Source("stored.spec", f"spec Stored{TEXT}")).warnings}

@@ -181,8 +181,9 @@ def _warn_of_unused_messages(spec: ir.Spec) -> Iterator[Diagnostic]:
 
 
 def _warn_of_crashes_without_effect(spec: ir.Spec) -> Iterator[Diagnostic]:
-    if any(network.breaking for network in spec.networks):
-        return  # the spec of a proof lacks the queues that a crash empties
+    """Only in rounds does a node that is down differ from a slow one. Elsewhere such a crash is there for tests."""
+    if not any(network.synchronous for network in spec.networks):
+        return
     crashes = [action for action in spec.actions if action.kind == "crash"]
     affected = {
         crash.role
@@ -192,9 +193,8 @@ def _warn_of_crashes_without_effect(spec: ir.Spec) -> Iterator[Diagnostic]:
     for crash in (crash for crash in crashes if crash.role not in affected):
         fields = (field.span for field in spec.variables if field.role == crash.role and field.kind == "durable")
         span = next((span for span in (crash.span, *fields) if span.source is spec.source), crash.span)
-        message = f"a crash of `{crash.role}` loses nothing: it has no `volatile` fields, and restarts at once"
-        hint = "if that is intended and you generate no scenarios, delete `fault crash` and any `on restart`; "
-        hint += "if it stays down, write `fault stop`"
+        message = f"a crash of `{crash.role}` loses nothing and misses no round, because it restarts at once"
+        hint = "if it stays down, write `fault stop`; otherwise declare `volatile` fields, or delete `fault crash`"
         yield _warning("Q0819", message, span, hint)
 
 
