@@ -1,13 +1,14 @@
 """On a terminal, lines wrap between words, and commands stay whole."""
 
 import sys
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
 from quorate.cli import run
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import ProgressLine
-from quorate.report.text.style import wrap
+from quorate.report.text.style import format_seconds, wrap
 
 FILE = "a_lamp_that_is_switched_on_and_off_for_as_long_as_anyone_likes.spec"
 SPEC = """spec LampThatIsSwitchedOnAndOffForAsLongAsAnyoneLikes
@@ -54,3 +55,19 @@ def test_a_signal_does_not_start_a_second_live_line() -> None:
     line.show("first", 1.0)
     line.show("second", 2.0)
     assert drawn == ["Lamp: first", "Lamp: second"]
+
+
+def times_of_lines(capsys, text_at):
+    line, times = ProgressLine(Console(), "Lamp"), []
+    for second in range(3600):
+        if line.is_due(second):
+            line.show(f"{text_at(second)}, {format_seconds(second)}", second)
+        times += [second] * len(capsys.readouterr().err.splitlines())
+    return times
+
+
+def test_a_log_gets_ever_fewer_lines_and_only_news(capsys):
+    times = times_of_lines(capsys, lambda second: f"depth {second}")
+    intervals = [later - earlier for earlier, later in pairwise(times)]
+    assert intervals == sorted(intervals) and (intervals[0], intervals[-1]) == (5, 300) and len(times) < 25
+    assert times_of_lines(capsys, lambda second: "searching" if second < 100 else "proving")[:3] == [2, 102, 405]

@@ -1,4 +1,4 @@
-"""Progress of a search on stderr: a live line on a terminal, otherwise a line every few seconds.
+"""Progress of a search on stderr: a live line on a terminal, otherwise ever fewer lines.
 
 Short runs show no progress, and do not import the library for it.
 """
@@ -18,7 +18,10 @@ if TYPE_CHECKING:
     from quorate.verdict import ObligationResult, PropertyResult
 
 FIRST_PLAIN_SECONDS, PLAIN_INTERVAL_SECONDS = 2.0, 5.0
-"""Seconds before the first plain line, and between plain lines."""
+"""Seconds before the first plain line, and between the first two. Each later interval is half as long again."""
+
+MAX_SILENT_SECONDS = 300.0
+"""After this time a plain line comes even without news, because CI services end a job that stays silent."""
 
 FIRST_WAIT_SECONDS = 10.0
 """Seconds before a plain line reports a compilation."""
@@ -87,6 +90,8 @@ class ProgressLine:
         self.drawing = False
         self.clock = Stopwatch()
         self.next = FIRST_LIVE_SECONDS if self.live else FIRST_PLAIN_SECONDS
+        self._interval_seconds = PLAIN_INTERVAL_SECONDS
+        self._last_news, self._last_seconds = "", 0.0
 
     def __enter__(self) -> Self:
         return self
@@ -106,19 +111,28 @@ class ProgressLine:
 
     def postpone(self, elapsed: float) -> None:
         """Take note that a plain line is printed, `elapsed` seconds after the start."""
-        self.next = elapsed + PLAIN_INTERVAL_SECONDS
+        self.next, self._last_seconds = elapsed + self._interval_seconds, elapsed
+        self._interval_seconds = min(1.5 * self._interval_seconds, MAX_SILENT_SECONDS)
 
     def show(self, text: str, elapsed: float) -> None:
         line = printable(f"{self.label}: {text}")
         if not self.live:
-            self.postpone(elapsed)
-            self.console.note(line, "soft")
+            self._print_plain_line(line, elapsed)
         elif not self.drawing:  # a timer's signal can interrupt the start of a live line, and would start a second one
             self.drawing = True
             try:
                 self._update_live_line(line)
             finally:
                 self.drawing = False
+
+    def _print_plain_line(self, line: str, elapsed: float) -> None:
+        news = line.replace(format_seconds(elapsed), "")
+        if news == self._last_news and elapsed - self._last_seconds < MAX_SILENT_SECONDS:
+            self.next = elapsed + PLAIN_INTERVAL_SECONDS
+            return
+        self._last_news = news
+        self.postpone(elapsed)
+        self.console.note(line, "soft")
 
     def print_permanent(self, text: str) -> None:
         """Print a line that stays, above a live line."""
