@@ -140,10 +140,13 @@ def test_a_page_is_found_by_its_name_or_path(quorate, name, start):
 
 
 def test_each_listed_name_leads_to_its_page(quorate):
-    listed = re.findall(r"^\S+", quorate("explain")[1], re.MULTILINE)
-    index = sorted(name for page in manual.pages() for name in page.other_names)
+    listed = re.findall(r"^\S+", quorate("explain", "list")[1], re.MULTILINE)
+    index = [name for page in manual.pages() for name in page.other_names]
+    topics = sorted({*explain.names(), *index} - {*explain.codes()})
     verbs = [verb for verb in VERBS if verb != "ci"]
-    assert listed == [*explain.names(), *index, *verbs, "Keywords:", *(p.name for p in manual.pages()), "reference"]
+    pages = [*(p.name for p in manual.pages()), "reference", *topics]
+    assert listed == [*pages, *verbs, "Keywords:", *explain.codes()]
+    assert re.findall(r"^[\w/.-]+", quorate("explain")[1], re.MULTILINE) == pages
     assert len(set(listed)) == len(listed)
     assert [manual.find(page.name) for page in manual.pages()] == list(manual.pages())
 

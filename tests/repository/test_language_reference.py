@@ -1,4 +1,4 @@
-"""`quorate explain reference` has the whole language in one text, and the comments in its traps are true."""
+"""`quorate explain reference` has each construct in one text, and the comments in its traps are true."""
 
 import re
 
@@ -15,18 +15,21 @@ from tests.pages import ROOT, blocks
 TRAPS = {block.text.split()[1]: block.text for block in blocks(ROOT / "docs" / "language" / "traps.md")}
 
 
-def test_the_command_prints_each_page_about_the_language(capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_command_prints_the_first_pages_and_names_the_others(capsys: pytest.CaptureFixture[str]) -> None:
     assert run(["explain", "reference"]) == 0
     printed = capsys.readouterr().out
+    assert len(printed.encode()) < 60_000
     for page in (page for page in manual.pages() if page.path.startswith("docs/language")):
         assert printed.count(f"\n# {page.title}\n") == 1
-        assert [str(block) for block in blocks(ROOT / page.path) if block.text not in printed] == []
+        if page in reference.CHAPTERS:
+            assert [str(block) for block in blocks(ROOT / page.path) if block.text not in printed] == []
+        else:
+            assert f"All rules: `quorate explain {page.name}`" in printed
 
 
-def test_each_construct_is_explained_with_its_example() -> None:
+def test_each_construct_is_explained() -> None:
     text = " ".join(reference.text().split())
     for found in map(constructs.construct, constructs.forms()):
-        assert " ".join(found.spec.split()) in text
         assert all(paragraph.rstrip(".")[-20:].rpartition(": ")[2] in text for paragraph in found.paragraphs), (
             found.form
         )

@@ -11,9 +11,11 @@ from quorate.cli.commands.help import help_text
 from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit
 from quorate.cli.output.console import Console
-from quorate.explain import names, page
+from quorate.explain import codes, names, page
 from quorate.report.text.style import Cell, Style, table, wrap
 from quorate.source import did_you_mean
+
+_MORE = "Give a name to print that page. `quorate explain list` adds the commands, keywords and codes."
 
 
 def _commands_without_page() -> list[str]:
@@ -32,31 +34,41 @@ def _complete_name(_: click.Context, __: click.Parameter, incomplete: str) -> li
 
 
 @click.command("explain")
-@click.argument("name", default="list", metavar="[CODE|KEYWORD|COMMAND|TOPIC|PAGE|list]", shell_complete=_complete_name)
-def command(name: str) -> Exit:
+@click.argument("name", required=False, metavar="[CODE|KEYWORD|COMMAND|TOPIC|PAGE|list]", shell_complete=_complete_name)
+def command(name: str | None) -> Exit:
     """Explain an error code such as Q0201, a keyword such as quorum, a command, or a page such as cheat-sheet.
 
-    `list` shows all of them, and topics such as exit-codes. `reference` prints the whole language and its traps in one
-    text, for a coding assistant.
+    Without a name, it lists the pages and topics. `list` adds the commands, keywords and codes. `reference` prints each
+    construct of the language and its traps in one text, for a coding assistant.
     """
     console = Console()
-    console.print_result(
-        _table_of_contents(console.style) if name == "list" else _explanation_text(name, console.style).rstrip()
-    )
+    if name is None:
+        console.print_result(f"{_list_pages(console.style)}\n\n{_MORE}")
+    elif name == "list":
+        console.print_result(f"{_list_pages(console.style)}\n\n{_list_words(console.style)}")
+    else:
+        console.print_result(_explanation_text(name, console.style).rstrip())
     return Exit.OK
 
 
-def _table_of_contents(style: Style) -> str:
-    """The codes, the topics, the index, the commands, the keywords, and last the manual, to stay on the screen."""
-    parts = (
-        [(p.code, p.title) for p in map(page, names())],
-        sorted((name, f"see `{p.name}`") for p in manual.pages() for name in p.other_names),
-        [(name, VERBS[name].summary) for name in _commands_without_page()],
-        [*((p.name, p.title) for p in manual.pages()), (reference.NAME, reference.TITLE)],
-    )
-    *others, last = (table([[(name, "name"), (title, "plain")] for name, title in p], style, indent=0) for p in parts)
+def _list_pages(style: Style) -> str:
+    """Return the pages of the manual, and then the topics."""
+    pages = [*((p.name, p.title) for p in manual.pages()), (reference.NAME, reference.TITLE)]
+    topics = [(name, page(name).title) for name in names() if name not in codes()]
+    topics += [(name, f"see `{p.name}`") for p in manual.pages() for name in p.other_names]
+    return f"{_name_table(pages, style)}\n\n{_name_table(sorted(topics), style)}"
+
+
+def _list_words(style: Style) -> str:
+    """Return the commands, the keywords and the codes."""
+    commands = _name_table([(name, VERBS[name].summary) for name in _commands_without_page()], style)
     keywords = indent("\n".join(wrap(" ".join(constructs.words()), style.width - 2)), "  ")
-    return "\n\n".join([*others, f"Keywords:\n{keywords}", last])
+    errors = _name_table([(code, page(code).title) for code in codes()], style)
+    return f"{commands}\n\nKeywords:\n{keywords}\n\n{errors}"
+
+
+def _name_table(rows: list[tuple[str, str]], style: Style) -> str:
+    return table([[(name, "name"), (title, "plain")] for name, title in rows], style, indent=0)
 
 
 def _explanation_text(name: str, style: Style) -> str:
