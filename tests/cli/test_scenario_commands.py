@@ -168,3 +168,24 @@ def test_each_report_says_what_blocks_a_step(door, capsys):
     assert run(["check", "told.spec", "--html", "r.html", "--junit", "r.xml", "--json=r.json"]) == 0
     for report in (capsys.readouterr().out, *(Path(name).read_text() for name in ("r.html", "r.xml", "r.json"))):
         assert re.search(r"is\s+blocked\s+because\s+\S*entries", report)
+
+
+@pytest.mark.slow
+def test_scenarios_can_run_without_a_search(door, capsys):
+    """The invariant is false, and the second instance has no scenario."""
+    door.write_text(replaced(DOOR + SCENARIO, ("entries <= 1", "entries <= 0")) + "instance two\n")
+    assert run(["check", "door.spec", "--scenarios", "-q"]) == 0
+    assert capsys.readouterr().out == "Door one: unknown: the scenarios hold; no property was checked\n"
+    assert run(["check", "door.spec", "--scenarios", "--set", "timeouts=0", "-q"]) == 4
+    assert "not decided: OnlyOnce" in capsys.readouterr().out
+    door.write_text(replaced(DOOR + SCENARIO, BUG))
+    assert run(["check", "door.spec", "--scenarios", "-q"]) == 1
+    assert "violated: OnlyOnce" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("text", "options"), [(DOOR, []), (DOOR + SCENARIO, ["--dump", "-"])], ids=["none", "dump"])
+def test_scenarios_alone_need_a_scenario_and_no_search(door, capsys, text, options):
+    door.write_text(text)
+    assert run(["check", "door.spec", "--scenarios", *options]) == 2
+    assert "Q0713" in capsys.readouterr().err

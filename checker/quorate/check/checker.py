@@ -34,6 +34,8 @@ class Method:
     """Whether `Check.look_beyond` follows for a short look."""
     grow_seconds: float | None = None
     """The time for `Check.look_beyond` to search larger instances, in place of a short look."""
+    only_scenarios: bool = False
+    """Whether the scenarios of a spec run without a search."""
 
 
 DEFAULT_METHOD = Method()

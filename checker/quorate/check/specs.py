@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from quorate.check.checker import DEFAULT_METHOD, Check, Method
-from quorate.check.scenarios.verdicts import check_with_scenarios, scenario_agenda
+from quorate.check.scenarios.verdicts import check_only_scenarios, check_with_scenarios, scenario_agenda
 from quorate.language import ir
 from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.passes.claims import without_liveness
@@ -74,6 +74,8 @@ class SpecChecker:
     def check(self, options: Options, progress: OnProgress = None, method: Method = DEFAULT_METHOD) -> Check:
         from quorate.check.instance import Invocation, check_instance
 
+        if method.only_scenarios:
+            return Check(self.add_watches(check_only_scenarios(self.spec, self.decl, options.budget)))
         spec, decl = (self.spec, self.decl) if method.liveness else _drop_liveness(self.spec, self.decl)
         kept: list[VisitedStates] = []
         if method.keeps_states:

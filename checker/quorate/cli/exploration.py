@@ -48,6 +48,7 @@ class Exploration:
     libraries: tuple[str, ...] = ()
     without: tuple[str, ...] = ()
     retranslate: bool = False
+    only_scenarios: bool = False
 
     @property
     def arguments(self) -> tuple[str, ...]:
@@ -117,6 +118,9 @@ class Exploration:
         """Return a checker for each selected instance, in the order of the files. Raises SpecError."""
         self._check_witnesses(found)
         checkers = [*self._open_spec_checkers(found), *found.modules]
+        if self.only_scenarios and not checkers:
+            hint = "add a `scenario` to the instance: `quorate explain scenario`"
+            raise usage_error("Q0713", "`--scenarios` needs an instance with a scenario", hint)
         if single and len(checkers) != 1:
             names = ", ".join(f"`{checker.instance_name}`" for checker in checkers)
             raise usage_error("Q0713", f"`{single}` needs a single instance, got {names}", "select one with `-i NAME`")
@@ -128,6 +132,7 @@ class Exploration:
             return
         from quorate.check.specs import SpecChecker
         from quorate.interpret.instance import selected_instances
+        from quorate.language.scenarios import written_scenarios
 
         watchers = found.watchers(self.watches)
         look_meters: dict[str, Meter] = {}
@@ -138,6 +143,8 @@ class Exploration:
             else:
                 decls = [start.instance_in(loaded.spec, None, self.overrides)]
             for decl in decls:
+                if self.only_scenarios and not written_scenarios(loaded.spec, decl.name):
+                    continue
                 yield SpecChecker(
                     loaded.spec,
                     decl,

@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from dataclasses import replace
 
+from quorate.interpret.instance import instantiate
 from quorate.interpret.spans import span_place
 from quorate.language import ir
 from quorate.language.scenarios import written_scenarios
@@ -31,3 +32,13 @@ def check_with_scenarios(
         verdict = replace(verdict, assurance=Assurance.VIOLATED)
     agenda = verdict.agenda and (*verdict.agenda, *scenario_agenda(spec, decl))
     return replace(verdict, properties=(*verdict.properties, *results), agenda=agenda)
+
+
+def check_only_scenarios(spec: ir.Spec, decl: ir.InstanceDecl, budget: Budget) -> Verdict:
+    """Run the scenarios of an instance without a search. Raises SpecError if a scenario has an error."""
+    from quorate.check.scenarios.running import run_scenarios
+
+    results = run_scenarios(spec, decl, written_scenarios(spec, decl.name), budget)
+    assurance = Assurance.VIOLATED if any(each.status is Status.VIOLATED for each in results) else Assurance.SELECTED
+    sizes = instantiate(spec, decl).sizes
+    return Verdict(spec.name, decl.name, "interpreter", assurance, results, sizes, seconds=budget.clock.seconds)

@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     help="Store hashes instead of states. The report shows how many may be missed.",
 )
 @click.option("--liveness/--no-liveness", default=True, help="Check the liveness properties.")
+@click.option("--scenarios", "only_scenarios", is_flag=True, help="Run only the scenarios, without a search.")
 @click.option("--continue", "go_on", is_flag=True, help="Continue after a violation, to find one for each property.")
 @click.option("--coverage", is_flag=True, help="Show branches never taken, and which variables make the states grow.")
 @click.option(
@@ -127,6 +128,11 @@ def command(
             raise steering_conflict_error("--grow")
         if options["depth"] is not None:
             raise usage_error("Q0713", "`--grow` does not work with `--depth`", "remove `--depth`")
+    single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
+    if run.only_scenarios:
+        refuse_for_modules(run.files, {"--scenarios": True}, "remove the option")
+        if other := single or ("--grow" if grow is not None else next(iter(run.route_options), "")):
+            raise usage_error("Q0713", f"`{other}` needs a search, which `--scenarios` skips", "remove one of them")
     method = Method(
         engine,
         liveness,
@@ -135,6 +141,7 @@ def command(
         keeps_states=dump is not None,
         looks=look,
         grow_seconds=grow,
+        only_scenarios=run.only_scenarios,
     )
     checked: list[tuple[Checker, Check]] = []
 
@@ -153,7 +160,6 @@ def command(
     def look_beyond(results: list[Result]) -> list[Result]:
         return look_beyond_instances(run, checked, results, grows=grow is not None)
 
-    single = wanted.option or ("--disk" if storage else "--dump" if dump else "")
     with show_prints(run.console.note, MAX_LINES):
         code = run.explore_all(
             check_instance, single=single, timeout=timeout, memory=memory, afterwards=look_beyond, seed=seed

@@ -16,8 +16,8 @@ _GROUPS = {
     "--seeds --seconds --calm --operations --shrink --answer-limit",
     "Input": "--config --library --without --retranslate --only-specs --format --ignore --follow --initial "
     "--negative-balances --merge --concatenate",
-    "Method": "--engine --deadlock --liveness --look --symmetry --hash-compact --assurance --finite --k --recheck "
-    "--hunt --first --no-invariants --seed --cache",
+    "Method": "--engine --deadlock --liveness --scenarios --look --symmetry --hash-compact --assurance --finite "
+    "--k --recheck --hunt --first --no-invariants --seed --cache",
     "Steering": "--from --run --via --waypoints",
     "Long searches": "--disk --disk-space --resume --checkpoint --cluster --shards",
     "Output": "--json --brief --junit --sarif --gitlab --github --itf --dump --graph --dot --by --proof-graph --smt2 "

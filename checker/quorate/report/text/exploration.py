@@ -154,6 +154,9 @@ def _unknown_reason(verdict: Verdict) -> str:
     outcome = verdict.outcome
     if outcome is Outcome.NOTHING:
         return f"nothing to check, because the spec has no properties; {_state_count_text(verdict)}"
+    if verdict.assurance is Assurance.SELECTED and any(result.is_scenario for result in verdict.properties):
+        scenarios = "the scenarios hold" if outcome is Outcome.PASSED else f"not decided: {_undecided_names(verdict)}"
+        return f"{scenarios}; no property was checked"
     if verdict.assurance is Assurance.SELECTED:
         return PART_OF_A_PROOF
     word = Word.VIOLATED if _has_violating_run(verdict) else Word.UNREACHABLE
