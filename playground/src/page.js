@@ -81,11 +81,13 @@ async function copyLink() {
 
 const fileName = ({ name }) => name.split("/").pop();
 
-/** Saves the spec, and each file that it extends. */
-function saveFiles() {
-  const files = { ...gallery, ...spec.files, [spec.name]: spec.text };
-  for (const name of [spec.name, ...(spec.bases ?? [])]) {
-    const text = files[name].replace(/^spec .*/m, head => head.replaceAll("../", "")); // all go to one directory
+/** Saves the spec, and each file that it extends or uses. All go to one directory, so their paths lose theirs. */
+async function saveFiles() {
+  const saved = spec;
+  const files = { ...gallery, ...saved.files, [saved.name]: saved.text };
+  const { bases } = job?.running ? saved : await ask("lint", saved, () => {}).catch(() => saved);
+  for (const name of [saved.name, ...(bases ?? saved.bases ?? [])]) {
+    const text = files[name].replace(/^(?:spec|component) [^#\n]*/gm, line => line.replace(/[\w.-]+\//g, ""));
     const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
     Object.assign(document.createElement("a"), { href, download: fileName({ name }) }).click();
   }

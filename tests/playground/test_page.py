@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import quorate
 from quorate.highlighting.rules import tokens
 from quorate.playground.links import link_fragment
 from selenium.webdriver.common.keys import Keys
@@ -293,3 +294,11 @@ def test_the_page_loads_again_without_the_network_and_keeps_to_the_memory_of_a_s
         page.driver.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", script)
         page.driver.refresh()
         page.wait("document.title.includes('.spec')")
+
+
+def test_the_downloaded_files_of_a_design_with_components_load(page: Visitor, tmp_path: Path) -> None:
+    page.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": str(tmp_path)})
+    page.open("spec Mine\ncomponent leases of components/lease_service\n")
+    page.click("#save")  # before the checker has named the other file
+    page.wait(lambda: {path.name for path in tmp_path.iterdir()} == {"mine.spec", "lease_service.spec"})
+    assert quorate.load(tmp_path / "mine.spec").name == "Mine"

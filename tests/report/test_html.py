@@ -279,7 +279,8 @@ def long_run(steps: int, nodes: int) -> Trace:
 def test_pages_of_long_runs_are_small() -> None:
     text = page(long_run(400, 24))
     assert len(text) < 4_000_000
-    assert len(re.findall(r'<li class="step', text)) == 401
+    assert len(re.findall(r'<li class="step', text)) == 90 and "13 more rounds like steps" in text
+    assert len(re.findall(r'<li class="step', page(long_run(200, 2)))) == 201
 
 
 def test_a_saved_verdict_gives_the_same_page(raft: str, tmp_path: Path) -> None:

@@ -21,6 +21,7 @@ _SENDER = re.compile(r"m?_?(?:from|src|source|sender)", re.I)
 _KIND = re.compile(r"(?:m|msg)?_?(?:type|kind|tag)", re.I)
 _NETWORK = re.compile(r"msgs|messages|network|chan|inbox|mailbox|^net$", re.I)
 _LOSS = re.compile(r"^(?:[Ll]ose|[Dd]rop)(?:[A-Z_]|$)|Loss|Lost")
+_RESET = re.compile(r"crash|restart|fail|reset|shutdown|disconnect|partition|lose|drop", re.I)
 _COPY = re.compile(r"^[Dd]uplicate")
 _COLLECTIONS = SetValue, TlaSequence, TlaFunction
 
@@ -39,11 +40,12 @@ def _is_tla(value: ShownValue) -> bool:
 def infer_processes(trace: Trace) -> Trace | None:
     """The run as that of a spec with one role and a network, or None if no process is evident.
 
-    The `reads` of its steps are the messages that they read without naming or removing one.
+    The `reads` of its steps are the messages that they read without naming one, or remove together.
     """
     held, networks = _messages_in_states(trace)
     steps = [_with_messages(step, held[n], held[n + 1]) for n, step in enumerate(trace.steps)]
     steps = [_with_read_messages(step, trace, n, networks) for n, step in enumerate(steps)]
+    steps = [_with_taken_messages(step, held[n] - held[n + 1]) for n, step in enumerate(steps)]
     ends = [x for state in held for message in state for name, x in message.fields if name in ("from", "to")]
     local = [at for at in range(len(trace.variables)) if at not in networks]
     processes = _guess_processes(trace, local, [each for each in ends if _is_atom(each)])
@@ -71,7 +73,10 @@ def _messages_in_states(trace: Trace) -> tuple[list[Counter[RecordValue]], set[i
     found = [Counter[RecordValue]() for _ in trace.states]
     networks = set()
     for at, variable in enumerate(trace.variables):
-        own = [[*_collection_items(trace.states[0][at], state[at], variable.name)] for state in trace.states]
+        own: list[list[tuple[str, ShownValue]]] = [[] for _ in trace.states]
+        for path, values in _find_collections([state[at] for state in trace.states], variable.name):
+            for items, value in zip(own, values, strict=True):
+                items += ((path, item) for item in _collection_items(value))
         has_receivers = all(any(map(_RECEIVER.fullmatch, _fields(item))) for state in own for _, item in state)
         if any(own) and (has_receivers or _NETWORK.search(variable.name)):
             networks.add(at)
@@ -80,18 +85,29 @@ def _messages_in_states(trace: Trace) -> tuple[list[Counter[RecordValue]], set[i
     return found, networks
 
 
-def _collection_items(first: ShownValue, value: ShownValue, path: str) -> Iterator[tuple[str, ShownValue]]:
-    """The elements of the sets, queues and bags in a value. The `first` value of the run shows where these are."""
-    if not isinstance(first, _COLLECTIONS):
+def _find_collections(values: Sequence[ShownValue], path: str) -> Iterator[tuple[str, Sequence[ShownValue]]]:
+    """The sets, queues and bags in a value, each with its `values` in all states. A table of them keeps its size."""
+    if not isinstance(first := values[0], _COLLECTIONS):
         return
-    table, channels = _entries(value), _entries(first)
-    if isinstance(value, TlaFunction) and all(type(n) is int and not _is_atom(key) for key, n in table.items()):
-        yield from ((path, key) for key, n in table.items() if isinstance(n, int) for _ in range(min(n, 9)))
-    elif channels and not any(any(map(_RECEIVER.fullmatch, _fields(each))) for each in channels.values()):
-        for key in (each for each in channels if each in table):
-            yield from _collection_items(channels[key], table[key], f"{path}[{show(key)}]")
+    tables = [*map(_entries, values)]
+    is_queue = isinstance(first, TlaSequence) and any(len(table) != len(tables[0]) for table in tables)
+    has_messages = any(any(map(_RECEIVER.fullmatch, _fields(each))) for each in tables[0].values())
+    if not tables[0] or is_queue or has_messages or _is_bag(first):
+        yield path, values
+        return
+    for key in tables[0]:
+        yield from _find_collections([table.get(key) for table in tables], f"{path}[{show(key)}]")
+
+
+def _is_bag(value: ShownValue) -> bool:
+    return isinstance(value, TlaFunction) and all(type(n) is int and not _is_atom(key) for key, n in value.entries)
+
+
+def _collection_items(value: ShownValue) -> Iterator[ShownValue]:
+    if _is_bag(value):
+        yield from (key for key, n in _entries(value).items() if isinstance(n, int) for _ in range(min(n, 9)))
     elif isinstance(value, SetValue | TlaSequence):
-        yield from ((path, item) for item in value.items)
+        yield from value.items
 
 
 def _as_message(item: ShownValue, variable: str, path: str) -> RecordValue:
@@ -128,6 +144,14 @@ def _with_read_messages(step: Step, trace: Trace, n: int, networks: set[int]) ->
     values = {trace.variables[at].name: trace.states[n][at] for at in networks}
     members = (_member_at(values.get(part.variable), part) for part in step.reads if part.keys)
     return replace(step, reads=tuple(ReadPart(_MESSAGES, (each,)) for each in members if each is not None))
+
+
+def _with_taken_messages(step: Step, removed: Counter[RecordValue]) -> Step:
+    """A step reads all the messages that it removes, if they have one receiver and the step is not a fault."""
+    receivers = {dict(each.fields).get("to", dict(each.fields).get("in")) for each in removed}
+    if len(removed) < 2 or len(receivers) > 1 or _RESET.search(step.action):
+        return step
+    return replace(step, reads=tuple(ReadPart(_MESSAGES, (each,)) for each in removed if each != step.received))
 
 
 def _member_at(value: ShownValue, part: ReadPart) -> RecordValue | None:

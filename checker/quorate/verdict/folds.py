@@ -59,10 +59,11 @@ def _folds_in(forms: Sequence[int], start: int, end: int) -> Iterator[Fold]:
 def _step_shape(trace: Trace, n: int) -> Hashable:
     step = trace.steps[n - 1]
     values = (step.received, *step.sent, *(value for _, value in step.arguments))
-    return step.action, step.node, tuple(map(_without_numbers, values)), changed_variables(trace, n)
+    return step.action, step.node, tuple(map(without_numbers, values)), changed_variables(trace, n)
 
 
-def _without_numbers(value: ShownValue) -> Hashable:
+def without_numbers(value: ShownValue) -> Hashable:
+    """Return what a value shares with those of the other rounds."""
     if isinstance(value, RecordValue):
-        return value.name, *(_without_numbers(each) for _, each in value.fields)
+        return value.name, *(without_numbers(each) for _, each in value.fields)
     return int if isinstance(value, int) and not isinstance(value, bool) else value

@@ -5,7 +5,7 @@ positions are percentages of the width. Vertical positions are pixels from the t
 (`FULL_HEIGHT`). Slices are independent of one another.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Literal
@@ -16,6 +16,7 @@ from quorate.report.text.style import printable
 from quorate.report.text.trace import message_text
 from quorate.support.frozen import frozen
 from quorate.verdict import BagValue, Clause, MapValue, RecordValue, SeqValue, SetValue, ShownValue, Step, Trace, show
+from quorate.verdict.folds import without_numbers
 from quorate.verdict.values import TlaLiteral
 
 EVENT_OFFSET = 18
@@ -113,8 +114,9 @@ class Diagram:
 
     @property
     def roles(self) -> list[tuple[str, int]]:
-        """The headings above the lanes: a role, and the number of adjacent lanes that have it."""
-        return [(role, len(list(lanes))) for role, lanes in groupby(lane.role for lane in self.lanes)]
+        """The headings above the lanes: a role, and the number of adjacent lanes that have it. None repeats a name."""
+        roles = ("" if lane.role == lane.name else lane.role for lane in self.lanes)
+        return [(role, len(list(lanes))) for role, lanes in groupby(roles)]
 
 
 def empty_diagram(trace: Trace) -> Diagram:
@@ -272,16 +274,26 @@ def message_paths(trace: Trace, owners: tuple[str, ...], handled: frozenset[str]
         sent += [_SentMessage(m, row, message_endpoint(m, "from") or owner) for m in step.sent]
     waiting = [each for each in sent if not each.receivers and not each.lost and each.row]
     looped = {step.received for step in trace.steps[trace.loop.start - 1 :] if step.kind != "lose"}
+    carried = {_shape_in_rounds(way.message) for way in ways if _enters_rounds(way, trace)}
 
-    def fate(message: RecordValue) -> Fate:
-        if handled is not None and message.name not in handled:
+    def fate(each: _SentMessage) -> Fate:
+        if handled is not None and each.message.name not in handled:
             return "open"
-        return "next" if message in looped else "waiting"
+        is_carried = each.row in trace.loop and _shape_in_rounds(each.message) in carried
+        return "next" if is_carried or each.message in looped else "waiting"
 
     return ways + [
-        MessagePath(m.message, m.row, m.source, m.row, message_endpoint(m.message, "to"), fate(m.message))
-        for m in waiting
+        MessagePath(m.message, m.row, m.source, m.row, message_endpoint(m.message, "to"), fate(m)) for m in waiting
     ]
+
+
+def _enters_rounds(way: MessagePath, trace: Trace) -> bool:
+    """Whether the first round of a run with ever new numbers receives a message from before it."""
+    return trace.repeats is not None and way.fate != "lost" and way.sent < trace.loop.start <= way.ended
+
+
+def _shape_in_rounds(message: RecordValue) -> Hashable:
+    return without_numbers(message), message_endpoint(message, "from"), message_endpoint(message, "to")
 
 
 def _record_arrival(received: RecordValue, step: Step, owner: str, row: int, sent: list[_SentMessage]) -> MessagePath:

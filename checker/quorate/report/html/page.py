@@ -15,7 +15,7 @@ from textwrap import dedent
 from typing import TYPE_CHECKING, Any
 
 from quorate.report.arrivals import arrival_marks
-from quorate.report.explanation import RunExplanation, explain_run
+from quorate.report.explanation import RunExplanation, explain_run, key_steps
 from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, build_diagram, empty_diagram
 from quorate.report.html.openings import TONES, PageHeader, page_headers
 from quorate.report.processes import infer_processes, is_of_module, read_messages
@@ -25,6 +25,7 @@ from quorate.report.stored_names import handled_message_type
 from quorate.report.text import conform, exploration, proof
 from quorate.report.text.coverage import coverage_blocks
 from quorate.report.text.guarantees import proof_scope_table
+from quorate.report.text.outline import fold_rounds
 from quorate.report.text.state_changes import brief_text
 from quorate.report.text.state_table import Table, state_tables
 from quorate.report.text.style import NBSP, Style, printable
@@ -33,6 +34,8 @@ from quorate.report.text.trace import (
     View,
     continuation_text,
     event_text,
+    fold_as_step,
+    fold_text,
     message_text,
     sent_message_texts,
     variable_change_texts,
@@ -60,6 +63,7 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.check import COMPLETE
+from quorate.verdict.folds import Fold
 from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import sizes_text
@@ -72,11 +76,15 @@ if TYPE_CHECKING:
 _SHORT_EVENT = 36  # the most characters of an event with arguments in a compact diagram
 _WIDE = Style(width=1_000_000)  # the browser wraps lines
 _OVERVIEW = 60  # the most steps in the compact diagram of a long run
+_MAX_UNFOLDED = 200  # steps of a run
 
 
 @frozen
 class StepRow:
-    """One step of a run: its number, the event, changes (variable, text) and messages (text, colour)."""
+    """One step of a run: its number, the event, changes (variable, text) and messages (text, colour).
+
+    The row of a fold has the number of its last step.
+    """
 
     number: int
     event: str
@@ -86,6 +94,7 @@ class StepRow:
     slice: DiagramRow
     color: int | None = None  # the colour of the received message
     mark: str = ""  # why that message is repeated or late
+    is_fold: bool = False
 
 
 @frozen
@@ -119,8 +128,8 @@ class _RunTexts:
 
     `tone` is bad, expected, warn, plain or good. `why` has the clauses as a tree, `verb` says whether they fail or are
     reached. `handled` has the kinds of messages that actions receive, `given` facts about the first state.
-    If there are `several` violations, `why` has the clauses of those at the end of the run. The run of a log ends
-    before its `rejected` event.
+    If there are `several` violations, `why` has the clauses of those at the end of the run. The run of a log or of a
+    scenario can end before a `rejected` event.
     """
 
     title: str
@@ -245,7 +254,9 @@ def _jinja_environment() -> Environment:
     environment.filters["plain"] = printable
     environment.filters["value"] = lambda value: printable(brief_text(value))
     environment.filters["at"] = exploration.location
-    environment.filters["words"] = re.compile(r"(?<=[a-z_])(?=[A-Z])").split  # where a name can wrap
+    environment.filters["words"] = re.compile(
+        r"(?<=[a-z_])(?=[A-Z])|(?<=::)|(?<=_)(?=[a-z])"
+    ).split  # where a name can wrap
     environment.filters["with_code"] = _backticks_to_html
     return environment
 
@@ -325,6 +336,8 @@ def _texts_for_property(
     tone = "good" if reached else "expected" if expected else "warn" if result.status is Status.UNKNOWN else "bad"
     run = _RunTexts(printable(title), about, tone, trace, result.clauses, handled=_handled_message_types(verdict))
     run = _mark_as_known(run) if result.name in known else run
+    if result.is_scenario and "` is not possible" in result.message:
+        run = replace(run, rejected=printable(result.message))
     return replace(run, verb="reached" if reached else "fails", error=printable(error), place=result.place)
 
 
@@ -367,6 +380,8 @@ def _texts_for_obligation(o: ObligationResult, failure: InductionFailure, verdic
 def _subject_line(verdict: Verdict, result: PropertyResult | None = None) -> str:
     if verdict.obligations or verdict.graph is not None:
         return printable(f"{verdict.spec}, {verdict.instance}")
+    if not verdict.instance:  # the file has an error
+        return printable(verdict.spec)
     return printable(exploration.instance_title(verdict, result).replace(NBSP, " "))
 
 
@@ -443,13 +458,13 @@ def _step_rows(run: _RunTexts, of_nodes: Trace, drawn: Diagram) -> Iterator[Step
         (i, f"{v.full_name} = {brief_text(trace.states[0][i])}") for i, v in enumerate(trace.variables) if v.arbitrary
     ]
     yield StepRow(0, run.start, tuple((i, printable(line)) for i, line in opening), (), "", drawn.slices[0])
-    for n, step in enumerate(trace.steps, start=1):
-        changes = tuple(
-            (i, line)
-            for i, v in enumerate(trace.variables)
-            if not v.network  # shown as sent messages
-            for line in variable_change_texts(trace, n, i)
-        )
+    is_folded = len(trace.steps) > _MAX_UNFOLDED
+    for n in fold_rounds(trace, key_steps(trace, run.why)) if is_folded else range(1, len(trace.states)):
+        if isinstance(n, Fold):
+            changes = _change_texts(fold_as_step(trace, n), 1)
+            yield StepRow(n.steps[-1], fold_text(n), changes, (), "", DiagramRow(), is_fold=True)
+            continue
+        step, changes = trace.steps[n - 1], _change_texts(trace, n)
         sent = tuple((line, colors.get(name, 0)) for name, line in sent_message_texts(step))
         read = read_messages(of_nodes.steps[n - 1])
         received = of_nodes.steps[n - 1].received or next(iter(read), None)
@@ -466,13 +481,18 @@ def _step_rows(run: _RunTexts, of_nodes: Trace, drawn: Diagram) -> Iterator[Step
         )
 
 
+def _change_texts(trace: Trace, n: int) -> tuple[tuple[int, str], ...]:
+    variables = (i for i, v in enumerate(trace.variables) if not v.network)  # networks are shown as sent messages
+    return tuple((i, line) for i in variables for line in variable_change_texts(trace, n, i))
+
+
 # --- the state at each step -------------------------------------------------------------------------
 
 
 def _script_data(section: RunSection) -> dict[str, Any]:
-    """Data for the script: the initial text of each cell, then the cells that each step changes."""
+    """Data for the script: the initial text of each cell, then the cells that each row changes."""
     cells = [cell for table in section.tables for row in table.rows for cell in row.cells]
-    texts = [[cell.text(state) for cell in cells] for state in section.run.trace.states]
+    texts = [[cell.text(section.run.trace.states[row.number]) for cell in cells] for row in section.rows]
     steps = [
         [[k, new] for k, (old, new) in enumerate(zip(texts[n], texts[n + 1], strict=True)) if old != new]
         for n in range(len(texts) - 1)

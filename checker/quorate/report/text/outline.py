@@ -1,4 +1,4 @@
-"""Which steps of a run get a row of their own in a text."""
+"""Which steps of a run get a row of their own."""
 
 from collections.abc import Collection
 from itertools import groupby
@@ -10,18 +10,23 @@ type Part = int | Fold | range
 """A step, steps that repeat, or steps that are left out."""
 
 
-def select_rows(trace: Trace, key_steps: Collection[int], max_rows: int) -> list[Part]:
-    """Return the parts of a run in order, one for each row.
-
-    If there are more than `max_rows`, the steps between key steps are left out, unless the trace does not name these.
-    """
-    parts: list[Part] = []
+def fold_rounds(trace: Trace, key_steps: Collection[int]) -> list[int | Fold]:
+    """Return the steps of a run in order, with a fold for each stretch that repeats and has no key step."""
+    parts: list[int | Fold] = []
     start = 1
     for fold in find_folds(trace):
         if not any(n in fold.steps for n in key_steps):
             parts += [*range(start, fold.steps.start), fold]
             start = fold.steps.stop
-    parts += range(start, len(trace.states))
+    return [*parts, *range(start, len(trace.states))]
+
+
+def select_rows(trace: Trace, key_steps: Collection[int], max_rows: int) -> list[Part]:
+    """Return the parts of a run in order, one for each row.
+
+    If there are more than `max_rows`, the steps between key steps are left out, unless the trace does not name these.
+    """
+    parts: list[Part] = [*fold_rounds(trace, key_steps)]
     if len(parts) <= max_rows or not (key_steps and trace.key_steps):
         return parts
     parts = []

@@ -132,13 +132,21 @@ def _summary_row(trace: Trace, part: Fold | range, shown: tuple[int, ...], style
     watched = tuple(line for line in watch_lines(trace, steps[-1], steps[0] - 1) if line.changed)
     if not isinstance(part, Fold):
         return _Row(numbers, f"{len(steps):,} other steps (--full)", watched=watched, is_summary=True)
-    first, last = part.first_round[0], part.first_round[-1]
+    changed = tuple(_step_change_texts(fold_as_step(trace, part), 1, shown, style, view))
+    return _Row(numbers, fold_text(part), changed, watched=watched, is_summary=True)
+
+
+def fold_text(fold: Fold) -> str:
+    first, last = fold.first_round[0], fold.first_round[-1]
     like = f"steps like step {first}" if first == last else f"rounds like steps {first} to {last}"
-    ends = (trace.states[steps[0] - 1], trace.states[steps[-1]])
-    node = trace.steps[first - 1].node if first == last else None
-    as_one_step = Trace(trace.variables, ends, (Step("", "action", node=node),))
-    changed = tuple(_step_change_texts(as_one_step, 1, shown, style, view))
-    return _Row(numbers, f"{len(steps) // part.period:,} more {like}", changed, watched=watched, is_summary=True)
+    return f"{len(fold.steps) // fold.period:,} more {like}"
+
+
+def fold_as_step(trace: Trace, fold: Fold) -> Trace:
+    """Return a run with one step that has all changes of a fold."""
+    ends = (trace.states[fold.steps[0] - 1], trace.states[fold.steps[-1]])
+    node = trace.steps[fold.steps[0] - 1].node if fold.period == 1 else None
+    return Trace(trace.variables, ends, (Step("", "action", node=node),))
 
 
 def event_text(step: Step, *, is_complete: bool = False) -> str:
@@ -203,7 +211,7 @@ def message_text(value: RecordValue, sender: str | None = None, receiver: str | 
 
 
 def _arguments_text(pairs: tuple[tuple[str, ShownValue], ...]) -> str:
-    return f"({', '.join(f'{name}: {brief_text(value)}' for name, value in pairs)})" if pairs else ""
+    return f"({', '.join(f'{name.rstrip()}: {brief_text(value)}' for name, value in pairs)})" if pairs else ""
 
 
 def _choices_text(step: Step, *, with_false: bool = True) -> str:

@@ -1,19 +1,24 @@
 (() => {
-  const runs = all(".run").map(element => ({
-    element,
-    data: JSON.parse(one(".data", element).textContent),
-    rows: all(".step", element),
-    cells: all("td.cell", element),
-    last: Number(element.dataset.steps),
-    loop: Number(element.dataset.loop), // the first step that repeats forever, if there is one
-    now: Number(element.dataset.steps),
-  }));
+  // `now`, `last` and `loop` count rows. `numbers` has the step of each row, which for a fold is its last one.
+  const runs = all(".run").map(element => {
+    const rows = all(".step", element), numbers = rows.map(row => Number(one(".number", row).textContent));
+    return {
+      element,
+      data: JSON.parse(one(".data", element).textContent),
+      rows,
+      numbers,
+      cells: all("td.cell", element),
+      last: rows.length - 1,
+      loop: Math.max(0, numbers.indexOf(Number(element.dataset.loop))), // the first that repeats forever, if any
+      now: rows.length - 1,
+    };
+  });
   if (!runs.length) return;
   let run = runs[0];
   const slider = one("#slider"), search = one("#search"), pick = one("#pick"), opening = one(".opening");
 
   // A line breaks between values, and not within `2 -> Entry(1, v0)` or `term: 1`.
-  const VALUE = /((?:\([^()]{0,24}\)|\{[^{}]{0,24}\}| -> |: (?=\S)|\S)+)/;
+  const VALUE = /((?:\([^()]{0,24}\)|\{[^{}]{0,24}\}| \|?-> |: (?=\S)|\S)+)/;
   const keepValuesWhole = element => {
     for (const node of [...element.childNodes].filter(each => each.nodeType === Node.TEXT_NODE)) {
       const pieces = node.data.split(VALUE), parts = document.createDocumentFragment();
@@ -51,16 +56,38 @@
     return [n ? before : now, now];
   };
 
+  // The texts of the elements of a set of records. Any other value has none.
+  const elementsOf = text => {
+    const elements = [""];
+    let depth = 0;
+    for (const token of /^\{[^,]*[[(].*\}$/s.test(text) ? text.slice(1, -1).match(/"(?:\\.|[^"])*"|<<|>>|, |./gs) : []) {
+      depth += ["(", "[", "{", "<<"].includes(token) - [")", "]", "}", ">>"].includes(token);
+      if (token === ", " && !depth) elements.push(""); else elements[elements.length - 1] += token;
+    }
+    return elements.filter(Boolean);
+  };
+
+  // If such a set keeps an element and gains another, this draws it with marks on the new ones.
+  const markNewElements = (cell, before, now) => {
+    const old = new Set(elementsOf(before)), elements = elementsOf(now), added = elements.filter(each => !old.has(each));
+    if (!added.length || added.length === elements.length) return false;
+    const parts = elements.map(each => old.has(each) ? each : Object.assign(document.createElement("mark"), { textContent: each }));
+    cell.replaceChildren("{", ...parts.flatMap((part, k) => k ? [", ", part] : [part]), "}");
+    return true;
+  };
+
   const drawState = () => {
     const [before, now] = texts(run.now);
     run.cells.forEach((cell, i) => {
       const isNew = before[i] !== now[i];
-      cell.textContent = now[i];
-      keepValuesWhole(cell);
+      const hasGrown = isNew && markNewElements(cell, before[i], now[i]);
+      if (!hasGrown) cell.textContent = now[i];
+      [cell, ...all("mark", cell)].forEach(keepValuesWhole);
       cell.classList.toggle("changed", isNew);
+      cell.classList.toggle("grown", hasGrown);
       cell.title = isNew ? `before: ${before[i]}` : "";
     });
-    one(".at", run.element).textContent = run.now;
+    one(".at", run.element).textContent = run.numbers[run.now];
     one(".happened", run.element).textContent = one(".event", run.rows[run.now]).textContent;
     keepValuesWhole(one(".happened", run.element));
     one(".place", run.element).textContent = one(".event", run.rows[run.now]).dataset.place;
@@ -86,7 +113,7 @@
   let pause;
   const updateAddress = () => {
     clearTimeout(pause);
-    pause = setTimeout(() => history.replaceState(null, "", `#${run.element.id}-${run.now}`), 100);
+    pause = setTimeout(() => history.replaceState(null, "", `#${run.element.id}-${run.numbers[run.now]}`), 100);
   };
 
   const drawWays = () => {
@@ -104,8 +131,8 @@
     });
     slider.max = run.last;
     slider.value = run.now;
-    slider.setAttribute("aria-valuetext", `step ${run.now} of ${run.last}`);
-    one("#count").textContent = `${run.now} / ${run.last}`;
+    slider.setAttribute("aria-valuetext", `step ${run.numbers[run.now]} of ${run.numbers.at(-1)}`);
+    one("#count").textContent = `${run.numbers[run.now]} / ${run.numbers.at(-1)}`;
     one("#first").disabled = one("#back").disabled = run.now === 0;
     one("#end").disabled = run.now === run.last;
     one("#next").disabled = run.now === run.last && !run.loop;
@@ -113,7 +140,7 @@
     drawWays();
     if (scroll) run.rows[run.now].scrollIntoView({ block: "nearest" });
     if (!announce) return;
-    one("#spoken").textContent = `Step ${run.now}: ${one(".words", run.rows[run.now]).innerText}`;
+    one("#spoken").textContent = `Step ${run.numbers[run.now]}: ${one(".words", run.rows[run.now]).innerText}`;
     one("#missing").hidden = true;
     updateAddress();
   };
@@ -169,13 +196,20 @@
     straighten(); // rows may have become lower
   };
 
+  const selectNextHit = () => {
+    const hits = [...run.rows.keys()].filter(k => run.rows[k].matches(".hit"));
+    if (hits.length) select(hits.find(k => k > run.now) ?? hits[0], { scroll: true });
+  };
+
   const onward = () => run.now === run.last && run.loop ? run.loop : run.now + 1;
   const isTyping = target => target.matches("input:not([type=range]):not([type=checkbox]), select, textarea");
   const keys = { ArrowRight: onward, ArrowLeft: () => run.now - 1, ArrowDown: onward, ArrowUp: () => run.now - 1, Home: () => 0, End: () => run.last };
   document.addEventListener("keydown", event => {
     if (event.altKey || event.ctrlKey || event.metaKey) return;
     if (event.key === "Escape" && event.target === search) { search.value = ""; find(); search.blur(); return; }
+    if (event.key === "Enter" && event.target === search) { selectNextHit(); return; }
     if (isTyping(event.target) || one(".bar").hidden) return;
+    if (/^#s\d/.test(location.hash) && !["/", "ArrowLeft", "ArrowRight"].includes(event.key)) return; // a result is being read
     if (event.key === "/") { event.preventDefault(); search.focus(); return; }
     if (event.target !== slider && keys[event.key] && !event.shiftKey) { event.preventDefault(); select(keys[event.key]()); }
   });
@@ -201,14 +235,14 @@
     const match = /^#(r\d+)(?:-(\d+))?$/.exec(location.hash);
     if (!match) return;
     const [, key, step] = match, named = runs.find(each => each.element.id === key);
-    if (!named || Number(step) > named.last) {
+    if (!named || Number(step) > named.numbers.at(-1)) {
       const what = named ? `step ${step} in this run` : `run ${key.slice(1)}`;
       if (named) choose(key, { scroll: false, announce: false });
       Object.assign(one("#missing"), { hidden: false, textContent: `This page has no ${what}. The address may be that of an earlier check.` });
       return;
     }
     choose(key, { scroll: false });
-    if (step) select(Number(step), { scroll: true }); else run.element.scrollIntoView();
+    if (step) select(run.numbers.findIndex(number => number >= Number(step)), { scroll: true }); else run.element.scrollIntoView();
   };
   addEventListener("hashchange", follow);
   const resized = new ResizeObserver(straighten);
