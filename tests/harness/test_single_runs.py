@@ -425,3 +425,10 @@ def test_each_input_is_an_event_if_a_silent_step_reads_shared_state():
         len(trials(prepare(silent, each, seeds=1, without=("crash",)))[0].record.trace.lines) for each in (SPEC, text)
     ]
     assert counts == [1, 4]
+
+
+@pytest.mark.slow
+def test_a_parameter_that_no_client_sends_is_named():
+    spec = quorate.loads(SPEC.replace("action bump", "action bump(by in 1..2, peers in Set[Node])"))
+    (warning,) = spec.test(["sh", "-c", "exit 1"], calls=["bump"], seeds=1, shrink=0, jobs=1).warnings
+    assert warning.startswith("a call of `bump` has no `peers`, so")

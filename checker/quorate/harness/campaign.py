@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
+from random import Random
 
 from quorate.harness.options import Campaign, HarnessOptions, prepare_campaign
 from quorate.harness.plan import Plan, describe_item, kind_of
@@ -11,7 +12,7 @@ from quorate.harness.pool import Pool, WorkerLost
 from quorate.harness.shrink import deletions, shrink
 from quorate.harness.tally import Tally
 from quorate.harness.trials import Job, Trial
-from quorate.harness.workloads import find_workload
+from quorate.harness.workloads import draw_arguments, find_workload
 from quorate.language import ir
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
@@ -46,7 +47,7 @@ class _Tester:
         self.undecided_runs = 0
         self.drawn = 0
         self.repeats: bool | None = None
-        self.warnings: dict[str, None] = {}
+        self.warnings = dict.fromkeys(_describe_unsent_parameters(campaign))
 
     def test(self) -> ProgramVerdict:
         cut: Cut = ""
@@ -189,6 +190,16 @@ def _require_trial(answer: Trial | SpecError) -> Trial:
     if isinstance(answer, SpecError):
         raise answer
     return answer
+
+
+def _describe_unsent_parameters(campaign: Campaign) -> Iterator[str]:
+    for action in campaign.calls:
+        sent = draw_arguments(campaign.subject.spec, action, campaign.first.groups, Random(0), 0)
+        if unsent := [f"`{each.name}`" for each in action.parameters[1:] if each.name not in sent]:
+            yield (
+                f"a call of `{action.name}` has no {', '.join(unsent)}, so the node must choose that. A client sends "
+                "only nodes, elements of a sort, Booleans, cases of an enum and numbers of a range"
+            )
 
 
 def _describe_unrepeatable(seed: int) -> str:

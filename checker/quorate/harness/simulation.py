@@ -275,7 +275,8 @@ class _Simulation:
                 continue
             src, dest = output.get("src", host.name), output["dest"]
             if dest not in self.hosts and not is_client(dest):
-                raise host.process.wrong_output(output, f"goes to `{dest}`, which is neither a node nor a client")
+                why = f"goes to `{dest}`, which is neither a node nor a client; `--nodes` has {', '.join(self.hosts)}"
+                raise host.process.wrong_output(output, why)
             if src != host.name and not (isinstance(src, str) and is_client(src) and src != _HARNESS):
                 raise host.process.wrong_output(output, "has a `src` that is neither this node nor a client")
             step.sent.append(Message(str(next(self.ids)), src, dest, output["body"]))

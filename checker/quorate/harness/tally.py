@@ -70,7 +70,7 @@ class Tally:
         """Return a phrase for each thing that the runs do not cover, besides steps and branches."""
         campaign, spec = self.campaign, self.campaign.subject.spec
         if (workload := find_workload(campaign.first.workload)) is None:
-            yield "the replies to clients, which only `--workload` checks"
+            yield "the consistency of replies to clients, which `--workload` checks"
         elif refused := [f"`{kind}`" for kind in workload.members if not self.succeeded[kind]]:
             yield f"requests that never succeeded, so that any error fits: {', '.join(refused)}"
         if not campaign.is_replay and (faults := [*faults_left_out(spec, dict(self.faults))]):
