@@ -1,6 +1,6 @@
 """Random specs with ranges as sets, cases of two enums, tested options, huge keys and counted initial values.
 
-They also compare records, and leave out the fields of messages and patterns.
+They also compare records and cases, and leave out the fields of messages and patterns.
 """
 
 from random import Random
@@ -34,6 +34,7 @@ def sugar_text(seed: int, number: int, huge: bool = False) -> str:
             f"{one('phase', 'reply')} {one('== done', 'is not done', 'in {done, lost}')}",
             f"lost != {one('phase', 'reply')}",
             "table[y] == 0",
+            f"{one('phase', 'Phase.done')} {one('<', '<=', '>', '>=')} {one('phase', 'open', 'max(phase, open)')}",
         )
 
     def statement() -> str:
@@ -46,11 +47,13 @@ def sugar_text(seed: int, number: int, huge: bool = False) -> str:
             f"{one('phase', 'reply')} := if {fact()} then done else lost",
             "table[y] := 1 - table[at[1]]",
             f"best := {one('max', 'min')}({stamp()}, {stamp()})",
+            f"best := {one('max', 'min')} each in {{{stamp()}, {stamp()}}}{one('', ' where each != best')}",
+            f"phase := {one('max', 'min')} each in Phase where each != phase",
             f"send Note({one('y', 'level: 1', 'y, false')})",
         )
 
     image, keys = f"{{{one('at[i]', 'at[i] % 2', 'at[4 - i]')} for i in 1..3}}", "0..9999999" if huge else "0..2"
-    lines = ["spec Random", f"enum Phase = {cases('open', 'done', 'lost')}"]
+    lines = ["spec Random", f"enum Phase = {cases('open', 'done', 'lost').replace(',', ' <')}"]
     lines += [f"enum Reply = {cases('done', 'lost', one('late', 'late(twice: Bool)'))}"]
     lines += ["state phase: Phase = open", "state reply: Reply? = none", "state x: 0..2? = none", "state y: 0..2 = 0"]
     lines += ["state s: Set[0..2] = 1..2", f"state table: Map[{keys}, 0..1] = [k in {keys} -> 0]"]

@@ -1,4 +1,4 @@
-"""Records of ordered fields compare like the tuples of their fields."""
+"""Records of ordered fields compare like the tuples of their fields, and the cases of an enum with `<` by position."""
 
 import operator
 from itertools import product
@@ -19,6 +19,9 @@ order Node from zero
 enum Job = idle, busy(level: 0..1)
 record Stamp(version: 0..1, author: Node?)
 record Entry(stamp: Stamp?, size: 0..1)
+enum Colour = red, green
+enum Level = low < mid < high
+record Task(level: Level?, size: 0..1)
 record Request(stamp: Stamp, client: Client)
 record Batch(first: Request)
 state nothing: Stamp? = none
@@ -31,6 +34,7 @@ instance small
 """
 STAMPS = [*product((0, 1), (None, 0))]
 VALUES = {"Stamp": STAMPS, "Stamp?": [None, *STAMPS], "Entry": [*product([None, *STAMPS], (0, 1))]}
+VALUES |= {"Level": [0, 1, 2], "Level?": [None, 0, 1, 2], "Task": [*product((None, 0, 1, 2), (0, 1))]}
 SIGNS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 
 
@@ -82,6 +86,8 @@ def test_max_and_min_of_two_records(function):
         ("nothing <= Stamp(1, last.next)", []),
         ("Stamp(1, last.next) > the nothing", []),
         ("the nothing < Stamp(1, last.next)", [FailedStep]),
+        ("low <= (if (the nothing).version == 0 then low else mid)", [FailedStep]),
+        ("Task(none, (the nothing).version) < Task(low, 0)", [FailedStep]),
     ],
 )
 def test_both_operands_are_evaluated_in_order(formula, outcome):
@@ -94,8 +100,9 @@ def test_both_operands_are_evaluated_in_order(formula, outcome):
         ("a < a", "a in Batch", "the field `first.client` is a `Client`", "declare `order Client`"),
         ("max(a, a) == a", "a in Request?", "the field `client` is a `Client`", "declare `order Client`"),
         ("a < a", "a in Job", "values of type `Job` are not ordered", "only integers"),
-        ("(max s in Stamp) == a", "a in Stamp", "`max s in …` cannot compare records", "other <= s`"),
-        ("(min e in Entry by e.stamp) == a", "a in Entry", "cannot compare records", "other.… >= e.…`"),
+        ("(max r in Request) == a", "a in Request", "`Request` are not ordered", "add an ordered key"),
+        ("a < a", "a in Colour", "values of type `Colour` are not ordered", "`enum Colour = low < high`"),
+        ("(min c in Colour) == a", "a in Colour", "values of type `Colour` are not ordered", "write `<` between"),
     ],
 )
 def test_what_cannot_be_compared_is_an_error_with_a_fix(formula, parameters, message, hint):
@@ -139,3 +146,54 @@ def test_a_report_names_the_path_through_an_optional_field(tmp_path, capsys):
     (file := tmp_path / "register.spec").write_text(REGISTER.format(value="s") + claim)
     run(["check", "--engine", "interpreter", str(file)])
     assert "Entry(latest).stamp.author = 0" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("type_", "function"), [*product(["Stamp?", "Entry", "Level", "Level?", "Task"], [max, min])])
+def test_max_and_min_of_a_set(type_, function):
+    expected = {(a, b, function(a, b, key=rank)) for a, b in product(VALUES[type_], repeat=2)}
+    assert solutions(f"c == {function.__name__} x in {{a, b}}", f"a, b, c in {type_}") == expected
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("formula", "outcome"),
+    [
+        ("(max e in Entry where e.size == 0 by e.stamp) == Entry(Stamp(1, last), 0)", [EnabledStep]),
+        ("(min e in Entry where e.stamp != none) == Entry(Stamp(0, none), 0)", [EnabledStep]),
+        ("(max e in Entry by e.stamp).size == 0", [FailedStep]),  # a tie
+        ("(max e in Entry where false).size == 0", [FailedStep]),
+        ("low < mid and not high <= mid and max(low, high) == high", [EnabledStep]),
+    ],
+)
+def test_max_needs_exactly_one_element_with_the_greatest_key(formula, outcome):
+    assert [type(step) for step in steps(formula)] == outcome
+
+
+STAGES = """\
+spec Stages
+sort Job
+enum Stage = queued < running < done
+state stage: Map[Job, Stage] = [j in Job -> queued]
+action report(j in Job, s in Stage)
+    stage[j] := {value}
+step NeverBack
+    forall j in Job: old(stage[j]) <= stage[j]
+instance small
+    Job = 2
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("text", "right", "wrong"),
+    [
+        (REGISTER, "max x in seen", "min x in seen"),
+        (STAGES, "max(stage[j], s)", "min(stage[j], s)"),
+        (STAGES, "max x in {stage[j], s}", "max x in {running, s}"),
+    ],
+    ids=["records", "two cases", "cases"],
+)
+def test_proofs_know_the_greatest_record_and_the_order_of_cases(text, right, wrong):
+    assert verdict(text.format(value=right)).assurance is Assurance.PROVED
+    assert verdict(text.format(value=wrong)).assurance is not Assurance.PROVED

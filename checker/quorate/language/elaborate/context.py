@@ -280,6 +280,7 @@ class Symbols:
     orders: dict[str, ir.OrderDecl] = field(default_factory=dict)
     quorums: dict[str, ir.QuorumDecl] = field(default_factory=dict)
     enums: dict[str, ir.EnumDecl] = field(default_factory=dict)
+    ordered_enums: set[t.Type] = field(default_factory=set)
     records: dict[str, ir.RecordDecl] = field(default_factory=dict)
     messages: dict[str, ir.MessageDecl] = field(default_factory=dict)
     message_defaults: dict[str, dict[str, s.ExprTree]] = field(default_factory=dict)  # by kind and field

@@ -91,6 +91,8 @@ class Declarations:
         if self.symbols.declare(name, TypeName(type_, name.span)):
             enum = _case_enum_type(name).name if item.fields else name.text
             self.symbols.enums[enum] = ir.EnumDecl(enum, name.span, tuple(value.text for value in item.values))
+            if item.is_ordered:
+                self.symbols.ordered_enums.add(type_)
         for position, value in enumerate(item.values):
             if item.fields and item.fields[position]:
                 self.reject_built_in(value)

@@ -612,6 +612,7 @@ class EnumItem(Tree):
     name: Word
     values: tuple[Word, ...]
     fields: tuple[tuple[Parameter, ...], ...] = ()
+    is_ordered: bool = False
 
 
 @frozen

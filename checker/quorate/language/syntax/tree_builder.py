@@ -179,6 +179,9 @@ class Builder(Transformer[Any, Any]):
         fields = tuple(own or () for _, own in cases)
         return s.EnumItem(span, name, tuple(value for value, _ in cases), fields if any(fields) else ())
 
+    def ordered_enum(self, span: Span, name: s.Word, *cases: s.Word) -> s.EnumItem:
+        return s.EnumItem(span, name, cases, is_ordered=True)
+
     def message(
         self, span: Span, name: s.Word, fields: Trees | None, sender: s.Word | None, receiver: s.Word | None
     ) -> s.MessageItem:

@@ -182,23 +182,26 @@ def elaborate_extremum(ex: Expressions, tree: s.Extremum, scope: Scope) -> ir.Ex
             else ex.infer_without_context(tree.key, scope_assuming(inner, tree.where))
         ),
     )
-    if ordering.is_ordered_record(ex, key.type):
-        _fail_record_key(ex, tree, binder, key)
-    if not t.is_ordered(key.type):
-        if tree.key is None and not isinstance(key.type, t.Set):
-            hint = f"add an ordered key: `{tree.kind} {binder.name} in … by {binder.name}.…`"
-            ex.report.error("Q0305", f"values of type `{t.show(key.type)}` are not ordered", key.span, hint)
-        ordering.require_order(ex, key.type, key.span)
-    return ir.Extreme(type=read_type(binder.type), span=tree.span, kind=tree.kind, binder=binder, where=where, key=key)
+    if tree.key is None and not (ordering.has_order(ex, key.type) or isinstance(key.type, t.Set | t.Enum)):
+        hint = f"add an ordered key: `{tree.kind} {binder.name} in … by {binder.name}.…`"
+        ex.report.error("Q0305", f"values of type `{t.show(key.type)}` are not ordered", key.span, hint)
+    ordering.require_order(ex, key.type, key.span)
+    return _extreme_by_keys(tree, binder, where, ordering.sort_keys(ex, key))
 
 
-def _fail_record_key(ex: Expressions, tree: s.Extremum, binder: ir.Binder, key: ir.Expr) -> NoReturn:
-    """Report `max x in D` for records, which only `<` and `max(a, b)` compare."""
-    name, sign = binder.name, "<=" if tree.kind == "max" else ">="
-    own = name if tree.key is None else f"{name}.…"
-    message = f"`{tree.kind} {name} in …` cannot compare records of type `{t.show(key.type)}`"
-    hint = f"write `choose {name} in … where forall other in …: other{own.removeprefix(name)} {sign} {own}`"
-    ex.report.error("Q0305", message, key.span, hint)
+def _extreme_by_keys(tree: s.Extremum, binder: ir.Binder, where: ir.Expr | None, keys: list[ir.Expr]) -> ir.Expr:
+    """Each key decides among the elements that have the best value of all earlier keys."""
+    kind, span, (key, *later) = tree.kind, tree.span, keys
+    if not later:
+        return ir.Extreme(kind, binder, where, key, type=read_type(binder.type), span=span)
+    values = with_fresh_uids(ir.SetOf((binder,), where, key, type=t.Set(key.type), span=span))
+    value = ir.Binder("value", key.type, values, span)
+
+    def among_best(best: ir.Expr) -> ir.Expr:
+        is_best = build.compare(key, "==", best)
+        return _extreme_by_keys(tree, binder, is_best if where is None else build.all_of([where, is_best]), later)
+
+    return build.let("best", ir.Extreme(kind, value, None, build.use(value), type=key.type, span=span), among_best)
 
 
 def elaborate_choose(ex: Expressions, tree: s.Choose, scope: Scope) -> ir.Expr:

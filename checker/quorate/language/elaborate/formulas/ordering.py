@@ -1,4 +1,4 @@
-"""Comparisons by `<`, `<=`, `>` and `>=`. Those of records are written out, so the typed form has none."""
+"""Comparisons by `<`, `<=`, `>` and `>=`. Those of records and enums are written out, so the typed form has none."""
 
 from collections.abc import Sequence
 from typing import NoReturn
@@ -25,7 +25,7 @@ def compare_in_order(
         return comparison.of_values(left, operator, right)
 
     def of_records(a: ir.Expr, b: ir.Expr) -> ir.Expr:
-        may_be_skipped = (a, b) if isinstance(a.type, t.Option) else ()
+        may_be_skipped = (a, b) if isinstance(a.type, t.Option) or _begins_with_enum(ex, a.type) else ()
         return evaluate_partial_operands_first(ex, may_be_skipped, comparison.of_values(a, operator, b))
 
     return share_operands(left, right, of_records)
@@ -46,17 +46,48 @@ def require_order(ex: Expressions, type_: t.Type, span: Span) -> None:
     ex.report.error("Q0305", message, span, hint)
 
 
-def is_ordered_record(ex: Expressions, type_: t.Type) -> bool:
-    """Whether this is a record that is compared field by field, or an option of one."""
-    return not t.is_ordered(type_) and _unordered_part(ex, type_) is None
+def has_order(ex: Expressions, type_: t.Type) -> bool:
+    return _unordered_part(ex, type_) is None
+
+
+def sort_keys(ex: Expressions, value: ir.Expr) -> list[ir.Expr]:
+    """Return integers, elements of orders and options of these, of which the first that differs orders two values."""
+    type_, span = value.type, value.span
+    if t.is_ordered(type_):
+        return [value]
+    if isinstance(type_, t.Enum):
+        return [_position_of_case(ex, value)]
+    if not isinstance(type_, t.Option):
+        fields = _record_fields(ex, type_)
+        parts = (ir.FieldOf(with_fresh_uids(value), name, type=read_type(of), span=span) for name, of in fields)
+        return [key for part in parts for key in sort_keys(ex, part)]
+
+    def unless_none(key: ir.Expr) -> ir.Expr:
+        lifted = key if isinstance(key.type, t.Option) else ir.Lift(key, type=t.Option(key.type), span=span)
+        is_none = build.compare(with_fresh_uids(value), "==", ir.NoneValue(type=type_, span=span))
+        return ir.If(is_none, ir.NoneValue(type=lifted.type, span=span), lifted, type=lifted.type, span=span)
+
+    return [*map(unless_none, (ir.Const(0, type=t.Int(), span=span), *sort_keys(ex, build.unwrap(value))))]
+
+
+def _position_of_case(ex: Expressions, value: ir.Expr) -> ir.Expr:
+    def number(position: int) -> ir.Expr:
+        return ir.Const(position, type=t.Int(), span=value.span)
+
+    *earlier, last = range(len(ex.symbols.enums[t.show(value.type)].values))
+    result = number(last)
+    for position in reversed(earlier):
+        is_case = build.compare(with_fresh_uids(value), "==", ir.Const(position, type=value.type, span=value.span))
+        result = ir.If(is_case, number(position), result, type=t.Int(), span=value.span)
+    return result
 
 
 def _fail_unordered_type(ex: Expressions, type_: t.Type, span: Span) -> NoReturn:
-    hint = "only integers, elements of an `order`, and records and options of these can be compared"
+    hint = "only integers, elements of an `order`, enums with `<`, and records and options of these can be compared"
     if isinstance(type_, t.Set | t.Quorum):
         hint = "to compare sets, write `subset`"
     elif isinstance(type_, t.Enum):
-        hint = "use a range or an `order` instead of the `enum`"
+        hint = f"to order its cases, write `<` between them: `enum {type_.name} = low < high`"
     ex.report.error("Q0305", f"values of type `{t.show(type_)}` are not ordered", span, hint)
 
 
@@ -66,10 +97,15 @@ def _record_fields(ex: Expressions, type_: t.Type | None) -> _Fields:
     return () if declared is None or isinstance(declared, ir.UnionDecl) else declared.fields
 
 
+def _begins_with_enum(ex: Expressions, type_: t.Type) -> bool:
+    fields = _record_fields(ex, strip_option(type_))
+    return _begins_with_enum(ex, fields[0][1]) if fields else isinstance(strip_option(type_), t.Enum)
+
+
 def _unordered_part(ex: Expressions, type_: t.Type) -> tuple[tuple[str, ...], t.Type] | None:
     """The first part of a type that has no order, with the names of the fields that lead to it."""
     if not (fields := _record_fields(ex, strip_option(type_))):
-        return None if t.is_ordered(type_) else ((), type_)
+        return None if t.is_ordered(type_) or strip_option(type_) in ex.symbols.ordered_enums else ((), type_)
     for name, field_type in fields:
         if (found := _unordered_part(ex, field_type)) is not None:
             return (name, *found[0]), found[1]
@@ -85,6 +121,8 @@ class _Comparison:
     def of_values(self, a: ir.Expr, operator: ir.BinaryOperator, b: ir.Expr) -> ir.Expr:
         if t.is_ordered(a.type):
             return self._binary(a, operator, b)
+        if isinstance(a.type, t.Enum):
+            return self._of_cases(a, operator, b)
         if isinstance(a.type, t.Option):
             return self._of_options(a, operator, b)
         return self._of_fields(a, operator, b, _record_fields(self._ex, a.type))
@@ -101,6 +139,20 @@ class _Comparison:
         decides = self.of_values(first(a), "<" if operator in ("<", "<=") else ">", first(b))
         tie = self._and(self._binary(first(a), "==", first(b)), self._of_fields(a, operator, b, rest))
         return self._or(decides, tie)
+
+    def _of_cases(self, a: ir.Expr, operator: ir.BinaryOperator, b: ir.Expr) -> ir.Expr:
+        """Test the cases in order, until one is that of an operand. With positions, reports would show numbers."""
+        lesser, greater = (a, b) if operator in ("<", "<=") else (b, a)
+        result = build.boolean(operator in ("<=", ">="), self._span)
+        for position in reversed(range(len(self._ex.symbols.enums[t.show(a.type)].values) - 1)):
+            case = ir.Const(position, type=a.type, span=self._span)
+            is_lesser = self._binary(with_fresh_uids(lesser), "==", case)
+            is_not_greater = self._binary(with_fresh_uids(greater), "!=", case)
+            if operator in ("<", ">"):
+                result = self._and(is_not_greater, self._or(is_lesser, result))
+            else:
+                result = self._or(is_lesser, self._and(is_not_greater, result))
+        return result
 
     def _of_options(self, a: ir.Expr, operator: ir.BinaryOperator, b: ir.Expr) -> ir.Expr:
         """`none` is less than all records. An operand that was converted to an option needs no test."""
