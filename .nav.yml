@@ -46,7 +46,6 @@ nav:
       - docs/*.md
   - Appendix:
       - docs/histories.md
-      - docs/zookeeper-and-etcd.md
       - docs/case-studies/pysyncobj.md
       - docs/case-studies/zookeeper.md
   - Errors:
