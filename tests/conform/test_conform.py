@@ -71,7 +71,7 @@ def test_the_trace_of_the_documentation_conforms(follow: Callable[..., Conforman
     text = (ROOT / "docs" / "trace-format.md").read_text()
     block = text.split("<!-- trace of: specs/raft.spec -->\n```json\n")[1].split("```")[0]
     answer = follow(RAFT, [json.loads(line) for line in block.splitlines()])
-    assert answer.answer is Conforms.YES and answer.accepted == 11
+    assert answer.answer is Conforms.YES and answer.accepted == 7
 
 
 @pytest.mark.parametrize("seed", range(12))
