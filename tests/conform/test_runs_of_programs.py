@@ -595,3 +595,12 @@ def test_copies_without_a_field_can_be_of_different_broadcasts(receivers, fields
     answer = RunChecker(spec_of(PINGER)).check([head, event]).answer
     assert answer.answer is expected
     assert any("`to` of `Ping`" in each.text for each in answer.not_done) is not is_whole
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("head", [HEAD, INPUTS], ids=["step", "input"])
+def test_two_broadcasts_of_one_step_need_a_copy_for_each_node(head):
+    text = PINGER.replace("        send Ping(count)\n", "        send Ping(count)\n        send Ping(0)\n")
+    event = {"node": "a", "action": "ping", "sent": [message(to, "Ping", to) for to in "bc"]}
+    answer = RunChecker(spec_of(text)).check([head, event]).answer
+    assert answer.answer is YES and any("`to` of `Ping`" in each.text for each in answer.not_done)

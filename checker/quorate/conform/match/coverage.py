@@ -1,6 +1,7 @@
 """The claims of a trace that the search accepts without confirming them. Each makes the verdict "conforms in part"."""
 
-from collections.abc import Collection, Iterator
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 
 from quorate.conform.match.event_matching import SentMessages
@@ -11,7 +12,7 @@ from quorate.conform.match.trace_instance import MessageDigest
 from quorate.conform.read.events import Event
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.members import EventForm, unused_members
-from quorate.conform.resolve.patterns import unchecked_end
+from quorate.conform.resolve.patterns import MessagePattern, group_copies, unchecked_end
 from quorate.conform.resolve.places import END, value_at
 from quorate.conform.stepping.action_bodies import pick_binders
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
@@ -199,6 +200,7 @@ class Coverage:
                     yield f"that `{pattern.kind}` without `to` went to all nodes (the spec sends it only to some)"
         if resolved.sent:
             yield from self._unhandled_order_claims(set(sent))
+            yield from _split_broadcast_claims([pattern for _, pattern in resolved.sent], sent)
             kinds = matcher.uncounted_kinds(resolved).intersection(kind for kind, _ in sent)
             if kinds and next(matcher.assignments(resolved, sent, exact=True), None) is not None:
                 kinds = frozenset(kind for kind in kinds if self._spec.network_of(kind).kind != "set")
@@ -223,3 +225,11 @@ class Coverage:
                 others = (each for each in sent if each != (kind, message) and spec.network_of(each[0]).kind == "fifo")
                 if any(not {kind, other} <= addressed or value[-1] == message[-1] for other, value in others):
                     yield f"the place of `{kind}` in `sent` (it has no handler)"
+
+
+def _split_broadcast_claims(patterns: Sequence[MessagePattern], sent: SentMessages) -> Iterator[str]:
+    """Copies that look like one broadcast are parts of several, if the step has sent more different messages."""
+    if len(patterns) > 1 and any(each.copy_for and each.full is None for each in patterns):
+        listed = Counter(patterns[group[0]].kind for group in group_copies(patterns))
+        for kind in Counter(kind for kind, _ in set(sent)) - listed:
+            yield unchecked_end("to", kind).text

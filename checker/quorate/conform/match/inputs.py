@@ -214,7 +214,6 @@ class InputSteps:
         forced = {i for each in fitting if len(each) == 1 for i in each}
         optional = sorted(set[int]().union(*fitting) - forced)
         repeats = any(kind not in self._matcher.transit_kinds for kind, _ in sent)  # a set can merge equal messages
-        repeats |= any(patterns[i].copy_for and patterns[i].full is None for i in optional)
         sizes = range(len(optional) if repeats else len(sent) - len(forced), -1, -1)
         choices = (more for size in sizes for more in combinations(optional, size))
         for more in islice(choices, MAX_ASSIGNMENTS):
