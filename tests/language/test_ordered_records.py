@@ -197,3 +197,12 @@ instance small
 def test_proofs_know_the_greatest_record_and_the_order_of_cases(text, right, wrong):
     assert verdict(text.format(value=right)).assurance is Assurance.PROVED
     assert verdict(text.format(value=wrong)).assurance is not Assurance.PROVED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("sign", SIGNS)
+def test_a_case_is_compared_with_a_written_one(sign):
+    for position, case in enumerate(["low", "mid", "high"]):
+        assert solutions(f"a {sign} {case}", "a in Level") == {(a,) for a in range(3) if SIGNS[sign](a, position)}
+        assert solutions(f"{case} {sign} a", "a in Level") == {(a,) for a in range(3) if SIGNS[sign](position, a)}
+        assert bool(steps(f"{case} {sign} mid")) is SIGNS[sign](position, 1)

@@ -143,16 +143,27 @@ class _Comparison:
     def _of_cases(self, a: ir.Expr, operator: ir.BinaryOperator, b: ir.Expr) -> ir.Expr:
         """Test the cases in order, until one is that of an operand. With positions, reports would show numbers."""
         lesser, greater = (a, b) if operator in ("<", "<=") else (b, a)
-        result = build.boolean(operator in ("<=", ">="), self._span)
-        for position in reversed(range(len(self._ex.symbols.enums[t.show(a.type)].values) - 1)):
+        positions, is_strict = range(len(self._ex.symbols.enums[t.show(a.type)].values)), operator in ("<", ">")
+        if isinstance(greater, ir.Const):
+            return self._is_among(lesser, positions[: greater.value + (not is_strict)])
+        if isinstance(lesser, ir.Const):
+            return self._is_among(greater, positions[lesser.value + is_strict :])
+        result = build.boolean(not is_strict, self._span)
+        for position in reversed(positions[:-1]):
             case = ir.Const(position, type=a.type, span=self._span)
             is_lesser = self._binary(with_fresh_uids(lesser), "==", case)
             is_not_greater = self._binary(with_fresh_uids(greater), "!=", case)
-            if operator in ("<", ">"):
+            if is_strict:
                 result = self._and(is_not_greater, self._or(is_lesser, result))
             else:
                 result = self._or(is_lesser, self._and(is_not_greater, result))
         return result
+
+    def _is_among(self, value: ir.Expr, positions: range) -> ir.Expr:
+        if isinstance(value, ir.Const) or not positions:
+            return build.boolean(isinstance(value, ir.Const) and value.value in positions, self._span)
+        cases = (ir.Const(position, type=value.type, span=self._span) for position in positions)
+        return self._or(*(self._binary(with_fresh_uids(value), "==", case) for case in cases))
 
     def _of_options(self, a: ir.Expr, operator: ir.BinaryOperator, b: ir.Expr) -> ir.Expr:
         """`none` is less than all records. An operand that was converted to an option needs no test."""
