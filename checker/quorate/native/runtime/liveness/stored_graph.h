@@ -74,6 +74,11 @@ static uint32_t stored_at(const Search *search, const Candidate *c)
     }
 }
 
+static bool is_at_last_depth(const Search *search, uint32_t state)
+{
+    return search->depth >= search->break_depth && state >= search->levels[search->break_depth];
+}
+
 static void add_edges(Worker *w)
 {
     GraphPart *part = w->part;
@@ -90,7 +95,7 @@ static void add_edges(Worker *w)
         if (edge->target != NONE) {
             edge->target = stored_at(w->search, &part->batch[i]);
             if (edge->target == NONE || step->group & UNDEFINED_GROUP) fail(g, FAIR_UNSUPPORTED);
-            if (edge->target >= g->states) edge->target = NONE;
+            if (edge->target >= g->states || is_at_last_depth(w->search, step->source)) edge->target = NONE;
         }
         if (step->group) edge->label |= group_number(g, step->group << 12 | step->leader); /* drops that bit */
         g->first[step->source + 1]++;
@@ -199,7 +204,8 @@ void fair_free(FairGraph *g)
 }
 
 /* The graph of a search that is complete or in a break, and must outlive it. It has only the expanded states, so a step
- * to any other one is like a step that a bound disables. NULL: out of memory. */
+ * to any other one is like a step that a bound disables. So is each step from the depth of the break. NULL: out of
+ * memory. */
 FairGraph *fair_graph(Search *search, const uint64_t *observed, const uint8_t *strong)
 {
     FairGraph *g = calloc(1, sizeof *g);

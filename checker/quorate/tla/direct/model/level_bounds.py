@@ -4,7 +4,13 @@ A search merges the states that differ only in their level, and keeps the lowest
 formula that reads the level allows at a lower level all that it allows at a higher one.
 """
 
+from bisect import bisect_left
+from collections.abc import Callable
+
 from quorate.tla.direct.model.graph import Code, Graph, Node
+from quorate.tla.values.forms import Value
+
+_MAX_DEPTH = 1 << 30
 
 
 class LevelBounds:
@@ -51,6 +57,27 @@ class LevelBounds:
                 is_level = parts[0].code is Code.OPAQUE and parts[0].parts[0] is self._level
                 return starts_low and is_level and not self.reads_level(last)
         return False
+
+    def split_limits(self, constraint: Node) -> tuple[list[Node], Node]:
+        """Return the conjuncts that are upper bounds and read nothing but the level, and the rest of a constraint."""
+        conjuncts = constraint.parts if constraint.code is Code.AND else (constraint,)
+        limits = [n for n in conjuncts if n.reads and not n.reads & ~self._registers and self.is_upper_bound(n)]
+        return limits, self._graph.conjunction(n for n in conjuncts if n not in limits) if limits else constraint
+
+    def find_max_depth(self, limit: Node, value_of: Callable[[Node], Value]) -> int:
+        """Return the least depth from which a limit on steps allows none. An initial state has depth 0 and level 1."""
+        return bisect_left(range(_MAX_DEPTH), True, key=lambda depth: not value_of(self._at_level(limit, depth + 1)))
+
+    def _at_level(self, n: Node, level: int) -> Node:
+        """Return a node with a number in place of the level."""
+        if not self.reads_level(n):
+            return n
+        match n.code:
+            case Code.VARIABLE | Code.PRIMED:
+                return self._graph.literal(level + (n.code is Code.PRIMED))
+            case Code.PRIME:
+                return self._at_level(n.parts[0], level + 1)
+        return self._graph.node(n.code, *(self._at_level(each, level) for each in n.parts), detail=n.detail)
 
     def _compares_level_to_limit(self, number: Node, limit: Node) -> bool:
         """Whether `number` is the level plus an offset, and neither that offset nor the `limit` reads the level."""

@@ -1,6 +1,6 @@
 """The specification and the properties of a configuration, as nodes."""
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from copy import copy
 from enum import Enum
 from typing import NamedTuple
@@ -24,7 +24,7 @@ from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Expr, Level
 from quorate.tla.resolve.initial_claims import INITIAL_KIND
 from quorate.tla.resolve.model import Model
-from quorate.tla.values.forms import LEVEL, State
+from quorate.tla.values.forms import LEVEL, State, Value
 
 _MAX_CONSTRAINTS = 64  # as in model.h
 
@@ -134,6 +134,7 @@ class System:
         if effects.register_calls or effects.exits:
             self._check_registers()
         self.has_level = lowering.uses_level
+        self.level_limits: tuple[Node, ...] = ()
         self.names = [*model.variables, *[LEVEL] * self.has_level]
         if self.has_level and lowering.uses_composition:
             message = '`TLCGet("level")` is not supported together with `\\cdot`'
@@ -162,19 +163,38 @@ class System:
             in_fairness = self._find_unrepeatable_calls(self.assumed, with_steps=False).values()
             copies = [use for use in in_fairness if use not in in_steps]
             refuse_uses(copies, "together with liveness", "name the action, and use it in `Next` and in the fairness")
-        parts = [*self._initial, self.actions.statement, *(x.formula for x in self.constraints), *self.assumed]
-        if self.has_level and any(map(LevelBounds(self.graph, self.variables[-1]).reads_level, [*parts, *formulas])):
-            message = 'with liveness, only an invariant or an action property can read `TLCGet("level")`'
-            raise Unsupported(message, self.model.behaviour().next.expr.span, "count the steps in a variable")
+        if not self.has_level:
+            return
+        bounds = LevelBounds(self.graph, self.variables[-1])
+        constraints = [bounds.split_limits(each.formula)[1] for each in self.constraints]
+        if any(map(bounds.reads_level, [*self._initial, self.actions.statement, *constraints, *self.assumed, *formulas])):
+            message = 'with liveness, only a property of safety or a limit on the depth can read `TLCGet("level")`'
+            hint = 'add a `CONSTRAINT` such as `TLCGet("level") < 50`, or count the steps in a variable'
+            raise Unsupported(message, self.model.behaviour().next.expr.span, hint)
 
     def without_level(self) -> System:
-        """Return the system for fair runs. It shares its nodes with this one."""
+        """Return the system for fair runs. It shares its nodes with this one.
+
+        The bounds on the level leave its constraints, and become its `level_limits`, which are about steps.
+        """
         if not self.has_level:
             return self
         system = copy(self)
         system.has_level, system.claims = False, self.liveness_claims
         system.variables, system.names = self.variables[:-1], self.names[:-1]
+        system.constraints, bounds = [], LevelBounds(self.graph, self.variables[-1])
+        for each in self.constraints:
+            limits, rest = bounds.split_limits(each.formula)
+            system.constraints.append(each._replace(formula=rest))
+            system.level_limits += tuple(limits if each.is_of_steps else map(self.graph.primed, limits))
         return system
+
+    def find_max_depth(self, value_of: Callable[[Node], Value]) -> int | None:
+        """Return the depth from which the `level_limits` allow no step, if any. `value_of` evaluates a constant."""
+        if not self.level_limits:
+            return None
+        bounds = LevelBounds(self.graph, self.lowering.level_variable())
+        return bounds.find_max_depth(self.graph.conjunction(self.level_limits), value_of)
 
     def _tests_of_search(self) -> list[Node]:
         return [*self._observers(), *(each.formula for each in self.constraints)]

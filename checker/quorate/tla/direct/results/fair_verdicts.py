@@ -75,7 +75,7 @@ class LivenessCheck(NamedTuple):
                     held = [each for each in claims if each not in runs.violations]
                     may_clash = bool(self.flagged.places[NodeFlag.INCOMPARABLE])
                     sampler = Sampler(system, self.reference, self._make_replay(runtime), may_clash=may_clash)
-                    sampler.check_fair_runs(runs.behaviour, held)
+                    sampler.check_fair_runs(runs.behaviour, held, runs.max_depth)
                     met = self._cutting_constraints_text(verdict.census)
                     results |= {each: _unviolated_result(each, runs, met) for each in held}
         except STOPS as stop:

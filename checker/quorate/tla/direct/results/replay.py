@@ -56,12 +56,13 @@ class ClaimEvaluator:
 
     def cutting_constraint(self, row: Row, before: Row | None) -> str | None:
         """Return the name of the first constraint that is false for a state, or for the step to it."""
-        holds, state = self._reference.holds, self.state_of(row)
+        level: State = {LEVEL: 1} if self._system.level_limits else {}  # the caller bounds the depth
+        holds, state = self._reference.holds, level | self.state_of(row)
         for word in self._config.constraints:
             if not holds(word.text, state):
                 return word.text
         for word in self._config.action_constraints:
-            if before is not None and not holds(word.text, self.state_of(before), state):
+            if before is not None and not holds(word.text, level | self.state_of(before), state):
                 return word.text
         return None
 
@@ -77,6 +78,12 @@ class ClaimEvaluator:
             reason = self._reference.explain_step_violation(claim.origin, *states) or reason
         clause = self._wording.clause(reason, is_of_step=is_of_step)
         return replace(undecided_result(claim), status=Status.VIOLATED, clauses=(clause,))
+
+    def may_stop_in_violation(self, claim: Claim, run: Sequence[Row]) -> bool:
+        """Whether it is fair to stay in the last state of a run forever, and that violates a claim of liveness."""
+        states, last = [*map(self.state_of, run)], len(run) - 1
+        is_fair = self._reference.violated_fairness(states, last) is None
+        return is_fair and self._reference.explain_violation(claim.origin, states, last, {Form.LIVENESS}) is not None
 
     def ends_in_witness(self, condition: PossibleCondition, run: Sequence[Row]) -> bool:
         """Whether the last state or step of a run satisfies a condition, within the constraints."""

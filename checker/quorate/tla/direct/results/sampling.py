@@ -99,7 +99,7 @@ class Sampler:
             if checked and self._replay.violation_at_end(claim, checked):
                 raise Difference(f"the search has missed a violation of `{claim.name}`")
 
-    def check_fair_runs(self, behaviour: Lasso | None, claims: Sequence[Claim]) -> None:
+    def check_fair_runs(self, behaviour: Lasso | None, claims: Sequence[Claim], max_depth: int | None) -> None:
         """Check that the claims hold for a behaviour that the search has found, and for some random ones."""
         with self._limited_work():
             if behaviour:
@@ -112,13 +112,14 @@ class Sampler:
         with self._limited_work():
             starts = [(*each.values(),) for each in islice(self._reference.initial_states(), _MAX_INITIAL)]
             starts = [each for each in starts if self._replay.is_within_constraints(each, None)]
+            length = _MAX_WALK_LENGTH if max_depth is None else min(_MAX_WALK_LENGTH, max_depth + 1)
             for _ in range(_WALKS if starts else 0):
-                self._check_lasso(*self._random_lasso(self._rng.choice(starts)), claims)
+                self._check_lasso(*self._random_lasso(self._rng.choice(starts), length), claims)
 
-    def _random_lasso(self, start: Row) -> tuple[list[Row], int]:
+    def _random_lasso(self, start: Row, max_length: int) -> tuple[list[Row], int]:
         """Return a random run and the start of its loop. A run that returns to none of its states stops at its last."""
         run = [start]
-        while len(run) < _MAX_WALK_LENGTH:
+        while len(run) < max_length:
             moves = [each for each in self._successors(run[-1]) if each != run[-1]]
             if not moves or not self._replay.is_within_constraints(after := self._rng.choice(moves), run[-1]):
                 break

@@ -5,6 +5,7 @@ expanded. A step to any other state stays enabled, as one that a constraint cuts
 the module. A test can find a violation, but never clears a property.
 """
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 from quorate.search.capabilities import Unavailable
@@ -38,6 +39,16 @@ class UnfinishedTests:
     def ends_check(self) -> bool:
         """Whether a violation was found after which no search must go on."""
         return self._options.stop_at_first and any(each.name not in self._options.known for each in self._violations)
+
+    @property
+    def claims(self) -> list[Claim]:
+        """The claims without a violation so far."""
+        return self._claims
+
+    def record(self, violations: Iterable[PropertyResult]) -> None:
+        """Keep violations that were found in another way, and do not test their claims again."""
+        self._violations += (each for each in violations if not each.is_error)
+        self._claims = [claim for claim in self._claims if all(claim.name != each.name for each in self._violations)]
 
     @property
     def breaks(self) -> Breaks:

@@ -44,6 +44,7 @@ from quorate.tla.direct.search.safety import (
     with_goals,
 )
 from quorate.tla.direct.search.unfolding import Unfolding, require_small_table, unbound_terms
+from quorate.tla.errors import Unsupported
 from quorate.tla.values.forms import Value, is_same
 
 _MAX_STEP_TESTS = 11
@@ -144,6 +145,8 @@ class FairRunSearch:
 
     Each such search takes the `breaks`. If it ends in one, it is superseded, unless this `is_test` of its first levels.
     After a test, only the `violations` have a meaning.
+
+    If a constraint bounds the level, the graph has the states up to `max_depth`, and no step from the last of them.
     """
 
     def __init__(
@@ -165,6 +168,7 @@ class FairRunSearch:
         self.violations: dict[Claim, Lasso] = {}
         self.behaviour: Lasso | None = None
         self.vacuous = {*claims}
+        self.max_depth = system.find_max_depth(runtime.evaluate_constant)
         forms = NormalForm(system.graph, system.model.order, runtime.evaluate_constant)
         self._bindings = forms.bindings
         assumed = [forms.convert(each, is_positive=True) for each in system.assumed]
@@ -175,6 +179,9 @@ class FairRunSearch:
                 self._add_case(claim, _case_of(self._graph, each))
 
     def _add_case(self, claim: Claim | None, case: _Case) -> None:
+        if case.others and self.max_depth is not None:  # the moves of an automaton would count as steps
+            message = 'with liveness of this form, no constraint can read `TLCGet("level")`'
+            raise Unsupported(message, claim and claim.span, "count the steps in a variable")
         if (batch := next((each for each in self._batches if each.can_add(case)), None)) is None:
             self._batches.append(batch := _Batch(case.fairness, case.others))
         batch.add(claim, case)
@@ -285,13 +292,15 @@ class FairRunSearch:
         stops = [Stop.ALONE if each == ERROR else Stop.IGNORED for each in range(FIRST_GOAL + len(batch.goals))]
         steps = [part for name, part in self._loaded_lists().items() if name not in _TESTS]
         terms = [*steps, *self._terms_of_tests()]
-        orbits = None if options.symmetry is False else Orbits(self._runtime, terms=terms, is_listed=True)
-        options = replace(options, depth=None)
-        with run_search(self._runtime, stops, options, progress, orbits=orbits, breaks=self._breaks()) as (search, end):
+        is_plain = options.symmetry is False or self.max_depth is not None
+        orbits = None if is_plain else Orbits(self._runtime, terms=terms, is_listed=True)
+        options, breaks = replace(options, depth=None), self._breaks()
+        breaks = breaks._replace(depth=min((x for x in (breaks.depth, self.max_depth) if x is not None), default=None))
+        with run_search(self._runtime, stops, options, progress, orbits=orbits, breaks=breaks) as (search, end):
             self.extra_states = max(self.extra_states, search.counts().states)
             if search.finding(ERROR):
                 raise UndefinedInGraph([*self._definedness_goals(batch)])
-            if end is End.FOUND and not self._is_test:
+            if end is End.FOUND and not self._is_test and not breaks.is_beyond_depth(search):
                 raise stop_for("superseded")
             if end not in (End.COMPLETE, End.FOUND):
                 raise stop_for("interrupted" if end is End.INTERRUPTED else "time" if end is End.TIME else "memory")

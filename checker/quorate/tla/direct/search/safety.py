@@ -32,7 +32,7 @@ class Goal(NamedTuple):
 
 
 class Breaks(NamedTuple):
-    """A search takes a break before a level that follows more stored `states`, or that is beyond the `depth`.
+    """A search takes a break before a level that follows more stored `states`. It ends beyond the `depth`.
 
     `on_break` gets the numbers of the stored and of the initial states, and returns the next breaks. Without it, the
     search ends as `FOUND`.
@@ -41,6 +41,9 @@ class Breaks(NamedTuple):
     states: int = sys.maxsize
     depth: int | None = None
     on_break: Callable[[int, int], Breaks] | None = None
+
+    def is_beyond_depth(self, search: Search) -> bool:
+        return self.depth is not None and search.counts().depth > self.depth
 
 
 NO_BREAKS = Breaks()
@@ -108,11 +111,11 @@ def _run_with_breaks(runtime: Runtime, search: Search, monitor: SearchMonitor, b
         search.set_break(breaks.states, breaks.depth)
         if (ending := monitor.run(search)) is not SearchEnd.STEPS:
             return ending
-        if breaks.on_break is None:
+        if breaks.on_break is None or breaks.is_beyond_depth(search):
             return SearchEnd.FOUND
         initial = search.level_sizes(search.counts().depth + 1)[0]
         try:
-            breaks = breaks.on_break(runtime.evaluator.count_stored(search), initial)
+            breaks = breaks.on_break(runtime.evaluator.count_stored(search), initial)._replace(depth=breaks.depth)
         except STOPS as stop:
             search.stopped = cause_of(stop)
             return SearchEnd.INTERRUPTED
