@@ -282,6 +282,9 @@ class _PropertyChecker:
         if suspected is not None:
             return shown(suspected)
         result = self.result_without_violation(all_runs=False)
+        needs_faults = result.status is Status.UNKNOWN and result.message.startswith(NO_FAIR_RUN)
+        if needs_faults and (run := unbounded_search.find_with_more_faults(property_)):
+            return shown(run)
         if (open_run := unbounded_search.open_run(property_)) is not None:
             return shown(open_run) if result.status is Status.HOLDS else replace(result, open_run=shown(open_run))
         if result.status is Status.HOLDS:

@@ -58,6 +58,8 @@ class Bounds:
     numbers: Mapping[str, int]
     is_fine: bool = False
     """Whether a search tells large numbers apart too."""
+    spare_faults: int = 0
+    """The steps by which a search may exceed each limit on faults before its loop."""
 
     @property
     def counters(self) -> Mapping[str, int]:

@@ -16,11 +16,11 @@ class FormulaReach:
     """Measures of the steps of a spec and of some formulas, for some orders and unbounded types.
 
     The measures of operands that contain elements add up, because one can continue where the other ends. Only for
-    alternatives is the greatest one enough.
+    alternatives is the greatest one enough. Only a measure that `counts` handles the size of a set of elements.
     """
 
-    def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], orders: Collection[str]) -> None:
-        self._spec, self._orders = spec, orders
+    def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], orders: Collection[str], *, counts: bool = False) -> None:
+        self._spec, self._orders, self._counts = spec, orders, counts
         self._has_numbers = any(name in orders for name in unbounded_types(spec))
         conditions = (a.fairness.where for a in spec.actions if a.fairness is not None)
         self._formulas = list(formulas)
@@ -30,7 +30,8 @@ class FormulaReach:
 
     def distance(self, period: float = 1) -> float:
         """Return the number of elements from which on no formula can count them, if their facts have a period."""
-        return (period + self._max_neighbour_moves()) * 2 ** self._max_quantifier_depth()
+        distance = (period + self._max_neighbour_moves()) * 2 ** self._max_quantifier_depth()
+        return distance if distance == math.inf else math.ceil(distance)
 
     def _max_neighbour_moves(self) -> int:
         """Return an upper bound on how often one step or formula applies `.next` or `.prev` to an element."""
@@ -82,7 +83,7 @@ class FormulaReach:
         """Return an upper bound on the depth to which quantifiers over the orders are nested.
 
         Parameters, choices and maxima count as quantifiers. It is infinite if something is not first-order, such as the
-        size of a set of elements.
+        size of a set of elements; but see `_counting_depth`.
         """
         steps = [self._path_depth(path, a) for a in self._spec.actions for path in cp.control_paths_of(self._spec, a)]
         return max([0, *steps, *map(self._depth, self._formulas)])
@@ -165,6 +166,8 @@ class FormulaReach:
                 assert_never(expr)
 
     def _binary_depth(self, expr: ir.Binary) -> float:
+        if (counting := self._counting_depth(expr)) is not None:
+            return counting
         inner = self._measure_operands(expr, self._depth)
         match expr.operator:
             case "==" | "!=" | "subset":
@@ -175,6 +178,19 @@ class FormulaReach:
                 return inner
             case _:
                 assert_never(expr.operator)
+
+    def _counting_depth(self, expr: ir.Binary) -> float | None:
+        """Return the depth of a comparison of the size of a set with a number k, or None for any other expression.
+
+        A quantifier chooses one element, which cuts a word in two and so doubles the distance. This comparison chooses
+        at most k + 1 elements, which cut it into k + 2 parts.
+        """
+        match expr.left, expr.right:
+            case (ir.Size(counted), ir.Const(int(most))) | (ir.Const(int(most)), ir.Size(counted)):
+                is_plain_set = isinstance(counted.type, ty.Set) and self._arity(counted.type) == 1
+                if self._counts and is_plain_set and expr.operator in ("==", "!=", "<", "<=", ">", ">="):
+                    return self._depth(counted) + math.log2(abs(most) + 2)
+        return None
 
     def _comparison_depth(self, type_: ty.Type) -> int:
         """Return the number of quantifiers that it takes to compare two values."""

@@ -109,6 +109,9 @@ class _LoopTrial(LoopRuns):
     Its methods raise CannotFollow or NotARun if they fail, and can also raise EndsWith and `OBSTACLES`.
     """
 
+    counts = False
+    """Whether it takes as many rounds as a guard on the size of a set needs."""
+
     def classify(self) -> Classification:
         """Repeat the loop for more and more rounds, until the run is confirmed, refuted or left open."""
         run = self.unroll_loop(ROUNDS, self.source.system.sizes, EXTRA_SHARE if self.adapts else NEEDED_SHARE)
@@ -155,11 +158,15 @@ class _LoopTrial(LoopRuns):
             ignored = [ignores_the_end(run, order) for order in run.moving_orders if order in self.bounds.orders]
             if not all(ignored):
                 return None
-            guess = find_period(run)
-            with suppress(NotARun, SpecError, TooCostly):
-                is_near = guess is not None and max(guess.rounds, guess.headroom) <= MAX_ROUNDS
+            guess = find_period(run, counts=self.counts)
+            try:
+                most = self.max_rounds if self.counts else MAX_ROUNDS
+                is_near = guess is not None and max(guess.rounds, guess.headroom) <= most
                 if guess and is_near and (classification := self.classify_periodic(run, guess)):
                     return classification
+            except (NotARun, SpecError, TooCostly) as failure:
+                if self.counts and isinstance(failure, NeverFair):
+                    raise
         return self.classify_growing(run) if self.has_growing_numbers(run) else None
 
     def classify_closed(self, run: RepeatedRun) -> Classification:
@@ -204,7 +211,7 @@ class _LoopTrial(LoopRuns):
         run = self.unroll_loop(len(short.rounds) - 1 + rounds, [*map(max, sizes, self.source.system.sizes)])
         if run.obstacle or run.is_closed:
             return None
-        long_period = find_period(run)
+        long_period = find_period(run, counts=self.counts)
         used = [*enumerate(run.view.abstract_state(run.states[-1]).tops)]
         used += (element for step in run.steps for element in run.system.facts.fact_of_choices(step).elements)
         if (
@@ -225,7 +232,9 @@ class _LoopTrial(LoopRuns):
             return None
         if any(map(run.view.violation.goal, run.states[-long_period.length :])):
             return RefutedRun() if self.always_reaches_goals(run) else None
-        self.require_fair_loop(run, len(run.steps) - long_period.length, long_period.front)
+        if run.neglects_step_to_goal(start := len(run.steps) - long_period.length, without_elements=True):
+            raise NeverFair(start)
+        self.require_fair_loop(run, start, long_period.front)
         return self.classify_real_run(RunExcerpt(run, *long_period.first_round(run)))
 
     def always_reaches_goals(self, run: RepeatedRun) -> bool:
@@ -402,6 +411,8 @@ class _LoopTrial(LoopRuns):
 class _ActionsOnlyTrial(_LoopTrial):
     """Classifies the run that takes the actions of the loop again and again, whatever states they lead to."""
 
+    counts = True
+
     def add_round(self, run: RepeatedRun) -> None:
         run.repeat_actions(self.candidate.loop)
 
@@ -426,7 +437,7 @@ class _ActionsOnlyTrial(_LoopTrial):
         """Classify the run, and refute it only if all of it is known.
 
         Finitely many rounds say little about later ones. So it must stop, come back to a state, stay in a recurrent
-        set, or use up an order that ends.
+        set, be periodic for good, or use up an order that ends.
         """
         with suppress(CannotFollow, *OBSTACLES):
             try:

@@ -34,6 +34,7 @@ from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget
 
 _MIN_ELEMENTS, _PER_STEP = 5, 4  # elements of an order: in a search, and for each step of a replay
+_SPARE_FAULTS = 3
 _MIN_CONTINUATION_WORK, _STATES_PER_WORK = (
     200,
     200,
@@ -120,6 +121,13 @@ class UnboundedRunSearch:
                 if isinstance(near := search_near_start(system, property_, attempt), ConfirmedRun | OpenRun):
                     return near
         return classification
+
+    def find_with_more_faults(self, property_: ir.Liveness) -> ConfirmedRun | None:
+        """Search for a violating run that may exceed the limits on faults before it repeats. Raises Stopped."""
+        if not any(most for name, most in self.bounds.limits.items() if name != "timeouts"):
+            return None
+        search = UnboundedRunSearch(replace(self.bounds, spare_faults=_SPARE_FAULTS), self.budget, self._progress)
+        return run if isinstance(run := search.find(property_), ConfirmedRun) else None
 
     def _other_systems(self) -> Iterator[UnboundedSystem]:
         """Yield further systems to search: coarser if a period may be too long, and finer for large constants."""

@@ -82,8 +82,8 @@ def number_measures(run: RepeatedRun) -> NumberMeasures:
     )
 
 
-def find_period(run: RepeatedRun) -> Period | None:
-    """Return the period of a run, if its last rounds differ only by a shift."""
+def find_period(run: RepeatedRun, *, counts: bool = False) -> Period | None:
+    """Return the period of a run, if its last rounds differ only by a shift. `counts` is for `FormulaReach`."""
     view, end, bounds = run.view, len(run.steps), run.system.bounds
     length = end - run.rounds[-2]
     tops = [view.system.abstract_state(state, frozenset()).tops for state in run.states]
@@ -109,7 +109,7 @@ def find_period(run: RepeatedRun) -> Period | None:
     passed[first:] = (max(top, int(min(numbers.max_compared, sys.maxsize))) for top in passed[first:])
     done = min((min(at) - passed[order] - 1) // shift[order] for order, at in moving.items())
     needed, unused = _required_rounds_and_headroom(
-        run, [view.system.facts.orders[order] for order in moving], window, numbers
+        run, [view.system.facts.orders[order] for order in moving], window, numbers, counts=counts
     )
     if any(by % numbers.modulus for by in shift[first:]):  # the copies of v would differ in their remainders
         needed = math.inf
@@ -126,7 +126,7 @@ def _step_changes(run: RepeatedRun) -> list[_Change]:
 
 
 def _required_rounds_and_headroom(
-    run: RepeatedRun, moving: list[str], window: int, numbers: NumberMeasures
+    run: RepeatedRun, moving: list[str], window: int, numbers: NumberMeasures, *, counts: bool
 ) -> tuple[float, float]:
     """Return the numbers of rounds and of unused elements from which on no formula can tell a difference.
 
@@ -150,7 +150,7 @@ def _required_rounds_and_headroom(
     formulas += filter(terms.occur_in, premises)  # any other premise stays true with more elements
 
     def distance(names: Collection[str], beside: float) -> float:
-        return FormulaReach(spec, formulas, names).distance(beside)
+        return FormulaReach(spec, formulas, names, counts=counts).distance(beside)
 
     moves = 0 if set(moving) <= orders.keys() else numbers.moves
     unused = distance(orders, 1)

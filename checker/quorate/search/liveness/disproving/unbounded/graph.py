@@ -187,13 +187,13 @@ class AbstractGraph:
             if all(map(ge, extent, earlier.extent)):
                 return earlier, extent != earlier.extent
         over = {name: count - limit for (name, limit), count in zip(self.bounds.limits.items(), used, strict=True)}
-        if any(more > 0 for name, more in over.items() if name != "timeouts"):
+        if any(more > self.bounds.spare_faults for name, more in over.items() if name != "timeouts"):
             return None  # that would be another model of failures, in which the property need not hold
         if any(top >= size - SPARE for top, size in zip(outline.tops, self.system.sizes, strict=True)):
             return None
         inside = (
             (parent is None or parent.inside)
-            and over.get("timeouts", 0) <= 0
+            and all(more <= 0 for more in over.values())
             and all(top < size for top, size in zip(outline.tops, self.bounds.counters.values(), strict=True))
             and self.bounds.allows_messages(self.system.interpreter, state)
         )

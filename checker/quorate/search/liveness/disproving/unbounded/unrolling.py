@@ -208,11 +208,15 @@ class RepeatedRun:
             waiting = self._take_and_update_waiting(waiting, step)
         self.rounds.append(len(self.steps))
 
-    def neglects_step_to_goal(self, start: int) -> bool:
-        """Return whether the steps from a state on are unfair to a group of steps that all reach the goal."""
+    def neglects_step_to_goal(self, start: int, *, without_elements: bool = False) -> bool:
+        """Return whether the steps from a state on are unfair to a group of steps that all reach the goal.
+
+        A group `without_elements` is the same in each round.
+        """
         loop = loop_from_state(self.system, self.execution, start)
         avoiding = self._steps_avoiding_goal(step for enabled in loop.enabled for step in enabled.steps)
-        return not unserved_groups(self.system, loop) <= {step.group for step in avoiding}
+        neglected = unserved_groups(self.system, loop) - {step.group for step in avoiding}
+        return any(not (without_elements and self.system.group_parameters(group).elements) for group in neglected)
 
     def misses_some_goal(self, start: int, *, must_be_fair: bool) -> bool:
         """Return whether the run, with its loop from `start` on, violates any clause for any of its names."""
