@@ -191,7 +191,7 @@ def with_storage(chosen: Engine, storage: Storage) -> Engine:
     if Accepts.DISK not in chosen.accepts:
         message = f"`--disk` does not work with `--engine {chosen.name}`"
         raise SpecError([Diagnostic("Q0713", message, hint="remove `--engine`")])
-    return replace(_NATIVE, explore=partial(_explore_on_disk, storage, trial=chosen.name == "auto"))
+    return replace(_NATIVE, explore=partial(_explore_on_disk, storage, trial=chosen.name == "auto"), first_runs=None)
 
 
 def has_compiler() -> bool:
@@ -254,6 +254,11 @@ def _explore_compiled(problem: Problem, options: Options, progress: OnProgress) 
     return explore(problem, options, progress)
 
 
+def _explore_large(problem: Problem, options: Options, progress: OnProgress) -> Answer:
+    search, plain = partial(_explore_compiled, options=options, progress=progress), replace(problem, if_large=None)
+    return problem.if_large(plain, search) if problem.if_large else search(plain)
+
+
 def _explore_automatic(problem: Problem, options: Options, progress: OnProgress) -> Answer:
     return automatic_engine().explore(problem, options, progress)
 
@@ -313,9 +318,21 @@ def _evaluator_fair_runs(
         return runs
 
 
+def _find_first_runs(steps: FairSteps, options: Options, progress: OnProgress, states: int) -> FairRuns:
+    from quorate.native.evaluator.engine import fair_runs
+
+    return fair_runs(steps.interpreter, options, progress, first_states=states)
+
+
 _TRIAL = replace(INTERPRETER, explore=_explore_trial)
 _NATIVE = Engine(
-    "native", _explore_compiled, Preserves.EVERYTHING, Accepts.EVERYTHING, _find_fair_runs, _explore_automatic
+    "native",
+    _explore_compiled,
+    Preserves.EVERYTHING,
+    Accepts.EVERYTHING,
+    _find_fair_runs,
+    _explore_automatic,
+    _find_first_runs,
 )
 
 REDUCED = Engine("reduced", _explore_reduced, Preserves.NOTHING, Accepts.SYMMETRY, explore_variant=_explore_reduced)
@@ -329,7 +346,7 @@ STAGES = (
     Stage(
         StageName.BRIEF_EVALUATOR, replace(_NATIVE, explore=partial(_explore_in_evaluator, brief=True))
     ),  # as long as compiling
-    Stage(StageName.COMPILED, _NATIVE),
+    Stage(StageName.COMPILED, replace(_NATIVE, explore=_explore_large)),
     Stage(StageName.EVALUATOR, EVALUATOR),
     Stage(StageName.INTERPRETER, INTERPRETER),
 )

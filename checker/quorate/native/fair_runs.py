@@ -185,10 +185,12 @@ def explore_fair_runs(
     run: Callable[[Search], SearchEnd],
     confirm: Callable[[], None] = lambda: None,
     building: Callable[[Search], AbstractContextManager[object]] = nullcontext,
+    first_states: int | None = None,
 ) -> NativeRuns | None:
     """The fair runs of a model, whose search is done by `run`. None if a collection exceeds the compiled capacity.
 
-    `building` gives the block in which the model takes all steps again, for the graph.
+    `building` gives the block in which the model takes all steps again, for the graph. With `first_states`, the graph
+    has only the levels with at most so many states together, within the depth, and so cannot exclude a run.
     """
     try:
         search = library.search(settings(problem, replace(options, depth=None)))
@@ -196,6 +198,8 @@ def explore_fair_runs(
         raise Stopped("memory") from None
     with ExitStack() as unless_returned, counting_states_on_stop(lambda: search.counts().states):
         unless_returned.callback(search.close)
+        if first_states is not None:
+            search.set_break(first_states, options.depth)
         outcome = run(search)
         if search.stopped:
             raise stop_for(search.stopped)
@@ -203,7 +207,7 @@ def explore_fair_runs(
             return None
         if outcome is SearchEnd.STATES:
             raise TooManyStates(search.counts().states)
-        if outcome is not SearchEnd.COMPLETE:
+        if outcome not in (SearchEnd.COMPLETE, SearchEnd.STEPS):
             raise Stopped(LIMITS[outcome])
         with building(search):
             graph = search.fair_graph(observed, strong_actions(goals.interpreter))
@@ -217,7 +221,9 @@ def explore_fair_runs(
         if node_orders(spec) & stepped_orders(spec) and graph.bound_cuts_fair_step():
             raise Unavailable("a fair step may pass the last node of an order")
         unless_returned.pop_all()
-    compare = cache(partial(compare_graph, problem, model, library, search, graph))
+    compare = (
+        cache(partial(compare_graph, problem, model, library, search, graph)) if first_states is None else lambda: None
+    )
     return NativeRuns(goals, model, search, graph, compare, search.counts().states, confirm)
 
 

@@ -6,6 +6,7 @@ The interpreter replays each run that an engine reports. A verdict never claims 
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 from quorate.interpret.evaluation_errors import guard_recursion
 from quorate.interpret.ghost_start import check_ghost_start
@@ -56,6 +57,9 @@ from quorate.verdict import ActionCount, Assurance, Census, Clause, PropertyResu
 from quorate.verdict.agenda import Item
 from quorate.verdict.notes import Note, NoteKind, gap_note, note_text, notes_in, prefix_fact
 
+if TYPE_CHECKING:
+    from quorate.search.liveness.unfinished import UnfinishedTests
+
 
 def check(
     spec: ir.Spec,
@@ -78,14 +82,20 @@ def check(
         early = EarlyResults(task.problem, progress)
         solve = partial(with_forecast, recommended, engine.answer) if recommended else engine.answer
         excluded_starts = check_excluded_starts(safety_problem, options)
+        tests = _unfinished_tests(spec, decl, engine, options, progress)
+        report = tests.during_search(early.safety_progress) if tests else early.safety_progress
+        watched = replace(safety_problem, if_large=tests.search_with_stuck_states) if tests else safety_problem
         answer = answer_if_decisive(safety_problem, excluded_starts) or with_findings(
-            solve(safety_problem, options, early.safety_progress), excluded_starts
+            solve(watched, options, report), excluded_starts
         )
+        answer = tests.after_search(answer) if tests else answer
         answer = with_hidden_findings(safety_problem, answer)
         if Preserves.DEADLOCKS not in answer.preserves:
             task = replace(task, problem=replace(safety_problem, deadlock=False))
         sample_declared(spec, task.problem, answer, task.agenda, has_all_errors=not task.omissions)
-        liveness = _liveness_results(spec, decl, engine, answer, options, early.liveness_progress(answer))
+        covered = replace(answer, end=End.FOUND) if tests and tests.ends_check else answer  # it needs no whole graph
+        liveness = _liveness_results(spec, decl, engine, covered, options, early.liveness_progress(answer))
+        liveness = tests.add_violations(liveness) if tests else liveness
         return _with_notes(task, answer, _confirm_verdict(task, answer, liveness, progress), liveness)
 
 
@@ -203,6 +213,16 @@ def _symmetry_notes(spec: ir.Spec, problem: Problem) -> Iterator[str]:
 # --- liveness ---------------------------------------------------------------------------------------
 
 _INTERPRETER_SLOWDOWN = 20  # the interpreter gets this fraction of the states of a search beyond the instance
+
+
+def _unfinished_tests(
+    spec: ir.Spec, decl: ir.InstanceDecl, engine: Engine, options: Options, progress: OnProgress
+) -> UnfinishedTests | None:
+    if engine.first_runs is None or not checked_liveness(spec, decl):
+        return None
+    from quorate.search.liveness.unfinished import UnfinishedTests
+
+    return UnfinishedTests(spec, decl, engine.first_runs, options, progress)
 
 
 def _liveness_results(

@@ -32,6 +32,13 @@ def empty_answer(problem: Problem, end: End) -> Answer:
     )
 
 
+type FirstRuns = Callable[[FairSteps, Options, OnProgress, int], FairRuns]
+"""Returns the fair runs in the first levels that have at most so many states together, and are within the depth.
+
+Only the runs that they `find` have a meaning. Raises Unavailable, Stopped and UndefinedFormula.
+"""
+
+
 @frozen
 class Engine:
     """An engine. `explore` solves a problem within the limits of the options, and reports progress from time to time.
@@ -47,6 +54,7 @@ class Engine:
     accepts: Accepts = Accepts.NOTHING
     fair_runs: Callable[[FairSteps, Options, OnProgress, Answer], FairRuns] | None = None
     explore_variant: Callable[[Problem, Options, OnProgress], Answer] | None = None
+    first_runs: FirstRuns | None = None
 
     def suits(self, problem: Problem, options: Options) -> bool:
         """Return whether the engine gives everything that the problem and the options ask for.

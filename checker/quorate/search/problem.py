@@ -1,6 +1,6 @@
 """The input of a search: an instance, and the goals to look for. Its result is an `Answer`."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Literal
 
@@ -13,7 +13,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.branches import SpecWithBranchFlags
 from quorate.language.passes.views import AppliedView
 from quorate.search.agenda import checked_claims
-from quorate.search.answer import DEADLOCK, ERROR
+from quorate.search.answer import DEADLOCK, ERROR, Answer
 from quorate.search.capabilities import Preserves
 from quorate.search.options import Options
 from quorate.search.reporting.vacuity import probes
@@ -75,6 +75,8 @@ class Problem:
     """Only the first state that is found with each view is counted, checked and expanded."""
     marked: SpecWithBranchFlags | None = None
     """With it, a plain search in memory also reports the branches that it takes, and the spread of its states."""
+    if_large: Callable[[Problem, Callable[[Problem], Answer]], Answer] | None = None
+    """Takes over if brief searches have not ended. It gets the problem without this field, and the long search."""
 
     @property
     def evaluated_goals(self) -> tuple[Goal, ...]:

@@ -6,7 +6,7 @@ import pytest
 from quorate.native.disk.storage import Storage
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
-from quorate.tla.direct.results import unfinished
+from quorate.tla.direct.results import stuck, unfinished
 from quorate.tla.direct.search import orbits, safety
 from quorate.tla.errors import TooLarge
 from quorate.tla.request import Request
@@ -33,6 +33,13 @@ Phase == phase
 _SERVED = r'phase = "waiting" ~> phase = "idle"'
 _WITHOUT_JAM = r" \/ Jam]", "]"
 _LATE_JAM = "Jam == ", r"Jam == n = 400 /\ "
+
+
+@pytest.fixture(autouse=True)
+def without_stuck_states(request, monkeypatch):
+    """Most runs here stop, so the search itself would find them."""
+    if "random_module" not in request.fixturenames:
+        monkeypatch.setattr(stuck, "_tests_of_claim", lambda *_: [])
 
 
 def result_for(verdict, name="Served"):
@@ -112,6 +119,7 @@ def test_tests_after_each_level_change_no_status(random_module, first, tmp_path,
         with monkeypatch.context() as patch:
             for name, value in {"FIRST_TEST_STATES": 1, "SHARE": 1, "GROWTH": 2}.items():
                 patch.setattr(unfinished, name, value)
+            patch.setattr(stuck, "FIRST_LOOK_STATES", 1)
             tested = direct_verdict_of(path, Options(threads=2))
         assert tested.assurance is whole.assurance, seed
         assert {each.name for each in tested.violations} <= {each.name for each in whole.violations}, seed

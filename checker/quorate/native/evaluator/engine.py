@@ -82,9 +82,14 @@ def explore(
 
 
 def fair_runs(
-    interpreter: Interpreter, options: Options, progress: OnProgress = None, *, brief: bool = False
+    interpreter: Interpreter,
+    options: Options,
+    progress: OnProgress = None,
+    *,
+    brief: bool = False,
+    first_states: int | None = None,
 ) -> NativeRuns:
-    """Like `native_runs`."""
+    """Like `native_runs`. `first_states` is for `explore_fair_runs`."""
     clock, options = Stopwatch(), replace(options, threads=1, coverage=False, keep_states=None)
     with compile_errors_as_unavailable():
         goals = FairGoals(interpreter)
@@ -98,7 +103,16 @@ def fair_runs(
         confirm = model.runtime.confirm
         try:
             runs = explore_fair_runs(
-                goals, problem, model, library, options, OBSERVED, running.run, confirm, running.graph_building_block
+                goals,
+                problem,
+                model,
+                library,
+                options,
+                OBSERVED,
+                running.run,
+                confirm,
+                running.graph_building_block,
+                first_states,
             )
         except Stopped as stop:
             if brief and cause_of(stop) == "memory":

@@ -5,9 +5,10 @@ violates a property, `proving` tries to extend this to all runs, and `disproving
 The interpreter replays each violation and checks that it is fair.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
+from functools import cache
 
 from quorate.bounds import Bound
 from quorate.interpret.spans import span_place, span_text
@@ -254,25 +255,18 @@ class _PropertyChecker:
         )
 
     def decide_beyond_bounds(self, runs: FairRuns, suspected: OpenRun | None) -> PropertyResult:
-        """Decide the property if a bound may hide a violation, by searches and proofs beyond the bounds.
+        """Decide the property if a bound may hide a violation, by proofs and searches beyond the bounds.
 
         `runs` are those of the instance, and `suspected` is one of them.
         """
         property_ = self.property_
         unbounded_search = self.confirmation.unbounded
         shown = self.confirmation.result_with_run
-        run = unbounded_search.find(property_, runs.truncated_runs(property_), runs.states)
-        if not isinstance(run, ConfirmedRun):
-            run = (
-                unbounded_search.replay_approximate_runs(
-                    property_, self.over_approx.violations(property_.name, runs.states)
-                )
-                or run
-            )
-        if run is not None:
-            return shown(run)
-        if (failure := self.abstract_failure()) is None:
+        find_run = cache(lambda: self.find_unbounded_run(runs))
+        if (failure := self.abstract_failure(find_run)) is None:
             return self.result_without_violation(all_runs=True)
+        if (run := find_run()) is not None:
+            return shown(run)
         larger = LargerInstances(
             self.over_approx, unbounded_search, self.options, runs.states, stops_at_ends=self.runs is not runs
         )
@@ -291,6 +285,16 @@ class _PropertyChecker:
             self.obstacle = self.obstacle or self.diagnosis.find_unproved(property_, failure)
         return result
 
+    def find_unbounded_run(self, runs: FairRuns) -> ConfirmedRun | OpenRun | None:
+        """Search for a run beyond the bounds, from the `runs` of the instance and those of over-approximations."""
+        property_, search = self.property_, self.confirmation.unbounded
+        run = search.find(property_, runs.truncated_runs(property_), runs.states)
+        if isinstance(run, ConfirmedRun):
+            return run
+        return (
+            search.replay_approximate_runs(property_, self.over_approx.violations(property_.name, runs.states)) or run
+        )
+
     def is_covered_by_proof(self) -> bool:
         """Return whether a proof for every size takes the place of the work beyond the bounds, and note this."""
         name, decl = self.property_.name, self.over_approx.decl
@@ -305,9 +309,17 @@ class _PropertyChecker:
         """Return whether the instance or an over-approximation has each violating run of the unbounded system."""
         return self.has_all_runs_itself() or self.over_approx.satisfies(self.property_.name, self.runs.states)
 
-    def abstract_failure(self) -> Reason | None:
-        """Try to prove the property by an abstraction of counters. Return None on success, and else the failure."""
-        return self.over_approx.abstract_failure(self.property_.name, self.options.budget, self.options.is_refuted)
+    def abstract_failure(self, find_run: Callable[[], ConfirmedRun | OpenRun | None]) -> Reason | None:
+        """Try to prove the property by an abstraction of counters. Return None on success, and else the failure.
+
+        A long attempt stops after its head start to `find_run`, so a violation does not wait for all of it.
+        """
+
+        def is_refuted(name: str, progress: OnProgress) -> bool:
+            in_larger_instance = self.options.is_refuted
+            return find_run() is not None or bool(in_larger_instance and in_larger_instance(name, progress))
+
+        return self.over_approx.abstract_failure(self.property_.name, self.options.budget, is_refuted)
 
     def has_all_runs_itself(self) -> bool:
         """Return whether the instance itself has each run that would violate the property without the bounds."""

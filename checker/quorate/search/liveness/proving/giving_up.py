@@ -1,4 +1,4 @@
-"""Ends the attempt to prove a property beyond the bounds if a larger instance violates it."""
+"""Ends the attempt to prove a property beyond the bounds if a search finds a run that violates it."""
 
 from collections.abc import Callable
 
@@ -9,7 +9,7 @@ HEAD_START = 0.1
 
 
 class Refutation(Exception):
-    """A larger instance violates the property."""
+    """A run beyond the bounds violates the property."""
 
 
 def until_refuted(name: str, progress: OnProgress, is_refuted: Callable[[str, OnProgress], bool] | None) -> OnProgress:

@@ -167,7 +167,9 @@ class System:
             return
         bounds = LevelBounds(self.graph, self.variables[-1])
         constraints = [bounds.split_limits(each.formula)[1] for each in self.constraints]
-        if any(map(bounds.reads_level, [*self._initial, self.actions.statement, *constraints, *self.assumed, *formulas])):
+        if any(
+            map(bounds.reads_level, [*self._initial, self.actions.statement, *constraints, *self.assumed, *formulas])
+        ):
             message = 'with liveness, only a property of safety or a limit on the depth can read `TLCGet("level")`'
             hint = 'add a `CONSTRAINT` such as `TLCGet("level") < 50`, or count the steps in a variable'
             raise Unsupported(message, self.model.behaviour().next.expr.span, hint)

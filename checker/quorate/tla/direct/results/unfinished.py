@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from quorate.search.capabilities import Unavailable
+from quorate.search.first_levels import FIRST_TEST_STATES, GROWTH, budget_after_time_limit
 from quorate.search.progress import stage_progress
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.tla.direct.evaluator.interface import NoValue
@@ -20,11 +21,8 @@ from quorate.tla.direct.search.safety import NO_BREAKS, Breaks
 from quorate.tla.errors import Refusal
 from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 
-FIRST_TEST_STATES = 1 << 10
-GROWTH = 4
 SHARE = 64
 """A search has stored so many states for each one of a test. So the tests add under a tenth to a check."""
-_EXTRA_TIME, _MIN_EXTRA_SECONDS = 0.1, 1.0  # after a time limit
 
 
 class UnfinishedTests:
@@ -69,9 +67,7 @@ class UnfinishedTests:
             return verdict
         if self._options.stop_at_first and any(each.name not in self._options.known for each in verdict.violations):
             return verdict
-        budget = self._options.budget
-        if verdict.cut == "time" and budget.seconds is not None:
-            budget = Budget(max(_MIN_EXTRA_SECONDS, _EXTRA_TIME * budget.seconds), budget.memory)
+        budget = budget_after_time_limit(self._options.budget) if verdict.cut == "time" else self._options.budget
         return self.test_up_to(max(1, verdict.census.states), verdict, budget)
 
     def test_up_to(self, states: int, verdict: Verdict, budget: Budget) -> Verdict:

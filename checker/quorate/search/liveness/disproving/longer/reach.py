@@ -19,7 +19,9 @@ class FormulaReach:
     alternatives is the greatest one enough. Only a measure that `counts` handles the size of a set of elements.
     """
 
-    def __init__(self, spec: ir.Spec, formulas: Iterable[ir.Expr], orders: Collection[str], *, counts: bool = False) -> None:
+    def __init__(
+        self, spec: ir.Spec, formulas: Iterable[ir.Expr], orders: Collection[str], *, counts: bool = False
+    ) -> None:
         self._spec, self._orders, self._counts = spec, orders, counts
         self._has_numbers = any(name in orders for name in unbounded_types(spec))
         conditions = (a.fairness.where for a in spec.actions if a.fairness is not None)
