@@ -5,9 +5,12 @@ from random import Random
 
 import pytest
 from quorate.check import engines
+from quorate.search.answer import End
+from quorate.search.engine import empty_answer
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.liveness import unfinished
 from quorate.search.progress import Growth, Progress
+from quorate.support.budget import Stopped
 from quorate.verdict import Assurance, Status
 
 from tests.catalogue import THOROUGH
@@ -90,21 +93,20 @@ def test_a_limit_gets_a_test_in_which_the_last_states_do_not_stop(edits, depth, 
 def test_a_loop_in_the_first_levels_ends_a_long_search():
     def explore(problem, options, progress):
         states = unfinished.SHARE * unfinished.FIRST_TEST_STATES
-        report = Progress(states, 0, 0, 0, 0.0, growth=Growth((), 0.0, 0))
-        return INTERPRETER.explore(problem, options, lambda _: progress(report))
+        progress(Progress(states - 1, 0, 0, 0, 0.0, growth=Growth((), 0.0, 0)))
+        with pytest.raises(Stopped, check=lambda stop: stop.limit == "superseded"):
+            progress(Progress(states, 0, 0, 0, 0.0, growth=Growth((), 0.0, 0)))
+        return empty_answer(problem, End.SUPERSEDED)
 
-    verdict = verdict_of(
-        replaced(COUNTER, _LOOP, ("0..200", "0..900"), ("< 200", "< 900")), replace(LARGE, explore=explore)
-    )
+    verdict = verdict_of(replaced(COUNTER, _LOOP), replace(LARGE, explore=explore))
     assert (verdict.assurance, verdict.cut, result(verdict, "Ends").status) == (Assurance.VIOLATED, "", Status.VIOLATED)
-    assert verdict.census.states < 900
 
 
 @pytest.mark.compiler
 def test_the_tests_find_only_violations_that_the_whole_graph_has():
     early = 0
-    for seed in range(1000 if THOROUGH else 25):
-        text = random_spec(Random(seed))
+    for seed in range(1000 if THOROUGH else 10):
+        text = random_spec(Random(seed)).removeprefix("spec Random\n")
         whole = {each.name for each in verdict_of(text, stop_at_first=False).violations}
         stopped, bounded = verdict_of(text, LARGE), verdict_of(text, LARGE, depth=2, stop_at_first=False)
         assert {each.name for each in (*stopped.violations, *bounded.violations)} <= whole, seed

@@ -29,7 +29,7 @@ from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress, Progress, stage_progress
 from quorate.source import SpecError
 from quorate.support.budget import STOPS, Budget, Stopped, cause_of
-from quorate.verdict import PropertyResult
+from quorate.verdict import PropertyResult, Status
 
 SHARE = 256
 """A search has stored so many states for each one of a test, which has no compiled code."""
@@ -108,10 +108,10 @@ class UnfinishedTests:
 
     def add_violations(self, results: LivenessResults) -> LivenessResults:
         """Return the results with the violations that only the tests have found."""
-        properties = (
-            self._violations.get(each.name, each) if each.trace is None else each for each in results.properties
-        )
-        return replace(results, properties=(*properties,), undecided=results.undecided | self._violations.keys())
+        shown = {each.name for each in results.properties if each.status is Status.VIOLATED}
+        missed = {name: each for name, each in self._violations.items() if name not in shown}
+        properties = tuple(missed.get(each.name, each) for each in results.properties)
+        return replace(results, properties=properties, undecided=results.undecided.union(missed))
 
     @cached_property
     def _graphs(self) -> list[Graph]:

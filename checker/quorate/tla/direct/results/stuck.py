@@ -8,6 +8,7 @@ search keeps one finding for each goal, so this can miss a violation, and never 
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from functools import partial
 
 from quorate.native.library import Search
 from quorate.support.budget import Stopped
@@ -64,11 +65,13 @@ class StuckStates:
 
     def confirm_violations(self) -> list[PropertyResult]:
         """Return the replayed violations, after the search."""
-        with suppress(Stopped):
-            self._try_findings(lambda *run: self._runtime.run_to(self._search, *run), self._search.counts().depth)
+        with suppress(Stopped, MemoryError):
+            self._try_findings(partial(self._runtime.run_to, self._search), self._search.counts().depth)
         return [self._replay.confirm_liveness_violation(claim, run) for claim, run in self._runs.items()]
 
     def _try_findings(self, run_to: Callable[[int, int], list[bytes]], max_depth: int) -> None:
+        if self._orbits and self._orbits.is_broken():  # the search will be repeated
+            return
         for number, claim in [*self._untried.items()]:
             depth, is_cut = self._search.finding(number) or (max_depth + 1, False)
             if depth > max_depth:
