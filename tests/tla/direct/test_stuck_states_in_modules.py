@@ -60,7 +60,7 @@ def test_a_state_that_shows_no_violation_ends_no_search(verdict_with, edits, sta
 
 
 def test_a_deadlock_comes_first(verdict_with):
-    verdict = verdict_with((" CHECK_DEADLOCK FALSE", ""), ("Jam == ", r"Jam == ~jammed /\ "))
+    verdict = verdict_with(("DEADLOCK FALSE", "DEADLOCK TRUE"), ("Jam == ", r"Jam == ~jammed /\ "))
     assert [each.name for each in verdict.violations] == ["Deadlock"]
 
 

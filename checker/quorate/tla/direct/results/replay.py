@@ -56,13 +56,13 @@ class ClaimEvaluator:
 
     def cutting_constraint(self, row: Row, before: Row | None) -> str | None:
         """Return the name of the first constraint that is false for a state, or for the step to it."""
-        level: State = {LEVEL: 1} if self._system.level_limits else {}  # the caller bounds the depth
-        holds, state = self._reference.holds, level | self.state_of(row)
+        level = {LEVEL: 1} if self._system.level_limits else {}  # the caller bounds the depth
+        holds, state = self._reference.holds, {**level, **self.state_of(row)}
         for word in self._config.constraints:
             if not holds(word.text, state):
                 return word.text
         for word in self._config.action_constraints:
-            if before is not None and not holds(word.text, level | self.state_of(before), state):
+            if before is not None and not holds(word.text, {**level, **self.state_of(before)}, state):
                 return word.text
         return None
 

@@ -181,7 +181,7 @@ class FairRunSearch:
     def _add_case(self, claim: Claim | None, case: _Case) -> None:
         if case.others and self.max_depth is not None:  # the moves of an automaton would count as steps
             message = 'with liveness of this form, no constraint can read `TLCGet("level")`'
-            raise Unsupported(message, claim and claim.span, "count the steps in a variable")
+            raise Unsupported(message, claim.span if claim else None, "count the steps in a variable")
         if (batch := next((each for each in self._batches if each.can_add(case)), None)) is None:
             self._batches.append(batch := _Batch(case.fairness, case.others))
         batch.add(claim, case)
