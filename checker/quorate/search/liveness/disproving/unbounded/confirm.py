@@ -232,7 +232,8 @@ class _LoopTrial(LoopRuns):
             return None
         if any(map(run.view.violation.goal, run.states[-long_period.length :])):
             return RefutedRun() if self.always_reaches_goals(run) else None
-        if run.neglects_step_to_goal(start := len(run.steps) - long_period.length, without_elements=True):
+        start = len(run.steps) - long_period.length
+        if self.counts and run.neglects_step_to_goal(start, without_elements=True):
             raise NeverFair(start)
         self.require_fair_loop(run, start, long_period.front)
         return self.classify_real_run(RunExcerpt(run, *long_period.first_round(run)))
