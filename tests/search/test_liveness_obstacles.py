@@ -2,6 +2,7 @@
 
 import pytest
 from quorate.search.liveness import diagnosis
+from quorate.search.liveness.disproving.unbounded.find import UnboundedRunSearch
 from quorate.search.liveness.proving import over_approximation
 from quorate.support.budget import Stopped
 from quorate.support.work import TooCostly
@@ -154,7 +155,8 @@ def test_a_bound_is_not_blamed_if_the_property_is_vacuous_without_it() -> None:
     assert not any("vacuous" in note for note in verdict.notes)
 
 
-def test_an_assumption_that_needs_endless_crashes_names_their_limit() -> None:
+def test_an_assumption_that_needs_endless_crashes_names_their_limit(monkeypatch) -> None:
+    monkeypatch.setattr(UnboundedRunSearch, "find_with_more_faults", lambda *_: None)  # it would find the violation
     text = """
         order Boot from zero
         single role Job

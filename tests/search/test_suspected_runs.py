@@ -951,7 +951,8 @@ def test_some_rounds_do_not_refute_a_loop_with_a_longer_period(more, formula, mo
     text = "type Count = 0..\nstate n: Count = 0\nstate bit: Bool = false\nstate done: Bool = false\n"
     text += "action tick\n    fair\n    require not done\n    n := n + 1\n"
     text += "action end\n    require n == 0\n    done := true\n"
-    assert answer(f"{text}{more}liveness L\n    {formula}\ninstance i\n    Count <= 3\n    allow deadlock") is UNKNOWN
+    found = answer(f"{text}{more}liveness L\n    {formula}\ninstance i\n    Count <= 3\n    allow deadlock")
+    assert found is (VIOLATED if "n < 600" in more else UNKNOWN)  # from 600 on, the run is periodic
 
 
 @pytest.mark.parametrize(("guard", "expected"), [("n >= 100 and n < 100000", VIOLATED), ("n >= 100", CLEAN)])
@@ -1120,7 +1121,11 @@ def test_a_loop_is_not_refuted_by_other_choices():
 
 
 def test_an_open_run_is_shown_when_the_time_is_up():
-    with patch("quorate.search.liveness.check._PropertyChecker.abstract_failure", side_effect=Stopped("time")):
+    def stop_after_search(find_run):
+        find_run()
+        raise Stopped("time")
+
+    with patch("quorate.search.liveness.check._PropertyChecker.abstract_failure", side_effect=stop_after_search):
         found = result(verdict_of(CONSTRAINED, engine_named("interpreter"), threads=1), "L")
     assert found.status is Status.UNKNOWN and found.open_run is not None
 
