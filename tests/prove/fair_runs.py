@@ -9,16 +9,17 @@ from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.language import ir
 
-Group = tuple[int, tuple[Any, ...]]
+Group = tuple[str, object, tuple[Any, ...]]
+"""The strength, the action or choice, and the values of the parameters."""
 Names = dict[int, Any]
 
 
 @dataclass(frozen=True)
 class Edge:
-    """A step that changes the state. `group` is None if it does not count for fairness."""
+    """A step that changes the state. It counts for the fairness of the `groups`."""
 
     action: str
-    group: Group | None
+    groups: frozenset[Group]
     to: State
 
 
@@ -39,17 +40,22 @@ class Runs:
     def steps(self, state: State) -> Iterator[Edge]:
         for taken in self.interpreter.steps(state):
             assert isinstance(taken, EnabledStep)
-            action = self.spec.actions[taken.action]
             if taken.state != state:
-                parameters = taken.choices[: len(action.parameters)]
-                names = {binder.uid: value for binder, value in parameters}
-                where = action.fairness and action.fairness.where
-                fair = action.fairness is not None and (where is None or self.true(where, state, names))
-                group = (taken.action, tuple(names.values())) if fair else None
-                yield Edge(action.qualified, group, taken.state)
+                yield Edge(self.spec.actions[taken.action].qualified, frozenset(self.groups(state, taken)), taken.state)
 
-    def true(self, expr: ir.Expr | None, state: State, names: Names) -> bool:
-        return expr is None or bool(self.interpreter.evaluate(expr, state, names))
+    def groups(self, state: State, taken: EnabledStep) -> Iterator[Group]:
+        action = self.spec.actions[taken.action]
+        names = {binder.uid: value for binder, value in taken.choices[: len(action.parameters)]}
+        values = tuple(names.values())
+        for fair in action.fairness_conditions:
+            if self.true(fair.where, state, names) and self.true(fair.outcome, taken.state, names, state):
+                if fair.choice is None:
+                    yield fair.strength, taken.action, values
+                else:
+                    yield fair.strength, fair.span.line, tuple(values[i] for i in fair.choice.parameters)
+
+    def true(self, expr: ir.Expr | None, state: State, names: Names, old: State | None = None) -> bool:
+        return expr is None or bool(self.interpreter.evaluate(expr, state, names, old))
 
     def violate(self, property_: ir.Liveness) -> bool:
         """Whether some fair run violates the property."""
@@ -84,9 +90,9 @@ class Runs:
         """Whether a run can stay among the states forever, and be fair. It may also stop in one of them."""
         inside = {s: [e for e in self.edges[s] if e.to in states and e.action not in excluded] for s in states}
         for component in components(inside):
-            taken = {e.group for s in component for e in inside[s] if e.to in component}
-            enabled = {s: {e.group for e in self.edges[s] if e.group is not None} for s in component}
-            strong = {g for g in set().union(*enabled.values()) if self.is_strong(g)} - taken
+            taken = {g for s in component for e in inside[s] if e.to in component for g in e.groups}
+            enabled = {s: {g for e in self.edges[s] for g in e.groups} for s in component}
+            strong = {g for g in set().union(*enabled.values()) if g[0] == "strong"} - taken
             bad = {s for s in component if enabled[s] & strong}
             if bad:
                 if self.has_fair_run(component - bad, excluded):
@@ -94,10 +100,6 @@ class Runs:
             elif not set.intersection(*enabled.values()) - taken:
                 return True
         return False
-
-    def is_strong(self, group: Group) -> bool:
-        fairness = self.spec.actions[group[0]].fairness
-        return fairness is not None and fairness.strength == "strong"
 
 
 def components(edges: Mapping[State, Iterable[Edge]]) -> list[set[State]]:

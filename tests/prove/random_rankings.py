@@ -22,9 +22,11 @@ class Generator:
     def __init__(self, seed: int) -> None:
         self.random = Random(seed)
 
-    def spec(self, claims: int) -> str:
-        """A spec with liveness properties `Claim0`, `Claim1`, and so on."""
-        actions = "".join(self.action(i) for i in range(self.random.randint(1, 4)))
+    def spec(self, claims: int, choices: int = 0) -> str:
+        """A spec with liveness properties `Claim0`, `Claim1`, and so on. With `choices`, few steps are fair alone."""
+        count = self.random.randint(1, 4)
+        actions = "".join(self.action(i, may_be_fair=not choices or i == 3) for i in range(count))
+        actions += "".join(self.choice(count) for _ in range(choices))
         return _HEAD + actions + "".join(self.liveness(f"Claim{i}") for i in range(claims)) + _INSTANCE
 
     def one(self, *choices: str) -> str:
@@ -43,10 +45,25 @@ class Generator:
         parts = [f"({self.atom(*names)})" for _ in range(self.random.randint(1, 2))]
         return self.one(" and ", " and ", " or ").join(parts)
 
-    def action(self, number: int) -> str:
+    def choice(self, actions: int) -> str:
+        """A line `fair any`, for all nodes together or for each one."""
+        names = self.random.choice([(), ("p",)])
+        argument = "p" if names else "x0"
+        members = [
+            self.one(
+                *[f"step{i}({'p' if names else '_'})"] * 4,
+                f"(step{i}({argument}) where {self.atom(argument)})",
+                f"(step{i}({argument}) where flag[{argument}] != old(flag[{argument}]))",
+            )
+            for i in self.random.choices(range(actions), k=self.random.randint(1, 3))
+        ]
+        return f"{'forall p in Node: ' if names else ''}{self.maybe('strongly ', 0.2)}fair any {' or '.join(members)}\n"
+
+    def action(self, number: int, may_be_fair: bool = True) -> str:
         chosen = self.random.random() < 0.25
         names = ["n", "m"] if chosen else ["n"]
         lines = [self.one("fair", "fair", "fair", "strongly fair", "", f"fair where {self.formula('n')}")]
+        lines *= may_be_fair
         lines.append(self.maybe(f"require {self.formula('n')}", 0.8))
         if chosen:
             lines.append("pick m in Node" + self.maybe(f" where {self.atom('m', 'n')}"))

@@ -104,6 +104,61 @@ proof GoesOn
     assert "infinitely many" in why(text, "GoesOn")
 
 
+# --- fair choices
+
+WALKERS = """
+spec Walkers
+sort Walker
+enum Place = home, road, inn
+state at: Map[Walker, Place] = [w in Walker -> home]
+state lamp: Bool = false
+action leave(pace in 1..2, w in Walker)
+    require at[w] == home
+    at[w] := road
+action arrive(w in {v in Walker | at[v] == road})
+    at[w] := inn
+action blink(w in Walker)
+    lamp := not lamp
+FAIRNESS
+liveness Arrives
+    forall w in Walker: eventually at[w] == inn
+proof Arrives
+    decreases {b in Bool | at[w] == home}, {b in Bool | at[w] != inn}
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("fairness", "is_proved"),
+    [
+        ("forall w in Walker: fair any leave(_, w) or arrive(w)", True),
+        ("forall w in Walker: fair any leave(_, w) or arrive(w) or blink(w)", False),
+        ("forall w in Walker: fair any leave(_, w) or arrive(w) or (blink(w) where at[w] == inn)", True),
+        ("forall w in Walker: fair any leave(_, w) or arrive(w) or (blink(w) where lamp == old(lamp))", True),
+        ("forall w in Walker: fair any leave(_, w) or arrive(w) where lamp", False),
+        ("forall w in Walker: fair any leave(_, w)", False),
+        ("forall w in Walker: fair any leave(2, w) or arrive(w)\nfair any leave or blink", True),
+        ("fair any leave or arrive", False),  # the other walkers do not shrink this ranking
+    ],
+)
+def test_fair_choice_helps_if_each_enabled_member_does(fairness: str, is_proved: bool) -> None:
+    found = verdict(replaced(WALKERS, ("FAIRNESS", fairness)))
+    assert (found.assurance is Assurance.PROVED) is is_proved
+    assert is_proved or any(o.failure is not None for o in found.obligations)
+
+
+@pytest.mark.slow
+def test_fair_choice_stays_helpful_although_its_members_take_turns() -> None:
+    text = replaced(
+        LAMP,
+        ("    fair\n    require not on\n", "    require not on and side == left\n"),
+        ("action turn_on", "state left: Bool = false\naction flip\n    left := not left\naction turn_on(side in Bool)"),
+    )
+    text += "fair any turn_on\nliveness GoesOn\n    eventually on\n" + PROVED
+    assert verdict(text).assurance is Assurance.PROVED
+    assert "stays helpful after flip" in why(replaced(text, ("fair any", "fair")), "GoesOn")
+
+
 # --- strong fairness
 
 
@@ -170,9 +225,9 @@ def test_counterexample_shows_the_step_that_makes_the_ranking_larger() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(100))
+@pytest.mark.parametrize("seed", range(124))
 def test_random_false_property_has_an_obligation_that_fails(seed: int) -> None:
-    of = spec(Generator(seed).spec(claims=10))
+    of = spec(Generator(seed).spec(claims=10, choices=0 if seed < 100 else 2))
     runs = Runs(of)
     false = {p.name for p in of.liveness if runs.violate(p)}
     obligations = add_liveness_obligations(plan_obligations(of))

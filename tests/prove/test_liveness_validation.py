@@ -187,5 +187,5 @@ def test_the_real_formulas_agree_with_the_interpreter(text) -> None:
 @pytest.mark.slow
 def test_wrong_and_random_rankings_raise_no_alarm() -> None:
     wrong = [path.read_text(encoding="utf-8") for path in sorted((CASES / "false_rankings").iterdir())]
-    texts = [*wrong, *(Generator(seed).spec(3) for seed in range(20))]
+    texts = [*wrong, *(Generator(seed).spec(3, choices=seed // 20) for seed in range(24))]
     assert all(validate_plan(build_full_plan(spec(text)), work=60_000).states for text in texts)

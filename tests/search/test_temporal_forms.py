@@ -198,7 +198,8 @@ WORKS, STABLE = "initially not broken", "assuming no pull\n    eventually always
         ("fair", "", "initially not on: eventually on", "true from the start"),
         ("fair", "", "initially not broken: always eventually on", "only before `eventually`"),
         ("fair", WORKS, "always eventually taken push", "do not support `taken`"),
-        ("", f"{WORKS}\nfair any push or pull", STABLE, "do not use `fair any`"),
+        ("", f"{WORKS}\nfair any push or pull", STABLE, "no fair run satisfies its assumptions"),
+        ("", f"{WORKS}\nfair any push or pull", "always eventually on", "a fair step is enabled"),
     ],
 )
 @pytest.mark.every_commit

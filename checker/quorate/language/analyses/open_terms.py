@@ -34,7 +34,8 @@ _PASSING = (
 
 def step_formulas_with_polarity(spec: ir.Spec, action: ir.ActionDecl) -> Iterator[tuple[ir.Expr, Polarity]]:
     """The expressions that a step evaluates, each with the truth value that it must keep."""
-    header = (*(each.domain for each in action.parameters), action.fairness.where if action.fairness else None)
+    fair = (formula for each in action.fairness_conditions for formula in (each.where, each.outcome))
+    header = (*(each.domain for each in action.parameters), *fair)
     yield from ((x, None) for x in header if x is not None)
     for part in walk_with_callees(spec, action.body):
         if isinstance(part, ir.Statement):

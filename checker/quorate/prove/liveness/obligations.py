@@ -298,12 +298,13 @@ class RankingObligations:
 
     def add_defined_fairness(self, step: Transition, where: str) -> None:
         """Add the obligation that `fair where` is defined if the step is enabled. Else no run is fair or unfair."""
-        fairness = next(a.fairness for a in self.plan.spec.actions if a.qualified == step.path.action)
-        if fairness is not None and fairness.where is not None and not self.e.analysis.is_total(fairness.where):
-            with locate_errors_at(fairness.where.span):
-                condition = has_value_condition(fairness.where, step.inside, self.e)
-            text, facts = f"line {fairness.where.span.line} is defined for {where}", (*self.plan.ranges, *step.guards)
-            self.add_obligation("defined", text, fairness.where.span, condition, facts, step.path)
+        action = next(a for a in self.plan.spec.actions if a.qualified == step.path.action)
+        for formula in (fairness.where for fairness in action.fairness_conditions):
+            if formula is not None and not self.e.analysis.is_total(formula):
+                with locate_errors_at(formula.span):
+                    condition = has_value_condition(formula, step.inside, self.e)
+                text, facts = f"line {formula.span.line} is defined for {where}", (*self.plan.ranges, *step.guards)
+                self.add_obligation("defined", text, formula.span, condition, facts, step.path)
 
     def add_condition_stays_true(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """Add the obligation that the condition stays true until the goal, also before the assumptions are true."""

@@ -1,6 +1,7 @@
 """The results for liveness properties, and the assumptions that their proofs make."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 
 from quorate.interpret.spans import span_place as place_of
 from quorate.language import ir
@@ -9,6 +10,7 @@ from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.traverse import walk_parts
 from quorate.prove.kernel import AcceptedProof, MissingWitness
+from quorate.prove.liveness.choices import has_partial_outcome
 from quorate.prove.liveness.claim import LivenessClaim, liveness_claims
 from quorate.prove.liveness.conditions import find_proof_obstacle
 from quorate.prove.liveness.order_ends import OrderEndAnalysis
@@ -60,8 +62,9 @@ def _explain_unproved(plan: ProofPlan, p: ir.Liveness, results: Sequence[Dischar
     if failed is None:
         return "its own obligations are proved, but it depends on others that are not proved"
     what = "was not decided" if failed.status == "unknown" else "has a counterexample"
-    if failed.obligation.kind == "helpful" and not all(a.is_fair_alone for a in fair_actions(plan.spec, p)):
-        what += ", but proofs do not use `fair any`"
+    conditions = (each for action in fair_actions(plan.spec, p) for each in action.fairness_conditions)
+    if failed.obligation.kind == "helpful" and any(has_partial_outcome(plan.spec, each) for each in conditions):
+        what += ", but proofs do not use a `fair any` whose condition with `old` may be undefined"
     if failed.obligation.kind in _KINDS_NEEDING_ENABLED_STEP:
         for is_fifo in sorted({network.kind == "fifo" for network in plan.spec.networks if network.fair}):
             what += (
@@ -99,8 +102,10 @@ def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator
 def _usable_fair_actions(plan: ProofPlan, p: ir.Liveness) -> list[ir.ActionDecl]:
     """The fair steps that the proof can use."""
     strong = [ranking.strong for ranking in plan.spec.rankings if ranking.name == p.name]
-    alone = (action for action in fair_actions(plan.spec, p) if action.is_fair_alone)
-    return [a for a in alone if any(step is None or step.action == a.qualified for step in strong)]
+    parts = (replace(a, fairness=each) for a in fair_actions(plan.spec, p) for each in a.fairness_conditions)
+    return [
+        a for a in parts if any(step is None or (step.action == a.qualified and a.is_fair_alone) for step in strong)
+    ]
 
 
 def _ranked_sort_names(plan: ProofPlan, claim: LivenessClaim) -> Iterator[str]:

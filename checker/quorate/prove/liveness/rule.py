@@ -66,8 +66,9 @@ def _required_step_kinds(
     spec: ir.Spec, claim: LivenessClaim, action: ir.ActionDecl, fair_steps: int
 ) -> Iterator[ObligationKind]:
     excluded, strong = claim.liveness.excluded, claim.ranking.strong
-    if action.fairness and action.fairness.where and not Analysis(spec).is_total(action.fairness.where):
-        yield "defined"
+    for fairness in action.fairness_conditions:
+        if fairness.where and not Analysis(spec).is_total(fairness.where):
+            yield "defined"
     if claim.condition is not None:
         yield "pending"
     if action.qualified in excluded:
