@@ -20,6 +20,7 @@ from quorate.language.passes.fair_loss import fair_runs_have_extra_steps, needs_
 from quorate.language.passes.lies import new_lie_guard
 from quorate.language.passes.limits import with_limits
 from quorate.language.passes.pipelines import prepare_for_fair_runs, prepare_for_instance, prepare_for_safety
+from quorate.language.passes.slow_turns import with_fair_slow_steps
 from quorate.language.passes.unbounded import actions_cut_by_ghost_updates
 from quorate.source import Diagnostic, Severity, SpecError
 from quorate.support.checksums import with_checksum
@@ -75,6 +76,9 @@ def tlc_instances(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[Instance, ...]:
     small = prepare_for_instance(spec, decl)
     if small.liveness and (cut := actions_cut_by_ghost_updates(small)):  # TLC would not see the loops of these actions
         raise export_error("liveness with an `after` block that can exceed a bound", cut[0].ghost_updates[0].span)
+    for network in small.networks if small.liveness else ():
+        if network.by_kind and network.kind == "set":  # on other networks, it adds nothing in an instance
+            raise export_error("liveness on `fair lossy by kind` links with `duplicating`", network.span or spec.span)
     if slow := [each for each in small.liveness if each.slow]:
         rest = replace(spec, liveness=tuple(each for each in spec.liveness if not each.slow))
         return *tlc_instances(rest, decl), *(_with_slow_steps(replace(spec, liveness=(each,)), decl) for each in slow)
@@ -109,7 +113,7 @@ def _with_slow_steps(spec: ir.Spec, decl: ir.InstanceDecl) -> Instance:
     if reason := slow_steps.slow_steps_obstacle(runs):
         raise export_error("`assuming slow`", property_.slow[0].span, reason)
     fair = _liveness_decl(decl, f"{decl.name}_{property_.name}", (property_.name,))
-    return instantiate(with_limits(slow_steps.with_slow_steps(runs, property_), decl), fair)
+    return instantiate(with_limits(with_fair_slow_steps(runs, property_), decl), fair)
 
 
 def _module_key(instance: Instance) -> object:

@@ -143,7 +143,8 @@ class TraceWriter:
     def show_step(self, before: State, taken: EnabledStep) -> Step:
         action = self.spec.actions[taken.action]
         node, received = None, None
-        rest = [(binder, value) for binder, value in taken.choices if binder.origin is not ir.Origin.DUPLICATED]
+        hidden = ir.Origin.DUPLICATED, ir.Origin.TURNS
+        rest = [(binder, value) for binder, value in taken.choices if binder.origin not in hidden]
         if action.role is not None:
             binder, value = rest.pop(0)
             shown = to_value(self.domains, binder.type, value)

@@ -33,6 +33,13 @@ class EnabledConditions:
 
     def formula(self, action: ir.ActionDecl) -> ir.Expr:
         """The condition for an action with one fairness condition, which has no `outcome`."""
+        found = self.formula_for_parameters(action)
+        for parameter in reversed(action.parameters):
+            found = self._exists(parameter, [found])
+        return with_fresh_uids(found)
+
+    def formula_for_parameters(self, action: ir.ActionDecl) -> ir.Expr:
+        """The same condition for one choice of the parameters, which are free in it."""
         assert action.fairness is not None and not action.fairness.more and action.fairness.outcome is None
         body, is_change = action.body, always_consumes_message(self._spec, action)
         while is_change and body and not can_disable(self._spec, body[-1:]) and not self._may_pass_last_node(body[-1]):
@@ -43,9 +50,7 @@ class EnabledConditions:
         )
         if (where := action.fairness.where) is not None:
             found = build.all_of([where, found] if self._analysis.is_total(where) else [found, where])
-        for parameter in reversed(action.parameters):
-            found = self._exists(parameter, [found])
-        return with_fresh_uids(found)
+        return found
 
     def _path_condition(self, path: cp.Path, consumes: bool) -> ir.Expr:
         values = {update.variable: update.value for update in path.updates}

@@ -131,7 +131,7 @@ SENT = (
     constructs_of(ir.Spec, "messages network other_networks")
     | constructs_of(ir.MessageDecl, "fields sender receiver")
     | constructs_of(ir.Message, "name")
-    | constructs_of(ir.Network, "lossy breaking abstract messages", kind="set", ignored="fair")
+    | constructs_of(ir.Network, "lossy breaking abstract messages", kind="set", ignored="fair by_kind")
     | constructs_of(ir.VariableDecl, "message", kind="sent")
     | constructs_of(ir.ActionDecl, "message", kind="on lose")
     | constructs_of(ir.SentMatch, "messages fields")
@@ -171,7 +171,7 @@ DISKS = constructs_of(ir.VariableDecl, "copy_of", kind="synced queued") | constr
 
 LIVENESS = (
     constructs_of(ir.Spec, "liveness")
-    | constructs_of(ir.Liveness, "clauses assumed excluded assumed_of_steps recurring slow")
+    | constructs_of(ir.Liveness, "clauses assumed excluded assumed_of_steps recurring slow unawaited")
     | constructs_of(ir.SlowStep, "action condition")
     | constructs_of(ir.Recurrence, "binders goal taken")
     | constructs_of(
@@ -181,7 +181,7 @@ LIVENESS = (
     | constructs_of(ir.ActionDecl, "fairness")
     | constructs_of(ir.Fairness, "where choice also_weak outcome more of_recurrence", strength="weak strong")
     | constructs_of(ir.FairChoice, "actions parameters number")
-    | constructs_of(ir.Network, "fair")
+    | constructs_of(ir.Network, "fair by_kind")
     | constructs_of(ir.VariableDecl, kind="observer")
 )
 """Liveness properties and fairness. A list without this group ignores them."""

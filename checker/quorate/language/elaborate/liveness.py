@@ -1,6 +1,6 @@
 """Elaboration of liveness properties, their proofs, and the fairness of steps that are declared elsewhere."""
 
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count
 from typing import Literal
@@ -101,15 +101,13 @@ class LivenessProperties:
 
     def _elaborate_slow_steps(self, line: s.AssumingSlowLine) -> list[ir.SlowStep]:
         report, name = self.symbols.report, qualified_step_name(line.step)
-        if line.span.source.qualifier:  # a fair step of another part could stop the slow ones for good
-            hint = "write this property again after `replace`, with the steps that are slow in the whole design"
-            report.error("Q0222", "`assuming slow` cannot come with a component", line.span, hint)
         for network in map(self.symbols.network_of, self.symbols.messages):
             if network.synchronous:
                 hint = "delete the line: a round already waits for its messages"
                 report.error("Q0436", "`assuming slow` does not apply to a `synchronous` network", line.span, hint)
         if name == "timeouts" and name not in self.steps.positions:
-            actions, scope = [action for action in self.steps.actions if action.kind == "timeout"], Scope()
+            actions = [a for a in self.steps.actions if a.kind == "timeout" and self.steps.covers(line.span, a)]
+            scope = Scope()
             if line.names:
                 report.error("Q0303", "`timeouts` has no parameters", line.span, "name one timeout instead")
             if not actions and not self.steps.failed and not self.symbols.broken:
@@ -345,8 +343,14 @@ class LivenessProperties:
                 clauses = tuple(self._with_taken_steps(clause, patterns) for clause in property_.clauses)
                 recurring = tuple(self._with_taken_steps(each, patterns) for each in property_.recurring)
                 excluded = (*property_.excluded, *within)
-                self.declared[i] = replace(property_, clauses=clauses, excluded=excluded, recurring=recurring)
+                stated = replace(property_, clauses=clauses, excluded=excluded, recurring=recurring)
+                self.declared[i] = replace(stated, unawaited=self._unawaited_steps(property_, found.values()))
         return tuple(found.values())
+
+    def _unawaited_steps(self, property_: ir.Liveness, actions: Iterable[ir.ActionDecl]) -> tuple[str, ...]:
+        """The fair steps outside of a component, which could otherwise stop its slow steps for good."""
+        fair = (action for action in actions if action.fairness and property_.slow)
+        return tuple(a.qualified for a in fair if not any(self.steps.covers(line.span, a) for line in property_.slow))
 
     def _with_taken_steps[Line: (ir.LeadsTo, ir.Recurrence)](self, clause: Line, patterns: StepPatterns) -> Line:
         return (

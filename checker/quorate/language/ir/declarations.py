@@ -98,6 +98,7 @@ class Network:
     * `synchronous`: nodes proceed in rounds. A message is lost only if its sender stops in the round.
     * `abstract`: the network allows more behaviours than the declared one.
     * `fair`: a message that is sent again and again is not lost each time. Only liveness and `taken` depend on it.
+    * `by_kind`: neither are the messages of a kind that one node keeps sending to another, even if they differ.
     """
 
     kind: Literal["set", "bag", "fifo", "round"]
@@ -108,6 +109,7 @@ class Network:
     abstract: bool = field(compare=False, default=False)
     fair: bool = False
     messages: tuple[str, ...] = ()
+    by_kind: bool = False
 
 
 @frozen
@@ -154,7 +156,8 @@ class VariableDecl(Declared, HasOrigin):
     @property
     def is_system_state(self) -> bool:
         """Whether a step that changes this variable *changes the state*, as `taken` and constraints need it."""
-        return self.kind not in ("ghost", "limit") and self.origin not in (Origin.FAULTS_END, Origin.SLOWING)
+        is_added = self.origin in (Origin.FAULTS_END, Origin.SLOWING, Origin.TURNS)
+        return self.kind not in ("ghost", "limit") and not is_added
 
     @property
     def holds_messages(self) -> bool:
@@ -397,7 +400,8 @@ class Liveness(Declared):
     From that point on, the formulas in `assumed_of_steps`, which have `Old`, are true of each step that changes the
     state. The run also satisfies all of `recurring`.
 
-    `slow` disables steps, so it also makes more runs fair. It is therefore not safe to ignore.
+    `slow` disables steps, so it also makes more runs fair. It is therefore not safe to ignore. They do not wait for the
+    `unawaited` actions, which are outside of the component that has the property.
     """
 
     clauses: tuple[LeadsTo, ...]
@@ -406,6 +410,7 @@ class Liveness(Declared):
     assumed_of_steps: tuple[Expr, ...] = ()
     recurring: tuple[Recurrence, ...] = ()
     slow: tuple[SlowStep, ...] = ()
+    unawaited: tuple[str, ...] = ()
 
     @property
     def kind(self) -> Literal["liveness"]:

@@ -39,6 +39,7 @@ class Origin(enum.Enum):
     NEXT_ROUND = enum.auto()
     FAULTS_END = enum.auto()  # the step, and the variable that it sets
     SLOWING = enum.auto()  # the step after which slow steps wait, and the variable that it sets
+    TURNS = enum.auto()  # the steps, the choice and the variable that make slow steps take turns
     BREAK_CONNECTIONS = enum.auto()
     RESENDING = enum.auto()  # a message reappears on fair-lossy links, or all are lost
 

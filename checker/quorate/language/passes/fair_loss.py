@@ -24,7 +24,7 @@ from quorate.language.passes.lies import without_new_lie_guard
 from quorate.language.passes.links import LinkVariable, TransitRewriter, is_fair_set, link_variables_by_sent_set
 from quorate.language.passes.round_ends import needs_round_ends
 from quorate.language.passes.step_tests import append_if_state_changed
-from quorate.language.traverse import map_body, walk_parts, walk_with_callees
+from quorate.language.traverse import Body, map_body, walk_parts, walk_with_callees
 
 ALLOWED = Allowlist(
     "the model of fair-lossy links",
@@ -120,15 +120,20 @@ def with_last_duplicates(spec: ir.Spec) -> ir.Spec:
 
     Each fair handler gets a copy that is as fair, and leaves no duplicate.
     """
+    bodies = ((action, without_duplicate(action.body)) for action in spec.actions if action.is_fair_alone)
+    copies = (replace(action, body=body) for action, body in bodies if len(body) > len(action.body))
+    return replace(spec, actions=(*spec.actions, *copies))
+
+
+def without_duplicate(body: Body) -> Body:
+    """The body of a handler with only the outcomes that take its message out of transit."""
 
     def last(statement: ir.Statement) -> Iterator[ir.Statement]:
         yield statement
         if isinstance(statement, ir.Pick) and statement.binder.origin is ir.Origin.DUPLICATED:
             yield ir.Require(build.not_(build.use(statement.binder)), statement.span)
 
-    bodies = ((action, map_body(action.body, last)) for action in spec.actions if action.is_fair_alone)
-    copies = (replace(action, body=body) for action, body in bodies if len(body) > len(action.body))
-    return replace(spec, actions=(*spec.actions, *copies))
+    return map_body(body, last)
 
 
 def _with_message_removal(action: ir.ActionDecl, links: LinkVariable | None) -> ir.ActionDecl:

@@ -7,7 +7,7 @@ The result is a spec again, so all engines share these passes. Three kinds of wo
   unless it needs the messages in transit. Its steps may then require some constraints and bounds
   (`spec_for_every_size`).
 * The check of liveness splits the result of `prepare_for_fair_graphs` by its clauses (`observers`, `recurrences`,
-  `slow_steps`). The limits come last, because the search for livelocks beyond them needs each part without them.
+  `slow_turns`). The limits come last, because the search for livelocks beyond them needs each part without them.
 """
 
 from collections.abc import Callable, Collection
@@ -18,6 +18,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.passes.claims import select_claims, without_liveness, without_safety
 from quorate.language.passes.constraints import with_constraints
 from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
+from quorate.language.passes.fair_kinds import with_fair_kinds
 from quorate.language.passes.fair_loss import with_arrival_observer, with_losses
 from quorate.language.passes.history import HistoryErrors, without_assertions, without_history
 from quorate.language.passes.lies import with_delayed_lies
@@ -83,7 +84,8 @@ def prepare_without_reductions(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
 
 def prepare_for_fair_graphs(spec: ir.Spec, decl: ir.InstanceDecl, *, resending: bool = False) -> ir.Spec:
     """`prepare_for_fair_runs` as a search needs it: each action has at most one fairness condition, about one state."""
-    return apply_passes(prepare_for_fair_runs(spec, decl, resending=resending), with_fair_copies, without_outcomes)
+    single = apply_passes(prepare_for_fair_runs(spec, decl, resending=resending), with_fair_copies, without_outcomes)
+    return single if resending else with_fair_kinds(single)
 
 
 def prepare_for_stepping(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:

@@ -2,6 +2,7 @@
 
 A fair step marks that point, and the slow steps get a guard. To exclude only the runs with early timeouts would be
 wrong: a timeout that never gets its turn would stay enabled, so a run of ever busy handlers would count as unfair.
+`slow_turns` adds what their fairness then means.
 
 If a bound hides whether another step is enabled, it cuts the slow step too.
 """
@@ -15,6 +16,7 @@ from quorate.language import ir
 from quorate.language import types as t
 from quorate.language.analyses.enabled import EnabledConditions
 from quorate.language.analyses.expanded_size import ExpandedSizes
+from quorate.language.analyses.liveness import original_action_numbers
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.analyses.unbounded_orders import node_types
 from quorate.language.ir import build
@@ -29,8 +31,8 @@ _IS_SLOW = "timeouts are slow"
 
 
 def slow_steps_obstacle(spec: ir.Spec) -> str | None:
-    """The reason why there is no formula for the steps that some slow steps wait for."""
-    for action in (action for each in spec.liveness if each.slow for action in _fair_actions_not_slow(spec, each)):
+    """The reason why there is no formula for the fair steps, which slow steps need."""
+    for action in (action for each in spec.liveness if each.slow for action in spec.actions if action.fairness):
         if not ExpandedSizes(spec).fits(action):
             return f"`{action.qualified}` is too large to expand for `assuming slow`"
         for part in walk_with_callees(spec, action):
@@ -43,18 +45,13 @@ def with_slow_steps(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
     """A result of `prepare_for_fair_runs` with only this property, and with steps in place of its `assuming slow`."""
     span = property_.slow[0].span
     is_early = build.not_(ir.Read(_IS_SLOW, type=t.Bool(), span=span))
-    tests = [
-        *_none_enabled_guards(spec, _fair_actions_not_slow(without_outcomes(with_fair_copies(spec)), property_), span)
-    ]
-    steps = {action.qualified: action for action in spec.actions}
+    tests = [*_none_enabled_guards(spec, awaited_actions(without_outcomes(with_fair_copies(spec)), property_), span)]
 
     def slowed(action: ir.ActionDecl) -> ir.ActionDecl:
-        step = steps[action.within] if action.within else action  # a step that cannot begin cannot crash either
-        if not (lines := [each for each in property_.slow if each.action == step.qualified]):
+        if not is_named_slow(property_, action):
             return action
-        names = {old.uid: build.use(new) for old, new in zip(step.parameters, action.parameters, strict=True)}
         own = tuple(takewhile(lambda statement: isinstance(statement, ir.Require), action.body))
-        required = (ir.Require(substitute(x.condition, names), x.span) for x in lines if x.condition is not None)
+        required = required_guards(spec, property_, action)
         added = (
             replace(x, condition=build.any_of([is_early, with_fresh_uids(x.condition)])) for x in (*required, *tests)
         )
@@ -78,9 +75,28 @@ def is_slow(action: ir.ActionDecl) -> bool:
     return any(isinstance(each, ir.Require) and each.origin is ir.Origin.NOTHING_DUE for each in action.body)
 
 
-def _fair_actions_not_slow(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
-    slow = {each.action for each in property_.slow}
-    return [action for action in spec.actions if action.fairness is not None and action.qualified not in slow]
+def is_named_slow(property_: ir.Liveness, action: ir.ActionDecl) -> bool:
+    """Whether the action is slow, or a crash within a slow step. A step that cannot begin cannot crash either."""
+    return any(line.action == (action.within or action.qualified) for line in property_.slow)
+
+
+def required_guards(spec: ir.Spec, property_: ir.Liveness, action: ir.ActionDecl) -> list[ir.Require]:
+    """The formulas after `requiring` that apply to the action, about its parameters."""
+    step = spec.actions[original_action_numbers(spec)[action.within]] if action.within else action
+    names = {old.uid: build.use(new) for old, new in zip(step.parameters, action.parameters, strict=True)}
+    lines = (line for line in property_.slow if line.action == step.qualified)
+    return [ir.Require(substitute(x.condition, names), x.span) for x in lines if x.condition is not None]
+
+
+def awaited_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
+    """The fair actions for which the slow steps wait."""
+    others = {*property_.unawaited, *(line.action for line in property_.slow)}
+    return [action for action in spec.actions if action.fairness is not None and action.qualified not in others]
+
+
+def limits_in(spec: ir.Spec, action: ir.ActionDecl) -> list[Limit]:
+    """The bounds of unbounded types that can cut the action."""
+    return [*dict.fromkeys(part for part in walk_with_callees(spec, action.body) if isinstance(part, Limit))]
 
 
 def _none_enabled_guards(
@@ -90,6 +106,5 @@ def _none_enabled_guards(
     for formula in map(EnabledConditions(spec).formula, awaited):
         yield ir.Require(build.not_(formula), span, origin=ir.Origin.NOTHING_DUE)
     for action in awaited:
-        bounds = (part for part in walk_with_callees(spec, action.body) if isinstance(part, Limit))
-        for bound in dict.fromkeys(bounds):
+        for bound in limits_in(spec, action):
             yield ir.Within(build.not_(EnabledConditions(spec, bound).formula(action)), bound, span)

@@ -113,6 +113,7 @@ class Builder(Transformer[Any, Any]):
     meets = after_names = parameter = clause = premise_line = after_steps = else_block = for_messages = _pass_through
     default = _pass_through
     from_role = to_role = from_value = where = requiring = by = sent_from = sent_to = result = measure = _pass_through
+    by_word = _pass_through
 
     def _as_tuple(self, _span: Span, *parts: Any) -> Trees:
         return parts
@@ -191,11 +192,12 @@ class Builder(Transformer[Any, Any]):
     def single_role(self, span: Span, name: s.Word, members: Trees = ()) -> s.RoleItem:
         return s.RoleItem(span, name, members, single=True)
 
-    def network_flag(self, span: Span, first: s.Word, second: s.Word | None) -> s.Word:
+    def network_flag(self, span: Span, first: s.Word, second: s.Word | None, by: s.Word | None) -> s.Word:
         if second is not None and first.text != "fair":
             hint = f"write `{first.text}, {second.text}`"
             raise SpecError([Diagnostic("Q0101", f"expected `,` before `{second.text}`", second.span, hint)])
-        return first if second is None else s.Word(span, f"fair {second.text}")
+        text = first.text if second is None else f"fair {second.text}"
+        return s.Word(span, text if by is None else f"{text} by {by.text}")
 
     def assume(self, span: Span, expression: s.ExprTree, clauses: Trees | None) -> s.PropertyItem:
         if clauses is None:

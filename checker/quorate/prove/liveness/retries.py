@@ -11,6 +11,11 @@ each time puts the second message in transit. By induction, the last handler is 
 
 So a message counts only if the same step keeps sending the same value, and only while the guards of its handler stay
 true. Queues have no chains, because a message in transit need not become the first of its queue.
+
+If the links are fair *by kind*, a handler can also join a chain with only its node and the sender as parameters. Each
+outcome so far must send it some message that it accepts, by guards that read nothing which that step writes. So such a
+message is acceptable in the state after that step, in which it is in transit. That happens again and again, so the
+handler takes some message of this sender. It may be any that the network has, so each of these gives an outcome.
 """
 
 from collections.abc import Iterator
@@ -20,10 +25,13 @@ from typing import assert_never
 
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.analyses.unbounded_types import can_disable
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path, control_paths_of
 from quorate.language.ir import build
-from quorate.language.traverse import map_statements, with_fresh_uids
+from quorate.language.passes.fair_kinds import is_fair_by_kind, is_from_senders, sender_parameters
+from quorate.language.traverse import assigned_variables, map_statements, with_fresh_uids
 
 _MAX_HANDLERS = 4  # in one chain: a request is passed on, and so is its reply
 _OUTPUT = "messages of the step"
@@ -36,13 +44,69 @@ def retry_chains(spec: ir.Spec) -> Iterator[ir.ActionDecl]:
 
     def extensions(chain: ir.ActionDecl, used: tuple[ir.ActionDecl, ...]) -> Iterator[ir.ActionDecl]:
         for handler in handlers if len(used) < _MAX_HANDLERS else ():
-            if handler not in used and (messages := _surely_sent_messages(spec, chain, str(handler.message))):
-                yield (longer := _append_handler(chain, handler, messages))
+            for longer in _chains_to(spec, chain, handler) if handler not in used else ():
+                yield longer
                 yield from extensions(longer, (*used, handler))
 
     for first in spec.actions:
         if first not in on_fair_links:
             yield from extensions(first, ())
+
+
+def _chains_to(spec: ir.Spec, chain: ir.ActionDecl, handler: ir.ActionDecl) -> Iterator[ir.ActionDecl]:
+    """The chains that go on with the handler: for one message, and for any that differ in their fields."""
+    kind = str(handler.message)
+    if (messages := _surely_sent_messages(spec, chain, kind)) is None:
+        return
+    yield _append_handler(chain, handler, messages)
+    if is_fair_by_kind(spec, handler) and any(decl.fields for decl in spec.messages if decl.name == kind):
+        yield from _append_any_message(spec, chain, handler)
+
+
+def _append_any_message(spec: ir.Spec, chain: ir.ActionDecl, handler: ir.ActionDecl) -> Iterator[ir.ActionDecl]:
+    """Yield the chain that goes on with the handler for any message of one sender, unless it can disable the handler."""
+    assert chain.fairness is not None
+    (node, message), senders, span = handler.parameters, sender_parameters(spec, handler), handler.span
+    body = (*is_from_senders(spec, handler, senders), *handler.body)
+    accepts = _acceptance_condition(spec, replace(handler, body=body))
+    if message.domain is None or Analysis(spec).variables_read(accepts) & assigned_variables(spec, chain):
+        return
+    nothing = build.set_of(ty.Set(message.type), (), span)
+    outputs = [(path, _output_of(path, nothing)) for path in _paths_with_output(spec, chain, nothing)]
+    possible = reduce(partial(build.set_operation, "union"), (_possible_messages(spec, *each) for each in outputs))
+
+    def has_accepted(messages: ir.Expr) -> ir.Expr:
+        return with_fresh_uids(build.quantified("exists", (replace(message, domain=messages),), accepts))
+
+    guards = [has_accepted(possible), *(_for_all_outcomes(path, has_accepted(output)) for path, output in outputs)]
+    has_one_outcome = not any(isinstance(item, Choose) for path, _ in outputs for item in path.items)
+    known = with_fresh_uids(build.set_operation("union", message.domain, possible))
+    yield ir.ActionDecl(
+        f"{handler.role}.on any {handler.message} after {chain.qualified}",
+        span,
+        "action",
+        None,
+        (*chain.parameters, *(replace(each, name=f"{each.name} of {handler.qualified}") for each in (node, *senders))),
+        (
+            *(ir.Require(guard, span) for guard in (guards[:1] if has_one_outcome else guards)),
+            ir.Pick(replace(message, domain=known), None, span),
+            *body,
+        ),
+        fairness=ir.Fairness("weak", chain.fairness.where, span),
+    )
+
+
+def _acceptance_condition(spec: ir.Spec, handler: ir.ActionDecl) -> ir.Expr:
+    """The condition that the handler is enabled and fair for its message, once that is in transit."""
+    assert handler.fairness is not None
+    body = handler.body
+    while body and not can_disable(spec, body[-1:]) and not passed_orders(spec, body[-1]):
+        body = body[:-1]
+    message = build.use(handler.parameters[-1])
+    one = build.set_of(ty.Set(message.type), (message,), handler.span)
+    taken = (_possible_messages(spec, path, one) for path in control_paths_of(spec, replace(handler, body=body)))
+    enabled = [build.compare(message, "in", each) for each in taken] or [build.boolean(False, handler.span)]
+    return build.all_of([build.any_of(enabled), *filter(None, [handler.fairness.where])])
 
 
 def _append_handler(chain: ir.ActionDecl, handler: ir.ActionDecl, messages: ir.Expr) -> ir.ActionDecl:

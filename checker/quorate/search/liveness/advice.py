@@ -5,8 +5,10 @@ from functools import partial
 from itertools import islice
 
 from quorate.interpret.display import to_value
+from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
+from quorate.interpret.replay import consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_recurrence_action
@@ -19,6 +21,7 @@ from quorate.verdict import show
 from quorate.verdict.notes import Note, NoteKind, note_text
 
 _MAX_NAMED_STEPS = 3  # steps that a text names
+_ADDED = ir.Origin.FAULTS_END, ir.Origin.TURNS
 
 
 def fairness_advice(interpreter: Interpreter, loop: Loop, violation: Violation, run: Run | None = None) -> str:
@@ -30,9 +33,7 @@ def fairness_advice(interpreter: Interpreter, loop: Loop, violation: Violation, 
     taken = {group for enabled, after in edges for step, group in enabled.steps if step.state == after}
     stops = len(loop.states) == 1
     steps = [(step, group) for enabled in loop.enabled for step, group in enabled.steps]
-    added = {
-        n for n, a in enumerate(interpreter.spec.actions) if a.origin is ir.Origin.FAULTS_END or is_recurrence_action(a)
-    }
+    added = {n for n, a in enumerate(interpreter.spec.actions) if a.origin in _ADDED or is_recurrence_action(a)}
     steps = [(step, group) for step, group in steps if step.action not in added]
     allowed = [(step, group) for step, group in steps if _fits_assumptions(step, violation)]
     if not stops and _prolongs_round(interpreter.spec, loop):
@@ -61,6 +62,28 @@ def fairness_advice(interpreter: Interpreter, loop: Loop, violation: Violation, 
     return "; ".join(filter(None, (why, ignored)))
 
 
+def changing_messages_advice(spec: ir.Spec, steps: Sequence[EnabledStep]) -> str:
+    """Return the advice on `fair lossy by kind`, if these steps lose all messages of a kind on some link.
+
+    They are one round of a run that never comes back to a state, so its messages can differ in each round.
+    """
+    lost, received = set[tuple[str, Value]](), set[tuple[str, Value]]()
+    for step in steps:
+        action = spec.actions[step.action]
+        if (taken := consumed_message(action, step)) is None:
+            continue
+        kind, message = taken
+        fields = next(len(decl.fields) for decl in spec.messages if decl.name == kind)
+        is_duplicated = any(value for binder, value in step.choices if binder.origin is ir.Origin.DUPLICATED)
+        if fields and (network := spec.network_of(kind)).fair and not network.by_kind and not is_duplicated:
+            (lost if action.kind == "lose" else received).add((kind, message[fields:]))
+    if not (kinds := sorted({f"`{kind}`" for kind, _ in lost - received})):
+        return ""
+    fact = f"a link loses each new {join_words(kinds)}, because only equal messages count as sent again"
+    hint = "if real links deliver some of them whatever they contain, write `fair lossy by kind` in the network line"
+    return note_text(Note(NoteKind.ASSUMPTION, fact, hint))
+
+
 def _advise_strength(
     interpreter: Interpreter, loop: Loop, trials: FairnessTrials, weak: list[EnabledStep]
 ) -> Note | None:
@@ -73,9 +96,7 @@ def _advise_strength(
         interpreter, loop, [step for step in weak if step.action in helpful], needs_all
     )
     hint = f"`strongly fair` would claim that the real system cannot miss all these chances to take {it}"
-    are_slow = all(is_slow(interpreter.spec.actions[action]) for action in helpful)
-    waits = " (a slow step is disabled while another fair step is enabled)" * are_slow
-    return Note(NoteKind.FAIRNESS, f"{names} {verb} enabled again and again, but not always{waits}", hint)
+    return Note(NoteKind.FAIRNESS, f"{names} {verb} enabled again and again, but not always", hint)
 
 
 def _advise_fair(

@@ -48,7 +48,7 @@ def assumption_notes(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequenc
         if parts := [*parts, *(f"no {name}" for name in property_.excluded if name not in for_one_node)]:
             yield f"{property_.name} assumes, from some point on: {join_words(parts)}"
         if property_.slow:
-            yield f"{property_.name} assumes partial synchrony: from some point on, {_slow_steps_text(property_.slow)}"
+            yield f"{property_.name} assumes partial synchrony: from some point on, {_slow_steps_text(property_)}"
         if property_.recurring:
             yield (
                 f"{property_.name} assumes "
@@ -56,9 +56,10 @@ def assumption_notes(spec: ir.Spec, holding: Sequence[tuple[ir.Liveness, Sequenc
             )
 
 
-def _slow_steps_text(slow: Sequence[ir.SlowStep]) -> str:
+def _slow_steps_text(property_: ir.Liveness) -> str:
+    slow, others = property_.slow, "no other fair step" + " of its component" * bool(property_.unawaited)
     names = dict.fromkeys(step.action for step in slow)
-    waiting = f"{join_words(names)} {'happens' if len(names) == 1 else 'happen'} only if no other fair step is enabled"
+    waiting = f"{join_words(names)} {'happens' if len(names) == 1 else 'happen'} only if {others} is enabled"
     required = (f"{step.action} requires {_quoted_source(step.condition.span)}" for step in slow if step.condition)
     return "; ".join((waiting, *required))
 
@@ -86,6 +87,9 @@ def _fair_link_assumptions(network: ir.Network, handlers: Sequence[ir.ActionDecl
         f"links are fair-lossy: any {kinds} can be lost, but one that is {there} again and again while its handler "
         "is enabled is received again and again"
     )
+    if network.by_kind:
+        ending = ", and otherwise their duplicates end" * (network.kind == "set")
+        yield f"if one node keeps sending messages of a kind to another, some arrive even if they differ{ending}"
     if limited := [str(action.message) for action in handlers if action.fairness and action.fairness.where]:
         yield f"for {join_words(dict.fromkeys(limited))}, only states in which the `fair where` is true count for this"
 

@@ -176,7 +176,8 @@ class Diagnosis:
         for cut in sorted(cuts, key=lambda cut: cut.action):
             names = steps.setdefault(cut.bound, {})
             action = spec.actions[cut.action]
-            if not is_recurrence_action(spec.actions[first[action.qualified]]):  # a tick is not a step of the spec
+            is_tick = is_recurrence_action(spec.actions[first[action.qualified]])
+            if not is_tick and action.origin is not ir.Origin.TURNS:  # these are not steps of the spec
                 names[action.family_name] = None
         bounds = sorted(steps.keys() - real_ends, key=str)
         return tuple(BlockingBound(bound, (*steps[bound],), self._larger_value(bound)) for bound in bounds)

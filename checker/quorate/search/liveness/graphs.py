@@ -35,9 +35,7 @@ class Graph:
         """Search the instance that has these `steps` of the spec."""
         if self.resent is None:
             return runs_of(steps, None)
-        return ResentRuns(
-            steps.interpreter, FairSteps.for_instance(self.resent, steps.interpreter.instance.decl), runs_of
-        )
+        return ResentRuns(steps, FairSteps.for_instance(self.resent, steps.interpreter.instance.decl), runs_of)
 
 
 def unsupported_results(spec: ir.Spec, decl: ir.InstanceDecl) -> tuple[PropertyResult, ...]:

@@ -2,6 +2,9 @@
 
 A message stays in transit exactly until it is last needed before it is sent again. So the loop of the result receives
 each message that stays, and each of its steps changes the state. It is classified like any other run.
+
+On links that are fair by kind, the smaller model has more runs: its duplicates need not end. If the loop that is found
+is one of these, the recorded instance is searched too.
 """
 
 from collections.abc import Iterator, Sequence
@@ -19,7 +22,8 @@ from quorate.language.passes.links import transit_variable_name
 from quorate.language.traverse import assigned_variables
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.labelling import label_fair_run
-from quorate.search.liveness.queries import FoundRun, RunQuery, RunsOf, TruncatedRun, UndefinedFormula
+from quorate.search.liveness.queries import FairRuns, FoundRun, RunQuery, RunsOf, TruncatedRun, UndefinedFormula
+from quorate.search.liveness.replay import due_groups
 
 type _Copy = tuple[str, int | None, Value]
 """A message in transit: its variable, its receiver unless the message names that, and the message."""
@@ -28,9 +32,10 @@ type _Copy = tuple[str, int | None, Value]
 class ResentRuns:
     """The fair runs of the instance `recorded`, from a search of the same instance with the links of `resent`."""
 
-    def __init__(self, recorded: Interpreter, resent: FairSteps, runs_of: RunsOf) -> None:
-        self._resent = resent
-        self._losses = _LossRestorer(resent.interpreter, recorded)
+    def __init__(self, recorded: FairSteps, resent: FairSteps, runs_of: RunsOf) -> None:
+        self._recorded, self._resent, self._runs_of = recorded, resent, runs_of
+        self._recorded_runs: FairRuns | None = None
+        self._losses = _LossRestorer(resent.interpreter, recorded.interpreter)
         with self._restoring_error_runs():
             self._runs = runs_of(resent, None)
         self.notes, self.states = self._runs.notes, self._runs.states
@@ -47,7 +52,21 @@ class ResentRuns:
         has_premise = query.clause is not None and not isinstance(query.clause.premise, ir.Const | None)
         while not has_premise and 0 < start < len(states) - 1 and states[start - 1] == states[-2]:
             states, start = states[:-1], start - 1  # the first round differs only in what was ever sent
-        return FoundRun(states, start, lasso.names)
+        if self._is_fair_by_kind(states[start:]):
+            return FoundRun(states, start, lasso.names)
+        self._recorded_runs = self._recorded_runs or self._runs_of(self._recorded, None)
+        return self._recorded_runs.find(query)
+
+    def _is_fair_by_kind(self, loop: Sequence[State]) -> bool:
+        """Whether a loop of recorded states can serve the choices of `language.passes.fair_kinds`."""
+        spec = self._recorded.interpreter.spec
+        if not any(network.by_kind for network in spec.networks):
+            return True
+        enabled = [*map(self._recorded.enabled, loop)]
+        edges = zip(enabled, loop[1:], strict=False)
+        taken = {group for here, after in edges for step, group in here.steps if step.state == after}
+        actions = (spec.actions[action] for action, _ in due_groups(self._recorded, enabled) - taken)
+        return not any(action.is_handler and not action.is_fair_alone for action in actions)
 
     def truncated_runs(self, property_: ir.Liveness) -> Iterator[TruncatedRun]:
         def states(run: TruncatedRun) -> Iterator[State]:
@@ -73,6 +92,8 @@ class ResentRuns:
 
     def close(self) -> None:
         self._runs.close()
+        if self._recorded_runs is not None:
+            self._recorded_runs.close()
 
     def _restore_path(self, states: Sequence[State]) -> tuple[State, ...]:
         return self._losses.restore_run(Run.from_states(self._resent.interpreter, states), len(states) - 1)[0]

@@ -101,13 +101,13 @@ def violation_result(
 
 
 def declared_steps(spec: ir.Spec, steps: Sequence[EnabledStep]) -> list[EnabledStep]:
-    """Return the steps without the ticks of `language.passes.recurrences`, and without the parameters that it adds."""
+    """Return the steps without the ticks of `language.passes.recurrences`, and without the parameters of copies."""
     first, declared = original_action_numbers(spec), []
     for step in steps:
         action = spec.actions[step.action]
-        if not is_recurrence_action(action):
-            declared.append(step)
-        elif (original := first[action.qualified]) != step.action:
-            choices = tuple(choice for choice in step.choices if choice[0] not in action.fair_parameters)
+        original = first[action.qualified]
+        if not is_recurrence_action(spec.actions[original]):
+            added = {b.uid for b in action.parameters} - {b.uid for b in spec.actions[original].parameters}
+            choices = tuple(choice for choice in step.choices if choice[0].uid not in added)
             declared.append(EnabledStep(original, choices, step.state))
     return declared

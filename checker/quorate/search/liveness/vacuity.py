@@ -6,6 +6,7 @@ from quorate.interpret.interpreter import Interpreter
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language.passes.recurrences import is_recurrence_action
+from quorate.language.passes.slow_steps import is_slow
 from quorate.search.liveness.advice import step_name
 from quorate.search.liveness.assumptions import join_words
 from quorate.search.liveness.queries import FairRuns, RunQuery
@@ -63,10 +64,9 @@ def stuck_state_reason(runs: FairRuns, interpreter: Interpreter, property_: ir.L
     both = _excluded_fair_steps(interpreter.spec, property_)
     actions = interpreter.spec.actions
     conditions = (condition for a in actions if a.qualified in both for condition in a.fairness_conditions)
-    is_strong = any(
-        condition.strength == "strong" for condition in conditions
-    )  # it may be enabled only in other states
-    needed = frozenset(action.qualified for action in actions if is_strong or action.qualified in both)
+    is_strong = any(condition.strength == "strong" for condition in conditions)
+    is_due_later = is_strong or any(is_slow(action) for action in actions if action.qualified in both)
+    needed = frozenset(action.qualified for action in actions if is_due_later or action.qualified in both)
     if not both or not (where := _describe_dead_end(runs, interpreter, RunQuery(property_, None, needed=needed))):
         return ""
     lines = " with ".join(f"`assuming no {name}`" for name in both)
@@ -109,7 +109,8 @@ def with_excluded_steps_slow(spec: ir.Spec, name: str) -> ir.Spec | None:
 def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Liveness) -> str:
     """Return a sentence about a state with a pending goal that the assumptions exclude for good, or an empty text."""
     actions = interpreter.spec.actions
-    if not property_.assumed and not any(a.fairness and a.qualified in property_.excluded for a in actions):
+    fair = (action for action in actions if action.fairness and action.origin is not ir.Origin.TURNS)
+    if not property_.assumed and not any(action.qualified in property_.excluded for action in fair):
         return ""  # a fair run goes on from each state
     if any(map(is_recurrence_action, actions)) and runs.bound_disables_fair_step():
         return ""  # a step that is assumed to recur cannot do so within the bounds
@@ -121,7 +122,8 @@ def dead_end_note(runs: FairRuns, interpreter: Interpreter, property_: ir.Livene
 
 
 def _excluded_fair_steps(spec: ir.Spec, property_: ir.Liveness) -> list[str]:
-    fair = {action.qualified for action in spec.actions if action.fairness and not is_recurrence_action(action)}
+    declared = (a for a in spec.actions if not is_recurrence_action(a) and a.origin is not ir.Origin.TURNS)
+    fair = {action.qualified for action in declared if action.fairness}
     return [name for name in property_.excluded if name in fair]
 
 

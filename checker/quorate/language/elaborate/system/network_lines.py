@@ -12,7 +12,7 @@ from quorate.language.name_uses import Alternatives
 from quorate.language.syntax import tree as s
 from quorate.source import Risky
 
-FLAGS = ("lossy", "fair lossy", "duplicating", "reordering", "fifo", "breaking", "synchronous")
+FLAGS = ("lossy", "fair lossy", "fair lossy by kind", "duplicating", "reordering", "fifo", "breaking", "synchronous")
 
 
 def enter_networks(ex: Expressions, items: Sequence[s.NetworkItem], *, for_proofs: bool) -> None:
@@ -92,8 +92,9 @@ def _network_from_flags(symbols: Symbols, item: s.NetworkItem) -> ir.Network:
         kind = "set"
     elif "fifo" in flags:
         kind = "fifo"
-    fair = "fair lossy" in flags
-    return ir.Network(kind, fair or "lossy" in flags, span, "breaking" in flags, fair=fair)
+    by_kind = "fair lossy by kind" in flags
+    fair = by_kind or "fair lossy" in flags
+    return ir.Network(kind, fair or "lossy" in flags, span, "breaking" in flags, fair=fair, by_kind=by_kind)
 
 
 def _check_endpoints(symbols: Symbols, network: ir.Network, kinds: Collection[str]) -> None:

@@ -40,7 +40,7 @@ def with_duplicating_networks(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
                 return action
 
     def duplicating(network: ir.Network) -> ir.Network:
-        return replace(network, kind="set") if network.fair and network.kind == "bag" else network
+        return replace(network, kind="set", by_kind=False) if network.fair and network.kind == "bag" else network
 
     changed, kinds = map_statements(spec, sending), {bag.message for bag in bags}
     approximation = replace(

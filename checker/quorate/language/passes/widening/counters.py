@@ -7,7 +7,9 @@ runs:
   have changed nothing. The counterpart of a real run takes such a step when it is due, which the property must not
   notice.
 * Messages that differ only in the counter become equal. If they can be lost, or be received where that does not
-  count for fairness, this may happen to each real one. So their handler is no longer fair.
+  count for fairness, this may happen to each real one. So their handler is no longer fair, except `by kind`: if a
+  link delivers ever new messages, one of their finitely many counterparts is sent and received again and again. Its
+  last receipt before each sending need not leave a duplicate.
 * All other places, and all comparisons, have the same values as before.
 """
 
@@ -21,6 +23,7 @@ from quorate.language.analyses.enabled import always_consumes_message
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import monitored_steps
 from quorate.language.ir import build
+from quorate.language.passes.fair_kinds import only_by_kind
 from quorate.language.traverse import assigned_variables, children, map_statements, rebuild, subterms, with_fresh_uids
 
 _COUNTED = "has stored a counter"
@@ -72,9 +75,8 @@ def with_saturating_counters(spec: ir.Spec) -> ir.Spec:
         is_noticed = action.qualified in property_.excluded or (slow and action.qualified not in slow)
         if is_noticed and not always_consumes_message(approximation, action):
             return spec
-    return replace(
-        approximation, actions=tuple(replace(a, fairness=None) if a in unfair else a for a in approximation.actions)
-    )
+    actions = (replace(a, fairness=only_by_kind(spec, a)) if a in unfair else a for a in approximation.actions)
+    return replace(approximation, actions=tuple(actions))
 
 
 def _may_lose_messages(spec: ir.Spec, handler: ir.ActionDecl) -> bool:

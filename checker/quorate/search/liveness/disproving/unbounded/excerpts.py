@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from quorate.interpret.runs import Run
 from quorate.language.passes.limits import ACTION_KINDS_BY_LIMIT
+from quorate.search.liveness.advice import changing_messages_advice
 from quorate.search.liveness.disproving.classification import BEYOND_INSTANCE
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.disproving.longer.resizing import replay_whole_run
@@ -72,5 +73,7 @@ class RunExcerpt:
         if name := next((action_name for action_name in counted if action_name not in fair), None):
             hint = f"`assuming no {name}` would claim that this step eventually stops for good in the real system"
             message = note_text(Note(NoteKind.ASSUMPTION, message, hint))
+        if not self.is_lasso:
+            message = note_text(message, changing_messages_advice(spec, self.run.steps[self.start :]))
         trace = result.trace if self.is_lasso else replace(result.trace, repeats=Repetition(start, uses, forever))
         return replace(result, trace=trace, message=message)

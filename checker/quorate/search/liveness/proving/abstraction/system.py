@@ -15,7 +15,7 @@ from quorate.language.constructs.allowlist import Allowlist, constructs_of
 from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.passes.observers import needs_observers, split_liveness
 from quorate.language.passes.recurrences import is_recurrence_action
-from quorate.language.passes.slow_steps import is_slow
+from quorate.language.passes.slow_steps import is_slow, with_slow_steps
 from quorate.language.traverse import computed_binders, free_uids, subterms, walk_parts, walk_with_callees
 from quorate.search.liveness.bound_names import computes_integers
 from quorate.search.liveness.disproving.longer.resizing import initial_states
@@ -47,7 +47,10 @@ def clause_systems(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[ClauseSyste
         if computes_integers(spec, binder):  # they need not fit into a variable of its type
             raise Unsupported(f"the computed values of `{binder.name}`", binder.span)
     _require_plain_messages(spec)
-    for part in split_liveness(without_outcomes(with_fair_copies(spec))):
+    spec = without_outcomes(with_fair_copies(spec))
+    if (stated := spec.liveness[0]).unawaited:
+        raise Unsupported("the slow steps of a component", stated.span)
+    for part in split_liveness(with_slow_steps(spec, stated) if stated.slow else spec):  # no use of `slow_turns`
         (property_,) = part.liveness
         for clause in property_.clauses:
             one = replace(part, liveness=(replace(property_, clauses=(clause,)),))
