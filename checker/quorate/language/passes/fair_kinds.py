@@ -1,8 +1,8 @@
 """Links that are `fair lossy by kind`: of the messages of a kind that one node keeps sending to another, some arrive.
 
 Each handler gets a copy with the sender as a further parameter. For each receiver and sender, this copy is one strongly
-fair choice between all messages. It leaves no duplicate, so each of its steps uses up a message that was sent. Otherwise
-the duplicates of one old message could stand in for all newer ones.
+fair choice between all messages. It leaves no duplicate, so each of its steps uses up a message that was sent. If it
+did, the duplicates of one old message could be received in place of all newer ones.
 
 So it also assumes that the duplicates on a link end if the sender stops sending this kind. Apart from that, it adds
 nothing in a loop with finitely many messages, since one of them is sent again and again.

@@ -14,10 +14,8 @@ from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.constructs import groups
 from quorate.language.constructs.allowlist import Allowlist
 from quorate.language.ir import build
-from quorate.language.passes.fair_copies import with_fair_copies
-from quorate.language.passes.fair_loss import with_last_duplicates
 from quorate.language.passes.recurrences import recurrences_as_fairness
-from quorate.language.passes.slow_turns import with_fair_slow_steps
+from quorate.language.passes.slow_turns import with_partial_synchrony
 from quorate.language.passes.step_tests import StepTests
 from quorate.language.traverse import substitute, walk_with_callees
 
@@ -57,7 +55,7 @@ def observers_obstacle(spec: ir.Spec, decl: ir.InstanceDecl) -> str | None:
 def split_liveness(spec: ir.Spec) -> Iterator[ir.Spec]:
     """Specs that have all liveness clauses between them, with formulas about states only, and without recurrences."""
     for property_ in (each for each in spec.liveness if each.slow):
-        yield from split_liveness(with_fair_copies(with_fair_slow_steps(with_last_duplicates(spec), property_)))
+        yield from split_liveness(with_partial_synchrony(spec, property_))
     spec = replace(spec, liveness=tuple(each for each in spec.liveness if not each.slow))
     parts = (replace(p, clauses=tuple(c for c in p.clauses if not needs_observers(c))) for p in spec.liveness)
     plain = [property_ for property_ in parts if property_.clauses]

@@ -1,4 +1,4 @@
-"""A weakly fair slow step happens if its own guards stay true, and no other fair step is enabled again and again.
+"""A weakly fair slow step happens if its own guards stay true, and the run is quiet again and again.
 
 Call a state *quiet* if it enables no awaited step. With only the guards of `slow_steps`, each state that is not quiet
 would excuse a slow step, so one timer could starve another. Strong fairness would assume too much, since a timer whose
@@ -8,8 +8,8 @@ guard, and so hide each run of ever busy handlers. So the step that makes timeou
 * Each such step is in a weakly fair choice with a *stand-in*, which is enabled if only the awaited steps disable it.
 * The run is *ever busy*. It has no stand-ins, and a strongly fair step is enabled in its quiet states.
 
-The property excludes these added steps. So in the first case, a step whose own guards stay true is taken. In the second,
-only finitely many states are quiet. A run that satisfies the first sentence fits one of the cases, and conversely.
+The property excludes these added steps. So in the first case, a step whose own guards stay true is taken. In the
+second, only finitely many states are quiet. The runs of both cases are exactly those of the first sentence.
 
 An added step only makes timeouts fast again, after which the case is picked anew. So a wrong pick is no dead end, and
 these conditions contradict nothing: a scheduler can give each quiet state to the slow step that has waited longest.
@@ -23,10 +23,16 @@ from quorate.language import types as t
 from quorate.language.analyses.enabled import EnabledConditions
 from quorate.language.ir import build
 from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
+from quorate.language.passes.fair_loss import with_last_duplicates
 from quorate.language.passes.slow_steps import awaited_actions, limits_in, required_guards, with_slow_steps
 from quorate.language.traverse import with_fresh_uids
 
 _EVER_BUSY = "other steps never end"
+
+
+def with_partial_synchrony(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
+    """A result of `prepare_for_fair_graphs` with only this property, and with steps in place of its `assuming slow`."""
+    return with_fair_copies(with_fair_slow_steps(with_last_duplicates(spec), property_))
 
 
 def with_fair_slow_steps(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:

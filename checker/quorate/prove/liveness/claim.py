@@ -1,7 +1,8 @@
 """A clause of a liveness property together with its proof."""
 
 from quorate.language import ir
-from quorate.prove.liveness.fair_steps import with_usable_fair_steps
+from quorate.prove.liveness.fair_steps import with_usable_fair_steps, without_bound_tests
+from quorate.prove.liveness.waiting import slow_step_premises
 from quorate.support.frozen import frozen
 
 
@@ -30,6 +31,10 @@ class LivenessClaim:
     def with_fair_steps(self, spec: ir.Spec) -> ir.Spec:
         """The spec whose actions are the steps that this proof may call helpful."""
         return with_usable_fair_steps(spec, self.liveness, self.ranking.ignored)
+
+    def step_premises(self, spec: ir.Spec) -> dict[str, ir.Expr]:
+        """What `assuming slow` says about the parameters of some actions and the state before their steps."""
+        return slow_step_premises(without_bound_tests(spec), self.liveness)
 
 
 def liveness_claims(spec: ir.Spec) -> dict[str, LivenessClaim]:

@@ -6,6 +6,7 @@ from quorate.language import ir
 from quorate.language.analyses.finiteness import Finiteness
 from quorate.language.analyses.unbounded_orders import unbounded_orders
 from quorate.language.analyses.unbounded_types import ranking_bound_errors
+from quorate.language.canonical import canonical_form
 from quorate.prove.liveness.claim import LivenessClaim, claims_of
 from quorate.prove.liveness.fair_steps import needs_retries
 from quorate.prove.liveness.orders import missing_maximum_reasons, order_count_reasons, order_size_reasons
@@ -66,7 +67,15 @@ def _strong_source_obstacles(spec: ir.Spec, claim: LivenessClaim, strong: ir.Str
         yield f"`{strong.source}` states `eventually`, which is true once; `by strong` needs `leads to`"
     elif missing := [name for name in source.liveness.excluded if name not in claim.liveness.excluded]:
         yield f"`{strong.source}` has the line `assuming no {missing[0]}`, which is missing here"
+    elif _slow_lines(source.liveness) != _slow_lines(claim.liveness):
+        yield f"`{strong.source}` must have the same lines with `assuming slow`"
+    if any(line.action == strong.action for line in claim.liveness.slow):
+        yield f"`by strong` cannot use `{strong.action}`, because it is slow"
     if strong.action in claim.liveness.excluded:
         yield f"the line `assuming no {strong.action}` excludes the step that `by strong` uses"
     if any(action.qualified == strong.action and needs_retries(spec, action) for action in spec.actions):
         yield f"`by strong` cannot use `{strong.action}`, because the proof does not know if its message is in transit"
+
+
+def _slow_lines(property_: ir.Liveness) -> object:
+    return {canonical_form(line) for line in property_.slow}, property_.unawaited

@@ -55,9 +55,14 @@ class RankingInState:
         for taken in self.interpreter.steps(state):
             if isinstance(taken, EnabledStep) and self.interpreter.spec.actions[taken.action].qualified == o.action:
                 found = self.explain_step_violation(o, state, taken.state)
-                if found is not None:
+                if found is not None and (o.kind == "pending" or self.satisfies_step_premise(state, taken)):
                     return taken.state, found
         return None
+
+    def satisfies_step_premise(self, before: State, taken: EnabledStep) -> bool:
+        spec, names = self.interpreter.spec, {binder.uid: value for binder, value in taken.choices}
+        premise = self.claim.step_premises(spec).get(spec.actions[taken.action].qualified)
+        return premise is None or bool(self.interpreter.evaluate(premise, before, names))
 
     def explain_step_violation(self, o: Obligation, before: State, after: State) -> Clause | None:
         """Why a step violates the obligation."""

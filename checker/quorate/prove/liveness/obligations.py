@@ -43,6 +43,7 @@ class RankingObligations:
         names = {b.uid: symbol(b.type, BoundName(claim.name, b.name)) for b in claim.clause.binders}
         self.pre_state_env = Environment(names, plan.state.__getitem__)
         self.helpful = HelpfulSteps(self.e, self.progress_formula, frozenset(map(ty.Order, ending_orders(plan.spec))))
+        self.step_premises = claim.step_premises(plan.spec)
         self.obligations: list[Obligation] = []
 
     def generate_all(self) -> tuple[Obligation, ...]:
@@ -286,6 +287,9 @@ class RankingObligations:
         if path.action in self.claim.liveness.excluded:
             return
         assumed = (*self.assumption_facts(self.pre_state_env), *self.assumption_facts(after, " after"))
+        if (slow := self.step_premises.get(path.action)) is not None:
+            before = replace(step.inside, state=self.pre_state_env.state)
+            assumed = (*assumed, Assumption("slow step", self.truth(slow, before)))
         if self.claim.clause.form == "eventually always":
             self.add_goal_stays_true(path, after, where, (*taken, *assumed))
         facts = (*facts, no_goal, *assumed)

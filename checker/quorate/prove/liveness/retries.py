@@ -64,7 +64,7 @@ def _chains_to(spec: ir.Spec, chain: ir.ActionDecl, handler: ir.ActionDecl) -> I
 
 
 def _append_any_message(spec: ir.Spec, chain: ir.ActionDecl, handler: ir.ActionDecl) -> Iterator[ir.ActionDecl]:
-    """Yield the chain that goes on with the handler for any message of one sender, unless it can disable the handler."""
+    """Yield the chain that goes on with any message of one sender, unless its last step can disable the handler."""
     assert chain.fairness is not None
     (node, message), senders, span = handler.parameters, sender_parameters(spec, handler), handler.span
     body = (*is_from_senders(spec, handler, senders), *handler.body)

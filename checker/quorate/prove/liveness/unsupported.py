@@ -1,10 +1,13 @@
 """The liveness properties that proofs refuse, whatever their ranking."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from quorate.language import ir
+from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import monitored_steps
 from quorate.language.analyses.unbounded_types import unbounded_types
+from quorate.language.passes.slow_steps import slow_steps_obstacle
 
 
 def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:
@@ -15,8 +18,10 @@ def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:
 def _unsupported_reasons(spec: ir.Spec, property_: ir.Liveness) -> Iterator[str]:
     for name in unbounded_types(spec) if spec.source.is_for_proof else ():  # its formulas may depend on the bound
         yield f"proofs of liveness do not support the unbounded type `{name}` of a module"
-    if property_.slow:
-        yield "proofs do not support `assuming slow`; `quorate check` decides it for an instance"
+    yield from filter(None, [slow_steps_obstacle(replace(spec, liveness=(property_,)))])
+    for line in property_.slow:
+        if line.condition is not None and not Analysis(spec).is_total(line.condition):
+            yield f"the formula after `requiring` in line {line.span.line} has an operation that can be undefined"
     if property_.recurring:
         yield "proofs do not support `assuming always eventually`; `quorate check` decides it for an instance"
     for step in monitored_steps(property_):

@@ -51,6 +51,7 @@ class RankingRules(ValidationRules):
             if (o.about, o.clause) in names and o.kind != "refused":
                 self.liveness_obligations[names[o.about, o.clause], id(o.path)].append(o)
         self.planned = [claim for name, claim in self.claims.items() if (name, id(None)) in self.liveness_obligations]
+        self.step_premises = {claim.name: claim.step_premises(plan.spec) for claim in self.planned}
         self.fair_specs = {claim.name: claim.with_fair_steps(plan.spec) for claim in self.planned}
         self.shared = {id(fact) for fact in (*plan.axioms, *plan.ranges, *plan.initial)}
 
@@ -232,14 +233,17 @@ class RankingRules(ValidationRules):
         claim, before, after = p.claim, self.state, step.state
         clause, strong, action = claim.clause, claim.ranking.strong, self.spec.actions[step.action]
 
+        def is_assumed() -> bool:
+            slow = self.step_premises[claim.name].get(action.qualified)
+            names = {binder.uid: value for binder, value in step.choices}
+            return p.satisfies_assumptions(after) and (slow is None or bool(p.reference.value(slow, before, names)))
+
         def stays_pending() -> bool:
-            return p.needs_progress(before) and not p.is_true(clause.goal, after) and p.satisfies_assumptions(after)
+            return p.needs_progress(before) and not p.is_true(clause.goal, after) and is_assumed()
 
         def stable() -> tuple[bool, bool]:
             reached = p.is_true(clause.premise, before) and p.is_true(clause.goal, before)
-            return reached and p.satisfies_assumptions(before) and p.satisfies_assumptions(after), p.is_true(
-                clause.goal, after
-            )
+            return reached and p.satisfies_assumptions(before) and is_assumed(), p.is_true(clause.goal, after)
 
         def never_grows(position: int) -> tuple[bool, bool]:
             *earlier, own = claim.ranking.sets[: position + 1]

@@ -22,6 +22,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.ranges import nonempty_type_conditions
 from quorate.language.ir import build
 from quorate.language.passes.pipelines import prepare_for_fair_graphs
+from quorate.language.passes.slow_turns import with_partial_synchrony
 from quorate.prove.kernel import MissingWitness
 from quorate.prove.liveness.order_ends import OrderEndAnalysis, clause_conditions, premise_of
 from quorate.prove.logic.environment import Environment
@@ -96,6 +97,8 @@ class _RunSearch:
         meter, failure = Meter(_WORK_PER_INSTANCE), _SearchOutcome.REJECTED
         with suppress(*CONFIRMATION_ERRORS):
             spec = prepare_for_fair_graphs(self.plan.spec, proposal.decl)
+            if self.property_.slow and (self.property_.assumed or self.property_.excluded):  # they may contradict it
+                spec = with_partial_synchrony(spec, self.property_)
             interpreter = proposal.make_interpreter(spec, meter, _MAX_VALUATIONS)
             failure = _SearchOutcome.UNDECIDED
             is_assumed = interpreter.predicate(self.property_.assumed)
@@ -138,7 +141,8 @@ class _RunSearch:
                 state for state, has_begun in self._explore_states(interpreter, Meter(_WORK_PER_INSTANCE)) if has_begun
             )
             has_headroom = _make_headroom_test(interpreter, self.ends.unbounded)
-            if has_fair_run(interpreter, self.property_, begun, has_headroom):
+            property_ = interpreter.spec.liveness[0] if self.property_.slow else self.property_
+            if has_fair_run(interpreter, property_, begun, has_headroom):
                 return _SearchOutcome.FAIR_RUN
             return (
                 _SearchOutcome.NO_FAIR_RUN
