@@ -65,7 +65,7 @@ from tests.fuzz.protocol_specs import bounded_text, protocol_text
 from tests.fuzz.queue_specs import queues_text
 from tests.fuzz.range_specs import ranges_text
 from tests.fuzz.refusals import tables
-from tests.fuzz.request_specs import requests_text
+from tests.fuzz.request_specs import polls_text, requests_text
 from tests.fuzz.step_formula_specs import paired_text, step_formulas_text, two_states_text
 from tests.fuzz.step_specs import rearranged
 from tests.fuzz.sugar_specs import sugar_text
@@ -276,6 +276,7 @@ KINDS = {
     "liveness": (liveness_text, LIVENESS),
     "links": (links_text, LINKS),
     "requests": (requests_text, {liveness.rankings_hold: 1}),
+    "polls": (polls_text, {liveness.rankings_hold: 1}),
     "formulas": (formulas_text, FORMULAS),
     "quantifiers": (quantifiers_text, QUANTIFIERS),
     "temporal": (temporal_text, TEMPORAL),

@@ -50,7 +50,6 @@ ENGINES: Mapping[Engine, Mapping[Pair, str]] = {
     Engine.PROVER: {
         **_unused(F.DEADLOCK, F.SYMMETRY, F.CONSTRAINT, F.STEP_CONSTRAINT, F.LIMIT, F.VIEW),
         **_each("proofs do not support `assuming always eventually`", F.RECURRENCE),
-        **_each("proofs do not support `assuming slow`", F.SLOW),
         **_each("proofs of liveness do not support `synchronous`", F.LIVENESS, F.ROUNDS),
     },
     Engine.BOUNDED: {

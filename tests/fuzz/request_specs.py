@@ -16,6 +16,19 @@ def requests_text(seed: int, number: int) -> str:
     return _Requests(Random(f"requests {seed} {number}"), NETWORKS[number % len(NETWORKS)]).text()
 
 
+def polls_text(seed: int, number: int) -> str:
+    """A spec like those of `requests_text`, with changing messages on links that are fair by kind, or slow steps."""
+    random = Random(f"polls {seed} {number}")
+    text = _Requests(random, NETWORKS[number % 3]).text()
+    if number % 2:
+        slow = random.choice(("Node.ask", "Node.ask", "Node.ask requiring not Server.y", "Server.on Ask"))
+        text = text.replace("liveness Served\n", f"liveness Served\n    assuming slow {slow}\n")
+    if number % 4 != 3:
+        text = text.replace("fair lossy", "fair lossy by kind").replace("Answer(true)", "Answer(y)")
+        text = text.replace("Ask(true)", random.choice(("Ask(x)", "Ask(true)")))
+    return text
+
+
 class _Requests:
     def __init__(self, random: Random, network: str) -> None:
         self.random, self.network = random, network

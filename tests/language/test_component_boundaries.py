@@ -115,12 +115,13 @@ def test_the_guard_of_a_role_is_for_the_steps_of_its_component(step: str, states
     assert explore(load(f"{text}        bad := true\n{INSTANCE}", **FILES))[0] == states
 
 
-def test_slow_steps_are_stated_for_the_whole_design() -> None:
+def test_the_slow_steps_of_a_component_wait_only_for_its_own_steps() -> None:
     lines = "    assuming slow timeouts\n    eventually true\n"
-    text, calm = "spec Top\ncomponent a of calm\ntimeout flush\n    skip\n", f"{EMIT}liveness Calm\n{lines}"
-    assert error_of(text, calm=calm).message == "`assuming slow` cannot come with a component"
+    text, calm = "spec Top\ncomponent a of calm\ntimeout flush\n    fair\n    skip\n", f"{EMIT}liveness Calm\n{lines}"
+    (own,) = load(text, calm=calm).liveness
+    assert ([step.action for step in own.slow], own.unawaited) == (["a::Source.emit"], ("flush",))
     (replaced,) = load(f"{text}replace liveness a::Calm\n{lines}", calm=calm).liveness
-    assert [step.action for step in replaced.slow] == ["a::Source.emit", "flush"]
+    assert ([step.action for step in replaced.slow], replaced.unawaited) == (["a::Source.emit", "flush"], ())
 
 
 def test_a_replacement_for_the_lines_of_a_base_keeps_those_of_a_component() -> None:

@@ -84,6 +84,8 @@ class Runs:
                 region.add(state)
                 todo += [edge.to for edge in self.edges[state] if not self.true(clause.goal, edge.to, names)]
         assumed = {state for state in region if all(self.true(f, state, names) for f in property_.assumed)}
+        if property_.slow:
+            return SlowRuns(self, property_).has_fair_run(assumed, property_.excluded)
         return self.has_fair_run(assumed, property_.excluded)
 
     def has_fair_run(self, states: AbstractSet[State], excluded: Iterable[str]) -> bool:
@@ -98,6 +100,33 @@ class Runs:
                 if self.has_fair_run(component - bad, excluded):
                     return True
             elif not set.intersection(*enabled.values()) - taken:
+                return True
+        return False
+
+
+class SlowRuns:
+    """The ends of runs under `assuming slow`. Its `requiring` must not read parameters."""
+
+    def __init__(self, runs: Runs, property_: ir.Liveness) -> None:
+        slow = {line.action for line in property_.slow}
+        self.quiet = {s for s, out in runs.edges.items() if not any(e.groups and e.action not in slow for e in out)}
+
+        def is_allowed(state: State, edge: Edge) -> bool:
+            return all(runs.true(x.condition, state, {}) for x in property_.slow if x.action == edge.action)
+
+        self.own = {s: [e for e in out if is_allowed(s, e)] for s, out in runs.edges.items()}
+        self.edges = {s: [e for e in out if s in self.quiet or e.action not in slow] for s, out in self.own.items()}
+
+    def has_fair_run(self, states: AbstractSet[State], excluded: Iterable[str]) -> bool:
+        """A weakly fair step is also due if its own guards are always true, and some state is quiet."""
+        inside = {s: [e for e in self.edges[s] if e.to in states and e.action not in excluded] for s in states}
+        for component in components(inside):
+            taken = {g for s in component for e in inside[s] if e.to in component for g in e.groups}
+            enabled = {s: {g for e in self.edges[s] for g in e.groups} - taken for s in component}
+            bad = {s for s in component if any(g[0] == "strong" for g in enabled[s])}
+            if set.intersection(*({g for e in self.own[s] for g in e.groups} - taken for s in component)):
+                bad |= component & self.quiet
+            if self.has_fair_run(component - bad, excluded) if bad else not set.intersection(*enabled.values()):
                 return True
         return False
 

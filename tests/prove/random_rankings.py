@@ -29,6 +29,17 @@ class Generator:
         actions += "".join(self.choice(count) for _ in range(choices))
         return _HEAD + actions + "".join(self.liveness(f"Claim{i}") for i in range(claims)) + _INSTANCE
 
+    def slow_spec(self, claims: int, choices: int = 0) -> str:
+        """A spec whose properties assume that some steps are slow."""
+        first, *properties = self.spec(claims, choices).split("\nliveness ")
+        names = [f"step{i}" for i in range(first.count("\naction "))]
+
+        def lines() -> str:
+            slow = self.random.sample(names, self.random.randint(1, max(1, len(names) - 1)))
+            return "".join(f"    assuming slow {x}{self.maybe(f' requiring {self.formula()}', 0.2)}\n" for x in slow)
+
+        return "\nliveness ".join([first, *(each.replace("\n", f"\n{lines()}", 1) for each in properties)])
+
     def one(self, *choices: str) -> str:
         return self.random.choice(choices)
 

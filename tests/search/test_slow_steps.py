@@ -78,7 +78,9 @@ def test_the_line_means_a_flag_and_a_guard(text: str, network: str, busy: str, s
     )
     text = replaced(text, ("network fifo", f"network {network} "))
     assert answer(text)[0] is status
-    assert answer(text)[1:] == answer(by_hand(text, busy))[1:]
+    assert answer(text)[1] == answer(by_hand(text, busy))[1]
+    without_turns = replaced(text, ("timeout ask\n        fair", "timeout ask\n        strongly fair"))
+    assert answer(without_turns)[2] == answer(by_hand(text, busy))[2]
 
 
 @pytest.mark.slow

@@ -25,7 +25,7 @@ _OPERATORS = (
     BINARY | CONDITIONAL - {"if"} | word_set("not is where by for from to of each leads extends meets any except")
 )
 _OPERATORS |= word_set("requiring")
-_AFTER = {"assuming slow": ("timeouts",)}
+_AFTER = {"assuming slow": ("timeouts",), "network fair lossy by": ("kind",)}
 
 # Texts that can complete an unfinished line. A line break starts a block.
 _ENDINGS = (

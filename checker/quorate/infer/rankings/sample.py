@@ -19,6 +19,7 @@ from quorate.interpret.reads import bindings
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.traverse import free_uids
+from quorate.prove.liveness.waiting import slow_step_premises
 from quorate.search.liveness.fair_steps import Enabled, FairSteps, Group
 from quorate.source import SpecError
 from quorate.support.frozen import frozen
@@ -90,12 +91,16 @@ def find_outlooks(
     `helpers` has the steps that a proof may call helpful. Raises EvaluationError.
     """
     is_assumed, fair = interpreter.predicate(liveness.assumed), cache(helpers.enabled)
+    premises = slow_step_premises(interpreter.spec, liveness)
 
     @cache
     def successors(state: State) -> dict[State, Move]:
         found: dict[State, Move] = {}
         for taken, _ in states[state].steps:
-            is_allowed = interpreter.spec.actions[taken.action].qualified not in liveness.excluded
+            name = interpreter.spec.actions[taken.action].qualified
+            is_allowed = name not in liveness.excluded
+            if is_allowed and name in premises:
+                is_allowed = bool(interpreter.evaluate(premises[name], state, {b.uid: x for b, x in taken.choices}))
             if is_allowed or taken.state not in found:
                 found[taken.state] = Move(None, True, is_allowed and is_assumed(state) and is_assumed(taken.state))
         for taken, group in fair(state).steps if is_assumed(state) else ():
