@@ -56,6 +56,12 @@ def test_proved_rankings_hold() -> None:
 
 
 @pytest.mark.slow
+def test_proved_rankings_hold_with_changing_messages_and_slow_steps() -> None:
+    campaign = compare(seed=0, specs=2, kind="polls")
+    assert campaign.outcomes["proved"] and not campaign.refused
+
+
+@pytest.mark.slow
 def test_proved_rankings_hold_on_each_network() -> None:
     campaign = compare(seed=0, specs=5, kind="requests")
     assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.refused

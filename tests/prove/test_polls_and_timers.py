@@ -13,6 +13,8 @@ from quorate.support.budget import UNLIMITED
 from quorate.verdict import PropertyResult, Status
 
 from tests.edits import replaced
+from tests.fuzz.case import Case
+from tests.fuzz.checks.export import export_agrees
 from tests.language.typed import diagnostics
 from tests.prove.fair_runs import Runs
 from tests.prove.proving import spec, verdict
@@ -197,6 +199,13 @@ def test_the_words_are_formatted_and_exports_step_aside() -> None:
     assert (error.code, "fair lossy by kind" in error.hint) == ("Q0405", True)
     with pytest.raises(SpecError, match="fair lossy by kind"):
         export(loaded := spec(POLL), loaded.instances)
+
+
+def test_the_export_has_the_same_turns() -> None:
+    case = Case(TIMERS)
+    assert export_agrees(case) is None
+    goal = export(case.spec, [case.decl])[-1].text.partition("Goal ==")[2]
+    assert "slow_step_1_waits" in goal and "other_steps_end" in goal
 
 
 @pytest.mark.parametrize("seed", range(12))

@@ -187,7 +187,9 @@ def _merge_specs(spec: ir.Spec, specialised: Sequence[ir.Spec]) -> ir.Spec:
     fair = next((s for s in specialised if s.liveness), specialised[0])
     checked = {p.name for s in specialised for p in s.claims}
     properties = tuple(p for p in spec.properties if p.name in checked)
-    return replace(fair, properties=properties, liveness=tuple(p for p in spec.liveness if p.name in checked))
+    rewritten = {p.name: p for p in fair.liveness}  # in place of `assuming slow`, it excludes added steps
+    liveness = tuple(rewritten[p.name] if p.slow else p for p in spec.liveness if p.name in checked)
+    return replace(fair, properties=properties, liveness=liveness)
 
 
 def _with_open_constants(spec: ir.Spec, names: frozenset[str]) -> ir.Spec:

@@ -51,6 +51,7 @@ class Origin(enum.Enum):
     # variables
     UNSENT = enum.auto()  # the messages of a restart that wait for new connections
     ARRIVALS = enum.auto()  # negated by a step on fair-lossy links that changes nothing else
+    COUNTER_STORED = enum.auto()  # negated by a step whose real counterpart may or may not change a counter
     CHOSEN = enum.auto()  # the value of a name that a liveness clause binds
     TOGGLE = enum.auto()  # negated by the steps of a goal
 

@@ -66,6 +66,11 @@ def _is_weak(action: ir.ActionDecl) -> bool:
     return action.fairness is not None and action.fairness.strength == "weak"
 
 
+def _uncertain_as_observer(variable: ir.VariableDecl) -> ir.VariableDecl:
+    """In an over-approximation, a stand-in must not be enabled where the real step may change nothing."""
+    return replace(variable, kind="observer") if variable.origin is ir.Origin.COUNTER_STORED else variable
+
+
 def _as_choice(action: ir.ActionDecl) -> ir.Fairness:
     """The first fairness condition of the action, as a choice that a stand-in can join."""
     fairness = action.fairness_conditions[0]
@@ -75,7 +80,8 @@ def _as_choice(action: ir.ActionDecl) -> ir.Fairness:
 
 class _AddedSteps:
     def __init__(self, slowed: ir.Spec, property_: ir.Liveness, awaited: Sequence[ir.ActionDecl]) -> None:
-        self._spec, self._property, self._span = slowed, property_, property_.slow[0].span
+        certain = tuple(map(_uncertain_as_observer, slowed.variables))
+        self._spec, self._property, self._span = replace(slowed, variables=certain), property_, property_.slow[0].span
         self._is_busy = build.any_of([*map(EnabledConditions(slowed).formula, awaited)])
         self._is_slow = next(variable for variable in slowed.variables if variable.origin is ir.Origin.SLOWING)
         false = build.boolean(False, self._span)

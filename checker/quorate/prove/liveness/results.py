@@ -66,12 +66,7 @@ def _explain_unproved(plan: ProofPlan, p: ir.Liveness, results: Sequence[Dischar
     if failed.obligation.kind == "helpful" and any(has_partial_outcome(plan.spec, each) for each in conditions):
         what += ", but proofs do not use a `fair any` whose condition with `old` may be undefined"
     if failed.obligation.kind in _KINDS_NEEDING_ENABLED_STEP:
-        for is_fifo in sorted({network.kind == "fifo" for network in plan.spec.networks if network.fair}):
-            what += (
-                "; proofs do not use retries on `fair lossy, fifo` links"
-                if is_fifo
-                else "; on fair-lossy links, a handler helps only while one fair step keeps causing the same message"
-            )
+        what += "".join(sorted({f"; {_describe_retries(network)}" for network in plan.spec.networks if network.fair}))
     for order, span in (
         OrderEndAnalysis(plan.spec).observed_orders.items()
         if failed.obligation.kind in _KINDS_NEEDING_ENABLED_STEP
@@ -79,6 +74,15 @@ def _explain_unproved(plan: ProofPlan, p: ir.Liveness, results: Sequence[Dischar
     ):
         what += f"; the proof must hold if {order} has an end, since line {span.line} can observe that"
     return f"the obligation `{failed.obligation.name.removeprefix(f'{p.name}: ')}` {what}"
+
+
+def _describe_retries(network: ir.Network) -> str:
+    """What a proof can use of these fair-lossy links."""
+    if network.kind == "fifo":
+        return "proofs do not use retries on `fair lossy, fifo` links"
+    if network.by_kind:
+        return "messages that keep changing help only if each one that the handler accepts does, also an old one"
+    return "on fair-lossy links, a handler helps only while one fair step keeps causing the same message"
 
 
 def liveness_notes(plan: ProofPlan, found: Iterable[PropertyResult]) -> Iterator[str]:

@@ -37,7 +37,8 @@ def with_saturating_counters(spec: ir.Spec) -> ir.Spec:
     if not idle or monitored_steps(property_):
         return spec
     kinds = {place.kind for place in differing if isinstance(place, MessageField)}
-    flag = ir.VariableDecl(_COUNTED, spec.span, t.Bool(), build.boolean(False, spec.span), "state")
+    false = build.boolean(False, spec.span)
+    flag = ir.VariableDecl(_COUNTED, spec.span, t.Bool(), false, "state", origin=ir.Origin.COUNTER_STORED)
 
     def stopping(expr: ir.Expr) -> ir.Expr:
         changed = rebuild(expr, [*map(stopping, children(expr))])
