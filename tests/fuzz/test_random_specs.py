@@ -56,8 +56,9 @@ def test_proved_rankings_hold() -> None:
 
 
 @pytest.mark.slow
-def test_proved_rankings_hold_with_changing_messages_and_slow_steps() -> None:
-    campaign = compare(seed=0, specs=2, kind="polls")
+@pytest.mark.parametrize("first", [0, 3], ids=["by kind", "slow"])
+def test_proved_rankings_hold_with_changing_messages_and_slow_steps(first: int) -> None:
+    campaign = compare(seed=0, specs=1, kind="polls", first=first)
     assert campaign.outcomes["proved"] and not campaign.refused
 
 

@@ -37,6 +37,12 @@ def is_fair_by_kind(spec: ir.Spec, action: ir.ActionDecl) -> bool:
     return action.fairness.choice is None or _TO_NODE in action.fairness.choice.actions
 
 
+def is_link_copy(action: ir.ActionDecl) -> bool:
+    """Whether `with_fair_kinds` has added the action."""
+    choice = action.fairness and action.fairness.choice
+    return choice is not None and _ON_LINK in choice.actions
+
+
 def sender_parameters(spec: ir.Spec, handler: ir.ActionDecl) -> tuple[ir.Binder, ...]:
     """A new name for the sender of the handler's message, or none if that has no sender."""
     sender = _message_decl(spec, handler).sender

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from quorate.interpret.spans import span_text
 from quorate.language import ir
+from quorate.language.passes.fair_kinds import is_link_copy
 from quorate.source import Span
 
 
@@ -11,7 +12,7 @@ def fair_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
     """Return the fair steps that can help to reach the goal."""
     if all(clause.form == "always" for clause in property_.clauses):
         return []
-    return [a for a in spec.actions if a.fairness is not None and a.qualified not in property_.excluded]
+    return [a for a in spec.actions if a.fairness and a.qualified not in property_.excluded and not is_link_copy(a)]
 
 
 def assumes_delivery(spec: ir.Spec, property_: ir.Liveness) -> bool:

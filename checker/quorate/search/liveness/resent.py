@@ -18,6 +18,7 @@ from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
 from quorate.language import types as ty
+from quorate.language.passes.fair_kinds import is_link_copy
 from quorate.language.passes.links import transit_variable_name
 from quorate.language.traverse import assigned_variables
 from quorate.search.liveness.fair_steps import FairSteps
@@ -65,8 +66,7 @@ class ResentRuns:
         enabled = [*map(self._recorded.enabled, loop)]
         edges = zip(enabled, loop[1:], strict=False)
         taken = {group for here, after in edges for step, group in here.steps if step.state == after}
-        actions = (spec.actions[action] for action, _ in due_groups(self._recorded, enabled) - taken)
-        return not any(action.is_handler and not action.is_fair_alone for action in actions)
+        return not any(is_link_copy(spec.actions[action]) for action, _ in due_groups(self._recorded, enabled) - taken)
 
     def truncated_runs(self, property_: ir.Liveness) -> Iterator[TruncatedRun]:
         def states(run: TruncatedRun) -> Iterator[State]:
