@@ -9,6 +9,7 @@ enum Mode = low, middle, high
 state flag: Map[Node, Bool] = [n in Node -> false]
 state done: Bool = false
 state mode: Mode = low
+state at: Map[Node, Mode] = [n in Node -> low]
 """
 
 _INSTANCE = """
@@ -102,3 +103,29 @@ class Generator:
             f"{{q in Node | {self.atom('q')}}}",
             f"{{b in Bool | b and ({self.formula(*names)})}}",
         )
+
+
+class LabelGenerator(Generator):
+    """Its steps move a label of a node, or of another one, and its formulas test these labels."""
+
+    def label(self) -> str:
+        return self.one("low", "middle", "high")
+
+    def atom(self, *names: str) -> str:
+        if not names or self.random.random() < 0.3:
+            return self.one(super().atom(*names), f"(forall x in Node: at[x] == {self.label()})")
+        place, label = f"at[{self.one(*names)}]", self.label()
+        return self.one(
+            f"{place} == {label}", f"{place} != {label}", f"{place} in {{{label}, high}}", f"{place} == mode"
+        )
+
+    def action(self, number: int, may_be_fair: bool = True) -> str:
+        old, new = self.one("low middle", "middle high", "low high", f"{self.label()} {self.label()}").split()
+        lines = ["fair" * may_be_fair, "pick m in Node", f"require at[n] == {old}"]
+        lines += [self.maybe(f"require {self.atom('n', 'm')}", 0.2), f"at[{self.one(*'nnnm')}] := {new}"]
+        lines.append(self.maybe(self.update(["n"])))
+        return f"action step{number}(n in Node)\n" + "".join(f"    {line}\n" for line in lines if line)
+
+    def set(self, names: tuple[str, ...]) -> str:
+        tests = ("at[q] == low", "at[q] == low", "at[q] == middle", "at[q] != high", self.atom("q", *names))
+        return f"{{q in Node | {self.one(*tests)}}}"

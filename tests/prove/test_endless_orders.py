@@ -14,7 +14,7 @@ from quorate.prove.solver.smtlib import ScriptWriter, Style
 from quorate.verdict import Assurance, Status, Verdict, show
 
 from tests.edits import replaced
-from tests.prove.proving import SPECS, spec, verdict
+from tests.prove.proving import SPECS, failed, spec, verdict
 
 DUEL = """
 spec Duel
@@ -287,3 +287,45 @@ proof Done
 """)
     (failure,) = (o.failure for o in found.obligations if o.failure is not None)
     assert [show(value) for _, value in failure.trace.steps[0].arguments] == ["true"]
+
+
+BYSTANDER = """
+spec Bystander
+sort Node
+order Version from zero
+state wanted: Map[Node, Version] = [n in Node -> zero]
+state base: Map[Node, Version] = [n in Node -> zero]
+state busy: Map[Node, Bool] = [n in Node -> false]
+action begin(n in Node)
+    busy[n] := true
+action give_up(n in Node)
+    busy[n] := false
+action propose(n in Node)
+    fair
+    require busy[n]
+    wanted[n] := base[n].next
+    busy[n] := false
+action learn(n in Node)
+    base[n] := wanted[n]
+liveness Ends
+    forall n in Node: busy[n] leads to not busy[n]
+proof Ends
+    decreases {b in Bool | busy[n]}
+"""
+
+
+@pytest.mark.slow
+def test_step_of_another_node_at_the_end_of_an_order_need_not_stay_helpful() -> None:
+    assert verdict(BYSTANDER).assurance is Assurance.PROVED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "edit",
+    [
+        ("base[n].next\n    busy[n] := false", "base[n].next"),
+        ("    require busy[n]\n", "    require busy[n] and base[n].next > wanted[n]\n"),
+    ],
+)
+def test_step_that_moves_on_in_an_order_must_still_help(edit: tuple[str, str]) -> None:
+    assert failed(verdict(replaced(BYSTANDER, edit))) == ["Ends: a fair step is enabled and makes the ranking smaller"]

@@ -1,5 +1,7 @@
 """Proofs of liveness properties by rankings."""
 
+import re
+
 import pytest
 from quorate.prove.liveness.plan import add_liveness_obligations
 from quorate.prove.planning.obligations import plan_obligations
@@ -11,7 +13,7 @@ from quorate.verdict import Assurance, Status
 from tests.edits import replaced
 from tests.prove.fair_runs import Runs
 from tests.prove.proving import SPECS, failed, spec, verdict, without_lemma
-from tests.prove.random_rankings import Generator
+from tests.prove.random_rankings import Generator, LabelGenerator
 
 LAMP = """
 spec Lamp
@@ -159,6 +161,47 @@ def test_fair_choice_stays_helpful_although_its_members_take_turns() -> None:
     assert "stays helpful after flip" in why(replaced(text, ("fair any", "fair")), "GoesOn")
 
 
+# --- labels
+
+
+def workflow(length: int) -> str:
+    steps = (
+        f"action step{i}(j in Job)\n    fair\n    require at[j] == p{i}\n    at[j] := p{i + 1}\n" for i in range(length)
+    )
+    return (
+        f"spec Workflow\nsort Job\nenum Phase = {', '.join(f'p{i}' for i in range(length + 1))}\n"
+        f"state at: Map[Job, Phase] = [j in Job -> p0]\n{''.join(steps)}"
+        f"liveness Ends\n    forall j in Job: eventually at[j] == p{length}\n"
+        f"proof Ends\n    decreases {', '.join(f'{{b in Bool | at[j] == p{i}}}' for i in range(length))}\n"
+    )
+
+
+@pytest.mark.slow
+def test_obligations_for_the_solver_grow_linearly_with_the_labels() -> None:
+    plans = (add_liveness_obligations(plan_obligations(spec(workflow(length)))) for length in (4, 8, 12))
+    few, more, most = (sum(not o.decided for o in plan.obligations) for plan in plans)
+    assert most - more == more - few
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "step",
+    [
+        "require at[j] == p2\n    at[j] := p0",
+        "require at[k] == p2\n    at[j] := p0",
+        "require at[k] == p4\n    at[j] := p5",
+        "require at[j] == p4 or j == k\n    at[j] := p5",
+        "require at[k] == p4\n    at[j] := p5\n    at[k] := p4",
+    ],
+)
+def test_step_that_takes_a_job_off_its_way_breaks_the_proof(step: str) -> None:
+    text = replaced(workflow(4), ("p3, p4", "p3, p4, p5"))
+    text = replaced(text, ("{b in Bool | at[j] == p0}", "{b in Bool | at[j] != p4}, {b in Bool | at[j] == p0}"))
+    text += "    while at[j] != p5\n"
+    assert verdict(text).assurance is Assurance.PROVED
+    assert "has a counterexample" in why(f"{text}action jump(j in Job, k in Job)\n    {step}\n", "Ends")
+
+
 # --- strong fairness
 
 
@@ -213,6 +256,16 @@ def test_step_that_writes_what_the_ranking_reads_must_make_it_smaller() -> None:
     assert (broken.kind, broken.property) == ("helpful", "GoesOn")
 
 
+@pytest.mark.slow
+def test_counterexample_names_the_helpful_step_and_its_node() -> None:
+    text = replaced(
+        WALKERS, ("FAIRNESS", "fair leave\nfair arrive"), ("== home\n", "== home and lamp == (pace == 2)\n")
+    )
+    shown = report(verdict(text), Style())
+    assert "Arrives: blink interferes with the helpful step leave" in shown
+    assert re.search(r"leave with pace = [12], w = w0 is no longer helpful", shown)
+
+
 def test_counterexample_shows_the_step_that_makes_the_ranking_larger() -> None:
     text = replaced(TICKET_LOCK, (" and ticket[q] == now_serving", ""))
     (broken,) = [o for o in verdict(text).obligations if o.failure is not None]
@@ -225,9 +278,10 @@ def test_counterexample_shows_the_step_that_makes_the_ranking_larger() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(124))
+@pytest.mark.parametrize("seed", range(136))
 def test_random_false_property_has_an_obligation_that_fails(seed: int) -> None:
-    of = spec(Generator(seed).spec(claims=10, choices=0 if seed < 100 else 2))
+    generator = Generator(seed) if seed < 116 else LabelGenerator(seed)
+    of = spec(generator.spec(claims=10, choices=2 * (100 <= seed < 122)))
     runs = Runs(of)
     false = {p.name for p in of.liveness if runs.violate(p)}
     obligations = add_liveness_obligations(plan_obligations(of))

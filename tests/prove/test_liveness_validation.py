@@ -14,7 +14,7 @@ from quorate.prove.validation.validate import validate_plan
 from tests.cases.headers import CASES
 from tests.edits import replaced
 from tests.prove.proving import spec, verdict
-from tests.prove.random_rankings import Generator
+from tests.prove.random_rankings import Generator, LabelGenerator
 
 STEPS = """
 spec Chores
@@ -188,4 +188,5 @@ def test_the_real_formulas_agree_with_the_interpreter(text) -> None:
 def test_wrong_and_random_rankings_raise_no_alarm() -> None:
     wrong = [path.read_text(encoding="utf-8") for path in sorted((CASES / "false_rankings").iterdir())]
     texts = [*wrong, *(Generator(seed).spec(3, choices=seed // 20) for seed in range(24))]
+    texts += (LabelGenerator(seed).spec(3, choices=seed % 2) for seed in range(3))
     assert all(validate_plan(build_full_plan(spec(text)), work=60_000).states for text in texts)

@@ -75,6 +75,11 @@ def range_variable(o: ObligationResult) -> str:
     return o.property.removeprefix("range of ")
 
 
+def helpful_step(o: ObligationResult) -> str:
+    """The fair step of an obligation whose name is `Property: step stays helpful after other`."""
+    return o.name.partition(": ")[2].partition(" stays helpful after ")[0]
+
+
 def strip_branch(obligation: str) -> str:
     """The name of an obligation without the branch of its action, which is in brackets."""
     return obligation.partition(" [")[0]

@@ -7,6 +7,7 @@ the state before it. So it can also be stated about the state after another step
 * `fair_steps` says which steps may help, with each network and with unbounded types. A proof leaves out those that do
   not stay helpful (`interference`).
 * A step can help by reaching the goal only if it writes nothing that the ranking reads. This keeps formulas small.
+  So do `footprints`, which tell the labels of a program counter apart.
 * A step past the end of an order counts as enabled and is never taken, as in an instance. An axiom that orders have no
   end would contradict each finite scope. Instead, the solver gets only facts that are true of the natural numbers
   (`orders`). `analyses.finiteness` accepts a set only if the form of its condition makes it finite there.

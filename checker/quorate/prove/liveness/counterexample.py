@@ -26,6 +26,7 @@ from quorate.prove.planning.obligations import Obligation
 from quorate.source import Span
 from quorate.support.frozen import frozen
 from quorate.verdict import Clause
+from quorate.verdict.values import show
 
 _Group = tuple[int, tuple[Value, ...]]
 """A fair step: the number of its action, and its parameters."""
@@ -79,14 +80,19 @@ class RankingInState:
             return None
         if o.kind == "ranking":
             return self.explain_growth(before, after)
-        if (
-            o.kind == "stays"
-            and not self.loses_element(before, after)
-            and self.helpful_steps(before) - self.helpful_steps(after)
-        ):
-            return self.make_explanation(
-                "a helpful step is no longer helpful, and the ranking is not smaller", self.claim.ranking.span
-            )
+        if o.kind == "stays" and not self.loses_element(before, after):
+            return self.explain_lost_help(o.fair_step, before, after)
+        return None
+
+    def explain_lost_help(self, name: str, before: State, after: State) -> Clause | None:
+        """The arguments with which the fair step of this name is helpful only in the first state."""
+        actions, domains = self.fair_interpreter.spec.actions, self.interpreter.instance.valuations[0].domains
+        for number, values in sorted(self.helpful_steps(before, strict=True) - self.helpful_steps(after), key=repr):
+            if (action := actions[number]).qualified == name:
+                pairs = zip(action.parameters, values, strict=True)
+                shown = ", ".join(f"{b.name} = {show(to_value(domains, b.type, value))}" for b, value in pairs)
+                what = f"{name}{f' with {shown}' if shown else ''} is no longer helpful, and the ranking is not smaller"
+                return self.make_explanation(what, self.claim.ranking.span)
         return None
 
     def refute_start(self, state: State) -> Refutation | None:
@@ -138,11 +144,12 @@ class RankingInState:
                 return None
         return None
 
-    def helpful_steps(self, state: State) -> set[_Group]:
+    def helpful_steps(self, state: State, *, strict: bool = False) -> set[_Group]:
         """The fair steps that are enabled, and that make progress with every outcome.
 
         As in the obligations, a step that writes what the ranking reads must make the ranking smaller. Others may also
-        reach the goal. An outcome past the end of an order counts as progress, but a real end acts like a guard.
+        reach the goal. An outcome past the end of an order counts as progress unless the test is `strict`, but a real
+        end acts like a guard.
         """
         helps: dict[_Group, bool] = {}
         for taken in self.fair_interpreter.steps(state):
@@ -154,7 +161,7 @@ class RankingInState:
             if not self.is_fair(taken, state):
                 continue
             group = taken.action, tuple(value for _, value in taken.choices[: len(action.parameters)])
-            better = isinstance(taken, CutStep) or self.makes_progress(action, state, taken.state)
+            better = not strict if isinstance(taken, CutStep) else self.makes_progress(action, state, taken.state)
             helps[group] = helps.get(group, True) and better
         return {group for group, always in helps.items() if always}
 

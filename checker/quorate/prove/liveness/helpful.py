@@ -10,6 +10,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.order_bounds import passed_orders
 from quorate.language.control_paths import Bound, Check, Choose, Define, Guard, Item, Path
+from quorate.prove.liveness.footprints import Footprint, moved_labels, read_footprint
 from quorate.prove.liveness.ranking import RankingSetFormulas
 from quorate.prove.liveness.simplify import simplify_quantifiers
 from quorate.prove.logic import terms as t
@@ -44,24 +45,29 @@ class HelpfulSteps:
 
     A step that ends at the bound of an order counts as enabled, and never as taken. In an instance, such a run is not
     checked either, since it does not end there with more elements. The `ending` orders really end.
+
+    If the conditions are `strict`, such a step is not helpful. Both forms mean the same for the natural numbers, about
+    which the proof is. So an obligation may assume the strict form and demand the other one. It must: otherwise, each
+    step at the end would help each node, and would have to stay so.
     """
 
     e: SymbolicEvaluator
     progress: ProgressFormula
     ending: frozenset[ty.Order]
+    strict: bool = False
 
-    def read_variables(self, step: FairAction) -> frozenset[str]:
-        """The variables on which it depends whether the step is enabled, and what it does."""
+    def footprint(self, step: FairAction) -> Footprint:
+        """That on which it depends whether the step is enabled, and what it does. A guard reads the key of a move."""
         found = [b.domain for b in step.action.parameters] + [step.fairness.where]
         for path in step.paths:
-            found += [update.value for update in path.updates]
+            found += [update.value for update in path.updates if not moved_labels(path, update)]
             for item in path.items:
                 match item:
                     case Guard(value) | Bound(value) | Define(_, value) | Check(_, value):
                         found.append(value)
                     case Choose(binder, where):
                         found += [binder.domain, where]
-        return frozenset[str]().union(*(self.e.analysis.variables_read(expr) for expr in found if expr is not None))
+        return read_footprint(self.e.analysis, found)
 
     def helpful_formula(self, step: FairAction, env: Environment) -> Term:
         """The formula stating that the step is enabled for the parameters in `env`, and makes progress."""
@@ -175,12 +181,14 @@ class _OutcomeTranslator:
         return t.implies(condition, rest) if self.every else t.and_(condition, rest)
 
     def guard_with_order_ends(self, expr: ir.Expr, env: Environment, rest: Callable[[], Term]) -> Term:
-        """The formula for the rest. It is true past the end of an order, but a real end acts like a guard."""
+        """The formula for the rest. A real end acts like a guard. Past another, it is true unless it is strict."""
         exists = within_orders_condition(expr, env, self.e)
         if exists.op == "true":
             return rest()
         self.bounded = True
-        return self.guard_with(exists, rest()) if self.steps.may_pass_real_end(expr) else t.implies(exists, rest())
+        if self.steps.may_pass_real_end(expr):
+            return self.guard_with(exists, rest())
+        return t.and_(exists, rest()) if self.steps.strict else t.implies(exists, rest())
 
     def translate_updates(self, path: Path, env: Environment, progress: ProgressFormula) -> Term:
         """The formula for the updates, which take place in parallel."""

@@ -8,12 +8,14 @@ anyway. So fairness makes the ranking smaller again and again, which is impossib
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from functools import cached_property
+from typing import NamedTuple
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path, control_paths_of
 from quorate.language.ir import build
 from quorate.prove.liveness.claim import LivenessClaim
+from quorate.prove.liveness.footprints import Footprint, read_footprint, write_footprint
 from quorate.prove.liveness.helpful import FairAction, HelpfulSteps
 from quorate.prove.liveness.order_ends import ending_orders
 from quorate.prove.liveness.ranking import RankingSetFormulas, unrestricted_binder
@@ -30,6 +32,15 @@ from quorate.prove.planning.transitions import ObligationKind, Transition, locat
 from quorate.source import Span
 
 Facts = tuple[Assumption, ...]
+
+
+class _HelpingStep(NamedTuple):
+    """A fair step with arbitrary parameters in `env`, the fact that it `helps`, and what this `reads`."""
+
+    step: FairAction
+    env: Environment
+    helps: Assumption
+    reads: Footprint
 
 
 class RankingObligations:
@@ -107,16 +118,27 @@ class RankingObligations:
             *self.assumption_facts(self.pre_state_env),
         )
 
+    @cached_property
+    def ranked_variables(self) -> frozenset[str]:
+        return frozenset[str]().union(*map(self.sets.read_variables, self.claim.ranking.sets))
+
+    @cached_property
+    def set_footprints(self) -> list[tuple[ir.RankingSet, Footprint]]:
+        return [(each, self.sets.footprint(each)) for each in self.claim.ranking.sets]
+
+    def shrinks_formula(self, path: Path, before: Environment, after: Environment) -> Term:
+        """The formula stating that a step on the path, whose guards are true, takes an element out of some set."""
+        writes = write_footprint(path)
+        touched = (each for each, reads in self.set_footprints if not reads.isdisjoint(writes))
+        return t.or_(*(self.sets.loses_element_formula(each, before, after, writes) for each in touched))
+
     def progress_formula(self, path: Path, before: Environment, after: Environment) -> Term:
         """The formula stating that a step makes the ranking smaller.
 
         A step that cannot do this because of the variables that it writes may reach the goal instead.
         """
-        touched = [
-            each for each in self.claim.ranking.sets if not self.sets.read_variables(each).isdisjoint(path.writes)
-        ]
-        if touched:
-            return t.or_(*(self.sets.loses_element_formula(each, before, after, path.writes) for each in touched))
+        if not self.ranked_variables.isdisjoint(path.writes):
+            return self.shrinks_formula(path, before, after)
         goal = self.claim.clause.goal
         return t.FALSE if self.e.analysis.variables_read(goal).isdisjoint(path.writes) else self.truth(goal, after)
 
@@ -333,10 +355,11 @@ class RankingObligations:
 
     def add_never_grows(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """Add the obligations that no element enters a set, unless one leaves an earlier set."""
+        writes = write_footprint(path)
         for number, each in enumerate(self.claim.ranking.sets, start=1):
             with locate_errors_at(each.span):
-                grows = self.sets.loses_element_formula(each, after, self.pre_state_env, path.writes)
-                shrinks = self.sets.loses_element_formula(each, self.pre_state_env, after, path.writes)
+                grows = self.sets.loses_element_formula(each, after, self.pre_state_env, writes)
+                shrinks = self.sets.loses_element_formula(each, self.pre_state_env, after, writes)
             self.add_obligation(
                 "ranking", f"set {number} does not grow by {where}", each.span, t.not_(grows), facts, path
             )
@@ -344,26 +367,26 @@ class RankingObligations:
 
     def add_stays_helpful(self, path: Path, after: Environment, where: str, facts: Facts) -> None:
         """Add the obligations that a helpful step stays helpful, unless the ranking becomes smaller."""
-        sets = self.claim.ranking.sets
-        ranked = frozenset[str]().union(
-            self.e.analysis.variables_read(self.claim.clause.goal), *map(self.sets.read_variables, sets)
-        )
+        smaller, writes = self.shrinks_formula(path, self.pre_state_env, after), write_footprint(path)
+        for step, here, helps, reads in self.helping_steps:
+            goal, name = t.TRUE, step.action.qualified
+            if helps.formula.op != "false" and not reads.isdisjoint(writes):
+                goal = t.or_(smaller, self.helpful.helpful_formula(step, replace(here, state=after.state)))
+            text = f"{name} stays helpful after {where}"
+            self.add_obligation("stays", text, self.claim.ranking.span, goal, (*facts, helps), path, name)
+
+    @cached_property
+    def helping_steps(self) -> list[_HelpingStep]:
+        goal, found = read_footprint(self.e.analysis, [self.claim.clause.goal]), []
         for step in self.fair_steps:
-            names = {
-                b.uid: self.e.signature.unknown_value(b.type, FairParameter(b.name)) for b in step.action.parameters
-            }
-            here = replace(self.pre_state_env, locals={**self.pre_state_env.locals, **names})
-            before = self.helpful.helpful_formula(step, here)
-            goal = t.TRUE
-            if before.op != "false" and not (ranked | self.helpful.read_variables(step)).isdisjoint(path.writes):
-                smaller = (
-                    self.sets.loses_element_formula(each, self.pre_state_env, after, path.writes) for each in sets
-                )
-                goal = t.or_(*smaller, self.helpful.helpful_formula(step, replace(here, state=after.state)))
-            text = f"{step.action.qualified} stays helpful after {where}"
-            place = self.claim.ranking.span
-            known = (*facts, Assumption("helpful", before))
-            self.add_obligation("stays", text, place, goal, known, path, step.action.qualified)
+            env = self.pre_state_env
+            for b in step.action.parameters:
+                env = env.bind(b.uid, self.e.signature.unknown_value(b.type, FairParameter(b.name)))
+            helps = Assumption("helpful", replace(self.helpful, strict=True).helpful_formula(step, env))
+            writes = [*map(write_footprint, step.paths)]
+            touched = (reads for _, reads in self.set_footprints if not all(map(reads.isdisjoint, writes)))
+            found.append(_HelpingStep(step, env, helps, goal.union(self.helpful.footprint(step), *touched)))
+        return found
 
     # --- strong fairness
 
@@ -416,9 +439,7 @@ class RankingObligations:
                 ty.erase_ranges(binder.type), actual, self.e.value(argument, self.pre_state_env)
             )
             same.append(Assumption(f"argument {binder.name}", equal))
-        smaller = [
-            self.sets.loses_element_formula(each, self.pre_state_env, after, path.writes)
-            for each in self.claim.ranking.sets
-        ]
         text = f"{where} reaches the goal or makes the ranking smaller"
-        self.add_obligation("strong", text, strong.span, t.or_(*smaller), (*facts, *same), path)
+        self.add_obligation(
+            "strong", text, strong.span, self.shrinks_formula(path, self.pre_state_env, after), (*facts, *same), path
+        )

@@ -1,13 +1,13 @@
 """The sets of a ranking as formulas: which elements leave or enter them in a step."""
 
 from collections.abc import Callable, Sequence
-from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from functools import partial
 
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.expressions import conjuncts
+from quorate.prove.liveness.footprints import Footprint, read_footprint
 from quorate.prove.liveness.simplify import simplify_quantifiers
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.environment import Environment
@@ -18,28 +18,32 @@ from quorate.support.frozen import frozen
 
 @frozen
 class _Condition:
-    """One of the conditions for an element to be in a set, and the variables that it reads."""
+    """One of the conditions for an element to be in a set, and what it reads."""
 
-    reads: frozenset[str]
+    reads: Footprint
     holds: Callable[[Environment], Term]
 
 
 @frozen
 class RankingSetFormulas:
-    """Formulas about sets of tuples. `writes` are the variables that a step changes: only these can differ after it."""
+    """Formulas about sets of tuples. `writes` is the footprint of a step: only that can differ after it."""
 
     e: SymbolicEvaluator
 
     def read_variables(self, each: ir.RankingSet) -> frozenset[str]:
         """The variables on which the set depends."""
-        return frozenset[str]().union(*(condition.reads for condition in self._membership_conditions(each)))
+        parts = filter(None, (each.where, *(b.domain for b in each.binders)))
+        return frozenset[str]().union(*map(self.e.analysis.variables_read, parts))
+
+    def footprint(self, each: ir.RankingSet) -> Footprint:
+        return read_footprint(self.e.analysis, (each.where, *(b.domain for b in each.binders)))
 
     def contains(self, each: ir.RankingSet, env: Environment) -> Term:
         """The formula stating that the set contains the elements that `env` binds."""
         return t.and_(*(condition.holds(env) for condition in self._membership_conditions(each)))
 
     def loses_element_formula(
-        self, each: ir.RankingSet, before: Environment, after: Environment, writes: AbstractSet[str]
+        self, each: ir.RankingSet, before: Environment, after: Environment, writes: Footprint
     ) -> Term:
         """The formula stating that an element of the set in one state is not in it in another."""
         conditions = self._membership_conditions(each)
@@ -66,13 +70,10 @@ class RankingSetFormulas:
         return t.or_(*cases, self.e.quantify_over("exists", [unrestricted_binder(first)], env, rest))
 
     def _membership_conditions(self, each: ir.RankingSet) -> list[_Condition]:
-        reads = self.e.analysis.variables_read
-        found = [
-            _Condition(frozenset() if b.domain is None else reads(b.domain), partial(self.in_domain_formula, b))
-            for b in each.binders
-        ]
+        reads = partial(read_footprint, self.e.analysis)
+        found = [_Condition(reads([b.domain]), partial(self.in_domain_formula, b)) for b in each.binders]
         parts = () if each.where is None else conjuncts(each.where)
-        return [*found, *(_Condition(reads(part), partial(self.e.truth, part)) for part in parts)]
+        return [*found, *(_Condition(reads([part]), partial(self.e.truth, part)) for part in parts)]
 
     def in_domain_formula(self, binder: ir.Binder, env: Environment) -> Term:
         """The formula stating that the value of a name is in its domain."""

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from quorate.report.explanation import key_steps
-from quorate.report.stored_names import is_about_start, is_about_statement, negated_name, range_variable
+from quorate.report.stored_names import helpful_step, is_about_start, is_about_statement, negated_name, range_variable
 from quorate.report.text.explanation import render_ending
 from quorate.report.text.exploration import (
     PART_OF_A_PROOF,
@@ -256,7 +256,7 @@ def _failure_sentence(o: ObligationResult) -> str:
         case "ranking":
             return f"{o.property}: {o.action} makes the ranking larger"
         case "stays":
-            return f"{o.property}: {o.action} interferes with a helpful step"
+            return f"{o.property}: {o.action} interferes with the helpful step {helpful_step(o)}"
         case "helpful":
             return f"{o.property}: no fair step makes the ranking smaller"
         case "range":
