@@ -54,8 +54,10 @@ def _open_properties(spec: ir.Spec, found: Repair) -> list[str]:
     verdict, liveness = found.verdict, {p.name: p for p in spec.liveness}
     unproved = [p for p in verdict.properties if p.status is not Status.HOLDS]
     subjects = {p.name for p in unproved} | {o.property for o in verdict.obligations if o.status is not Status.HOLDS}
-    if found.cut or verdict.violations or spec.source.is_for_proof or not subjects <= liveness.keys():
+    if found.cut or verdict.violations or not subjects <= liveness.keys():
         return []
+    if spec.source.is_for_proof:  # the rankings of a module cannot be replaced
+        unproved = [p for p in unproved if not any(ranking.name == p.name for ranking in spec.rankings)]
     return [p.name for p in unproved if not p.vacuous and not unsupported_reason(spec, liveness[p.name])]
 
 

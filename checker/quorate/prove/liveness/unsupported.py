@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 from quorate.language import ir
 from quorate.language.analyses.liveness import monitored_steps
-from quorate.language.analyses.unbounded_types import unbounded_types
 
 
 def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:
@@ -13,8 +12,6 @@ def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:
 
 
 def _unsupported_reasons(spec: ir.Spec, property_: ir.Liveness) -> Iterator[str]:
-    for name in unbounded_types(spec) if spec.source.is_for_proof else ():  # its formulas may depend on the bound
-        yield f"proofs of liveness do not support the unbounded type `{name}` of a module"
     if property_.slow:
         yield "proofs do not support `assuming slow`; `quorate check` decides it for an instance"
     if property_.recurring:
