@@ -226,7 +226,7 @@ class _ModuleSearch(_FileSearch):
         from quorate.proving.saving import additions_to_save
 
         own, path = self.prover.request, saved.saved_path(self.prover.request)
-        if not (found.proved or (found.is_unfinished and (own.is_saved or not path.exists()))):
+        if not (found.proved or found.rankings or (found.is_unfinished and (own.is_saved or not path.exists()))):
             return "", found
         false = {self.prover.translation.module.lemma_texts[lemma.name] for lemma in found.false_lemmas}
         if not false.issubset(self.request.choice.lemmas):  # it is in a file, from which nothing is deleted

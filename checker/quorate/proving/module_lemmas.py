@@ -68,7 +68,7 @@ class ModuleLemmaSearch:
         """
         clock = Stopwatch()
         with self.observer.stage("checking", options.total):
-            proposals = [*_first_proposals(proof)]
+            proposals = [*first_proposals(proof)]
         best = latest = self._search_and_prove(proof, proposals, options)
         while more := [proposal for proposal in _further_proposals(proof, latest) if proposal not in proposals]:
             proposals += more
@@ -90,7 +90,7 @@ class ModuleLemmaSearch:
         repair = self._search_in_translation(assumed, options)
         with assumed.errors_in_module():
             unrepaired = translate_result(repair, assumed)
-            used, clauses = self._find_used_guesses(_new_clauses(repair, assumed), assumed)
+            used, clauses = self._find_used_guesses(new_clauses(repair, assumed), assumed)
         false = [lemma.name for lemma in unrepaired.false_lemmas if lemma.name in proof.module.lemmas]
         if len(false) < len(repair.false_lemmas) or not (repair.repaired or repair.proved):
             return unrepaired
@@ -170,7 +170,7 @@ class ModuleLemmaSearch:
         return used, [*rest.values()]
 
 
-def _first_proposals(proof: ModuleTranslation) -> Iterator[Proposal]:
+def first_proposals(proof: ModuleTranslation) -> Iterator[Proposal]:
     with proof.errors_in_module():
         yield from dict.fromkeys((*propose_signs(proof.runs), *propose_conjuncts(proof.runs, proof.module)))
         yield from (Proposal(proof.verdict_translator().formula_in_tla(x)) for x in missing_intersections(proof.spec))
@@ -220,7 +220,7 @@ def has_proved_lemmas(verdict: Verdict, lemmas: Sequence[NewLemma]) -> bool:
     return {result.status for result in named or rows} == {Status.HOLDS}
 
 
-def _new_clauses(repair: ProofRepair, assumed: ModuleTranslation) -> list[ir.Expr]:
+def new_clauses(repair: ProofRepair, assumed: ModuleTranslation) -> list[ir.Expr]:
     """Return the clauses of the lemmas that the search has added to the translation."""
     names = {lemma.name for lemma in repair.lemmas}
     properties = reload_with_warnings(assumed.spec, "declared", repair.text).written.properties if names else ()

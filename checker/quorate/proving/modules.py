@@ -12,7 +12,7 @@ from quorate.proving.by_search import may_prove_by_search, prove_by_search, sear
 from quorate.proving.first_answer import add_first_answer, find_first_answer, may_hide_proof
 from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOptions, Observer
 from quorate.proving.scopes import prove_with_algorithm
-from quorate.proving.translation import ModuleTranslation
+from quorate.proving.translation import ModuleTranslation, is_safety_proved
 from quorate.source import Diagnostic, Source, SpecError, digests
 from quorate.tla.direct.disabled import refuse_disabled_actions
 from quorate.tla.direct.near.answers import load_for_search
@@ -122,6 +122,7 @@ class ModuleProver:
     def infer(self, options: ProofOptions, search: InferOptions, observer: Observer = NO_OBSERVER) -> ProofRepair:
         from quorate.proving.module_guesses import infer_with_guesses
         from quorate.proving.module_inference import infer_with_algorithm
+        from quorate.proving.module_rankings import add_rankings
 
         if may_prove_by_search(self._module, options):
             with observer.stage("checking", options.total):
@@ -133,7 +134,9 @@ class ModuleProver:
             translate = partial(self._translate, has_cache=options.cache)
             repair = infer_with_guesses(self._module, translate, options, search, observer)
         self._refuse_disabled_actions(repair.verdict, options)
-        return repair
+        if not is_safety_proved(repair.repaired or repair.verdict):
+            return repair
+        return add_rankings(self.translation, repair, options, search, observer)
 
     def _refuse_disabled_actions(self, verdict: Verdict, options: ProofOptions) -> None:
         if not (verdict.violations or verdict.cut):

@@ -29,14 +29,14 @@ class SavedProofFails(Exception):
 def prove_saved_module(request: Request, repair: ProofRepair, options: ProofOptions, observer: Observer) -> Verdict:
     """Return the verdict of the module in which `repair` was saved. Raises SavedProofFails, SpecError and Stopped.
 
-    After an unfinished search, only the lemmas must be proved.
+    After an unfinished search, only the lemmas must be proved. Liveness that the repair leaves open stays open.
     """
     with observer.stage("proving", options.total):
         prover = ModuleProver(with_saved_options(replace(request, is_saved=False)))
-        verdict = prover.prove(options if repair.proved else partial_proof_options(options), observer=observer)
+        verdict = prover.prove(partial_proof_options(options) if repair.is_unfinished else options, observer=observer)
     if verdict.assurance is Assurance.PROVED:
-        return verdict
-    if not repair.proved and has_proved_lemmas(verdict, repair.lemmas):
+        return verdict if repair.proved or not (repair.rankings and repair.repaired) else repair.repaired
+    if repair.is_unfinished and has_proved_lemmas(verdict, repair.lemmas):
         return replace(verdict, cut=repair.verdict.cut or verdict.cut)
     raise SavedProofFails(verdict.reason)
 

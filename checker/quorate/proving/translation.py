@@ -38,7 +38,7 @@ _ONE_INSTANCE = "all constants are fixed, so this proof shows no more than a com
 
 
 def is_safety_proved(verdict: Verdict) -> bool:
-    """Return whether the proof has shown all that it was asked to, except for liveness, which it never covers."""
+    """Return whether the proof has shown all that it was asked to, except for liveness without a ranking."""
     properties = () if verdict.assurance is Assurance.SELECTED else verdict.properties
     statuses = {obligation.status for obligation in verdict.obligations} | {
         result.status for result in properties if result.kind != "liveness"
@@ -65,9 +65,9 @@ def _require_free(constants: frozenset[str], translation: Translation) -> None:
 class ModuleTranslation:
     """A module with the spec that the prover gets for it. The constructor and the methods raise SpecError.
 
-    `watches` are expressions of TLA+ for the states of each counterexample. Liveness is never proved: if the proof
-    `has_liveness`, such properties are undecided, and otherwise left out. By default, only a saved proof leaves them
-    out. For `screen`, see `Import`.
+    `watches` are expressions of TLA+ for the states of each counterexample. If the proof `has_liveness`, such
+    properties without a ranking are undecided, and otherwise left out. By default, only a saved proof leaves them out.
+    For `screen`, see `Import`.
     """
 
     def __init__(
@@ -98,7 +98,9 @@ class ModuleTranslation:
             except SpecError:
                 raise error from None
         ModuleWatcher(self._import.module, watches)
-        if not self.spec.provable_claims:
+        is_part = self.has_liveness or request.assumptions  # of a proof that is then open, or of a search
+        translation = self.runs.translation
+        if not (any(claim.origin for claim in translation.properties) or (is_part and translation.unproved)):
             hint = "list an invariant in the configuration, or name one with `--invariant`"
             raise BadConfiguration(f"`{request.config_path}` has no property of safety to prove", None, hint)
 

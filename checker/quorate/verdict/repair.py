@@ -102,7 +102,9 @@ class ProofRepair:
     unreadable: str = field(default="", repr=False)
     """If the `candidates` prove the translation of a module: the error that they cause in the module."""
     definitions: tuple[NewLemma, ...] = field(default=(), repr=False)
-    """The definitions from the guesses about a module that the `lemmas` use, each after those that it uses."""
+    """For a module: the rankings, and the definitions from the guesses that the `lemmas` use, each after its parts."""
+    rankings: tuple[str, ...] = field(default=(), repr=False)
+    """The names of the rankings among the `definitions`."""
 
     @property
     def proved(self) -> bool:

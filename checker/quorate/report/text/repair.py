@@ -149,6 +149,7 @@ def summarise_changes(found: ProofRepair) -> str:
     parts = [
         count(len(found.assumptions), "new assumption") if found.assumptions else "",
         count(len(found.lemmas), "new lemma") if found.lemmas else "",
+        count(len(found.rankings), "new ranking") if found.rankings else "",
         count(found.new_proofs, "new `proof` line") if found.new_proofs else "",
         count(lines, "changed `proof` line") if lines else "",
         f"{false} taken out" if false else "",

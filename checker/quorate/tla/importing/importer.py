@@ -86,6 +86,7 @@ class Import:
                 request.without, not self._is_for_check, is_unbounded, symmetric=self._symmetric_sets()
             )
             choices = replace(choices, has_identifiers=isinstance(purpose, ForProof) and not purpose.keeps_sets)
+            choices = replace(choices, unranked=request.unranked)
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
             self._translation = translate(self._model, self._choices)  # its refusals need no samples
             screen(self._translation)
@@ -130,7 +131,7 @@ class Import:
         with self._explaining_failures():
             ties = reference.ambiguous or self._possible_ties or constants.ties(reference.choices)
         weaker = (
-            fairness.span for fairness in self._translation.fairness if not (fairness.is_exact or self._is_for_check)
+            fairness.span for fairness in self._translation.fairness if self._is_for_user and not fairness.is_exact
         )
         incomparable = (
             span for span in self._translation.ty.incomparable_at if span and not self._choices.is_strict(span)

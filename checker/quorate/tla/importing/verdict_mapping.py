@@ -140,8 +140,10 @@ class VerdictMapper:
         states = [*map(self._samples.named_state, run[: max(start + 1, len(run) - 1)])]
         if self._reference.satisfies(name, states, start):
             raise Difference(f"a counterexample of the translation does not violate `{name}` in the module")
-        if self.translation.has_all_fairness and (span := self._reference.violated_fairness(states, start)):
-            message = f"a run violates `{name}`, but also the fairness of an action outside of `Next`, at {span.place}"
+        unused = self.translation.unused_fairness
+        if (self.translation.has_all_fairness or unused) and (span := self._reference.violated_fairness(states, start)):
+            fairness = "fairness that the proof cannot use" if unused else "the fairness of an action outside of `Next`"
+            message = f"a run violates `{name}`, but also {fairness}, at {span.place}"
             return replace(result, status=Status.UNKNOWN, message=message, trace=None)
         return result
 

@@ -11,6 +11,8 @@ def describe_gaps(translation: Translation) -> Iterator[str]:
     yield from _describe_places(translation.abstracted)
     for span in filter(None, translation.unused_assumptions):
         yield f"the proof does not use the assumption at {span.place}, which has no translation for every size"
+    for span in dict.fromkeys(filter(None, translation.unused_fairness)):
+        yield f"the proof does not use the condition at {span.place}; `quorate explain translation` says which it can"
 
 
 def name_likely_cause(translation: Translation, actions: Container[str]) -> str:

@@ -17,6 +17,7 @@ from quorate.language.analyses.expressions import conjuncts
 from quorate.language.analyses.unbounded_types import type_bounds_read
 from quorate.language.ir import build
 from quorate.language.load import with_total_maps
+from quorate.language.traverse import children, free_uids, rebuild
 from quorate.tla.proofs.expansion import expand
 from quorate.tla.proofs.finite_domains import FiniteDomains
 from quorate.tla.proofs.module_terms import Domain, Field, IsMember, Sentinel
@@ -59,6 +60,46 @@ class ModulePrinter(TlaExpressions):
     def _formula(self, formula: ir.Expr) -> Tla:
         finite = FiniteDomains(self.analysis).restrict(expand(formula, self.analysis, self._is_in_module))
         return self.term(OptionRemover(self.spec, self._notations).rewrite(finite), _TOP)
+
+    def ranking_definition(self, name: str, clause: ir.LeadsTo, ranking: ir.Ranking) -> str:
+        """Return the definition with the ranking for a clause, in the form of `translate.behaviour.rankings`."""
+
+        def item(binders: Sequence[ir.Binder], body: ir.Expr, *, is_set: bool = True) -> str:
+            bindings, text = self._bind_all((*clause.binders, *binders), body)
+            heads = [f"{word} \\in {among}" for word, among in bindings[len(clause.binders) :]]
+            if is_set and heads:
+                text = bindings[-1][1] if text == _TRUE.text else f"{{{heads[-1]} : {text}}}"
+                heads.pop()
+            return "".join(f"[{head} |-> " for head in heads) + text + "]" * len(heads)
+
+        def listed(items: Sequence[str], indent: int) -> str:
+            return "<<" + f",\n{' ' * (indent + 2)}".join(items) + ">>"
+
+        true = build.boolean(True, clause.span)
+        sets = [item(_without_dummy(each), each.where or true) for each in ranking.sets]
+        keys = ((hint.least, hint.order.left) for hint in ranking.least if isinstance(hint.order, ir.Binary))
+        least = [item([bound], key, is_set=False) for bound, key in keys if isinstance(key.type, ty.Int | ty.Range)]
+        fields = [f"while |-> {item((), ranking.condition)}"] if ranking.condition else []
+        fields += [f"least |-> {listed(least, 15)}"] if least else []
+        body = (
+            "[" + ",\n     ".join([f"decreases |-> {listed(sets, 19)}", *fields]) + "]" if fields else listed(sets, 4)
+        )
+        parameters = ", ".join(word for word, _ in self._bind_all(clause.binders, true)[0])
+        return f"{name}{f'({parameters})' if parameters else ''} ==\n    {body}"
+
+    def _bind_all(self, binders: Sequence[ir.Binder], body: ir.Expr) -> tuple[list[tuple[str, str]], str]:
+        """Return each bound name with its set, and the text of an expression in their scope."""
+        whole = ir.Quantified("exists", tuple(binders), None, body, type=ty.Bool(), span=body.span)
+        finite = FiniteDomains(self.analysis).restrict
+        expanded = expand(whole, self.analysis, self._is_in_module)
+        plain = OptionRemover(self.spec, self._notations).rewrite(rebuild(expanded, [*map(finite, children(expanded))]))
+        assert isinstance(plain, ir.Quantified)
+        scope, bindings = _TOP, list[tuple[str, str]]()
+        for binder in plain.binders:
+            among = self.term(binder.domain, scope) if binder.domain else self.type_set(binder.type)
+            word, scope = self.bind(binder, scope)
+            bindings.append((word, among.parenthesize_for(OPEN).text))
+        return bindings, self.term(plain.body, scope).text
 
     def _is_in_module(self, name: str) -> bool:
         """Whether the root module has this definition, and a call needs no conversion of options."""
@@ -286,6 +327,14 @@ class ModulePrinter(TlaExpressions):
                 return self._is_one_of(field, tags, is_wanted=is_wanted)
         fields = terms.set_of([*map(self._literal, wanted.fields)])
         return infix(Tla(f"DOMAIN {value.atom.text}"), "=" if is_wanted else "#", fields)
+
+
+def _without_dummy(ranked: ir.RankingSet) -> Sequence[ir.Binder]:
+    """Return the bound names of a set, or none for `{b in Bool | F}`, which stands for the condition F."""
+    match ranked:
+        case ir.RankingSet((ir.Binder(type=ty.Bool(), domain=None) as only,), ir.Node() as where):
+            return ranked.binders if only.uid in free_uids(where) else ()
+    return ranked.binders
 
 
 def _union(sets: Sequence[Tla]) -> Tla:

@@ -23,6 +23,7 @@ from quorate.tla.reporting.shown import from_shown
 from quorate.tla.reporting.watching import ModuleWatcher
 from quorate.tla.reporting.weak_claims import with_weak_claims
 from quorate.tla.request import Request
+from quorate.tla.translate.behaviour.rankings import ranking_name
 from quorate.verdict import (
     Assurance,
     Diagnosis,
@@ -36,12 +37,10 @@ from quorate.verdict import (
     Verdict,
 )
 from quorate.verdict.agenda import Item, Topic
-from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.notes import Note, note_text, notes_in
 
 _UNDECIDED_ADVICE = "name a lemma with `--lemma`, or give the solver more work with `--solver-limit`"
 _LEMMA_ADVICE = "name a lemma with `--lemma`, or let `quorate infer` find one"
-_NO_LIVENESS = "proofs of modules do not cover liveness"
 _MAY_BE_UNDEFINED = "a step may be undefined"
 WRONG_GUESS = "the translation has added this lemma, but it is false"
 _NEVER_ENABLED = re.compile(r"(\w+) is not enabled in any state .*")
@@ -176,7 +175,7 @@ class ModuleVerdicts:
         if not (items and is_open and verdict.assurance is not Assurance.SELECTED):
             return replace(verdict, left_out=items)
         rows = (
-            PropertyResult(name, "liveness", Status.UNKNOWN, at, message=_NO_LIVENESS, code=UNSUPPORTED)
+            PropertyResult(name, "liveness", Status.UNKNOWN, at, message=f"it has no ranking `{ranking_name(name)}`")
             for name, at in places.items()
         )
         verdict = replace(verdict, properties=(*verdict.properties, *rows), agenda=(*verdict.agenda, *items))

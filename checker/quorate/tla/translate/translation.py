@@ -7,10 +7,10 @@ from functools import partial
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
-from quorate.tla.errors import BadConfiguration, Refusal, TooLarge, Unsupported, UnsupportedProperty
+from quorate.tla.errors import BadConfiguration, BadModule, Refusal, TooLarge, Unsupported, UnsupportedProperty
 from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure, is_liveness
-from quorate.tla.resolve.expressions import Level, Op
+from quorate.tla.resolve.expressions import Definition, Level, Op
 from quorate.tla.resolve.model import Model, conjuncts
 from quorate.tla.resolve.omissions import Omission, find_omissions
 from quorate.tla.translate.behaviour import properties
@@ -22,6 +22,8 @@ from quorate.tla.translate.behaviour.fairness import Conjunct, Fairness, Fairnes
 from quorate.tla.translate.behaviour.initial import InitialStates, translate_init
 from quorate.tla.translate.behaviour.members import find_membership_lemmas
 from quorate.tla.translate.behaviour.properties import Goal, Kind, Property
+from quorate.tla.translate.behaviour.provable import is_usable_fairness, require_provable
+from quorate.tla.translate.behaviour.rankings import ranking_name, translate_ranking
 from quorate.tla.translate.behaviour.schedule import schedule_statements
 from quorate.tla.translate.behaviour.temporal import Literal, Mode
 from quorate.tla.translate.expressions import identifiers
@@ -45,8 +47,8 @@ class TranslationOptions:
     It leaves out the properties and fairness conditions `without`. A spec `for_import` is for the user to edit: it gets
     the assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to
     read. Values of different kinds are unequal in one for an import, and in the comparisons that are `relaxed`. One
-    `for_proof` has the `lemmas` among its invariants, but no liveness or fairness, and can list `Nat`. If it
-    `has_identifiers`, a set of strings or numbers can become a sort.
+    `for_proof` has the `lemmas` among its invariants, and can list `Nat`. Of the liveness properties, it has only
+    those with a ranking and the `unranked` ones. If it `has_identifiers`, a set of strings or numbers can become a sort.
     """
 
     without: Collection[str] = ()
@@ -59,6 +61,7 @@ class TranslationOptions:
     for_proof: bool = False
     lemmas: frozenset[str] = frozenset()
     has_identifiers: bool = False
+    unranked: Collection[str] = ()
 
     def is_strict(self, comparison: Span | None) -> bool:
         """Whether the comparison at this place is undefined for incomparable values, as in TLC."""
@@ -88,7 +91,9 @@ class Translation:
     is_machine_closed: bool = True
     numbers: InfiniteSetChecker = field(default_factory=InfiniteSetChecker)
     unproved: dict[str, Span | None] = field(default_factory=dict)
-    """The properties whose liveness a translation for a proof lacks."""
+    """The properties whose liveness a translation for a proof lacks, because they have no ranking."""
+    unused_fairness: list[Span | None] = field(default_factory=list)
+    """The temporal conjuncts of the specification that a proof of liveness does not assume."""
     added_lemmas: list[str] = field(default_factory=list)
     """The lemmas that the translation adds for a proof. Like a property, each can be left out by its name."""
     unused_assumptions: list[Span | None] = field(default_factory=list)
@@ -211,14 +216,17 @@ class _Pass:
         for word in self._skip_left_out(config.postcondition):
             with _suggest_leaving_out(word.text, word.span):
                 raise Unsupported("`POSTCONDITION` is not supported", word.span, "delete it")
-        self._add_temporal_conjuncts([claim for claim in result.properties if claim.kind is Kind.LIVENESS])
+        self._add_temporal_conjuncts(liveness := [claim for claim in result.properties if claim.kind is Kind.LIVENESS])
+        for claim in liveness if self._choices.for_proof else ():
+            with _suggest_leaving_out(claim.origin, claim.span):
+                require_provable(claim)
         for words, level in ((config.constraints, Level.STATE), (config.action_constraints, Level.ACTION)):
             result.constraints += ((formulas.formula(self._formula_up_to_level(word, level)), level) for word in words)
         if config.view:
             result.view = [
                 formulas.term(item) for item in self._formula_up_to_level(config.view, Level.STATE).tuple_items()
             ] or [TRUE]
-        if self._choices.for_proof and result.properties:
+        if self._choices.for_proof and (result.properties or result.unproved):
             statements = [statement for _, block in result.actions for statement in block]
             lemmas = find_domain_lemmas(result.ty, [*self._model.variables], result.start, statements)
             self._add_lemmas("keeps_its_domain", lemmas)
@@ -238,18 +246,22 @@ class _Pass:
         proved, variables = self._result.abstraction or self._result, [*self._model.variables]
         assumptions = (term for term, _ in proved.assumptions)
         lemmas = find_membership_lemmas(proved.ty, variables, proved.start, proved.actions, assumptions)
-        self._add_lemmas("stays_in_its_sets", lemmas if proved.properties else {})
+        self._add_lemmas("stays_in_its_sets", lemmas if proved.properties or proved.unproved else {})
         described = _find_number_sets(term for term, span in proved.assumptions if span)
         proved.start.signed.update(name for name, clauses in lemmas.items() if _find_number_sets(clauses) - described)
 
     def _temporal_property(self, name: str, formula: Closure) -> list[Property]:
-        """Translate a `PROPERTY`. A proof gets only its safety parts, and the rest is recorded as unproved."""
+        """Translate a `PROPERTY`. Without a ranking, a proof gets only its safety, and the rest is `unproved`."""
         parts = [*conjuncts(formula)]
         changing = variables_written(statement for _, statements in self._result.actions for statement in statements)
         if not self._choices.for_proof:
             return properties.translate_temporal(self._formulas, name, formula, parts, self._init, changing)
         others = [part for part in parts if not self._is_liveness(part)]
         self._result.has_guarded_properties |= not all(map(properties.is_written_as_safety, others))
+        if name in self._choices.unranked or self._model.has_definition(ranking_name(name)):
+            whole = properties.translate_temporal(self._formulas, name, formula, parts, self._init, changing)
+            self._add_rankings(name, [part for part in whole if part.kind is Kind.LIVENESS])
+            return whole
         translated = (
             properties.translate_temporal(self._formulas, name, formula, others, self._init, changing) if others else []
         )
@@ -259,6 +271,15 @@ class _Pass:
             for part in (part for part in safety if part.word == name):
                 part.word += part.suffix
         return safety
+
+    def _add_rankings(self, name: str, parts: Sequence[Property]) -> None:
+        """Give each clause of a property its ranking, unless a search looks for these."""
+        clauses = [(part, position) for part in parts for position in range(len(part.goals))]
+        for number, (part, position) in enumerate(() if name in self._choices.unranked else clauses):
+            goal = part.goals[position]
+            if not isinstance(definition := self._model.root.find(word := ranking_name(name, number)), Definition):
+                raise BadModule(f"this part of `{name}` has no ranking", goal.span, f"define `{word}`")
+            part.goals[position] = replace(goal, ranking=translate_ranking(self._formulas, definition, goal.bounds))
 
     def _is_liveness(self, formula: Closure) -> bool:
         free = [
@@ -287,8 +308,11 @@ class _Pass:
             if names := {*conjunct.names}.intersection(self._choices.without) - claimed:
                 result.left_out |= names
                 result.has_all_fairness = False
-            elif self._choices.for_proof and self._is_liveness(conjunct.formula):
+            elif self._choices.for_proof and not liveness and self._is_liveness(conjunct.formula):
                 result.has_all_fairness = result.is_machine_closed = False
+            elif self._choices.for_proof and not conjunct.is_fairness and self._is_liveness(conjunct.formula):
+                result.unused_fairness.append(conjunct.formula.expr.span)
+                result.is_machine_closed = False
             elif liveness or any(claim.needs_behaviour for claim in result.properties):
                 with _suggest_leaving_out(conjunct.names[-1], conjunct.formula.expr.span):
                     self._add_temporal_conjunct(conjunct, matcher, liveness)
@@ -349,8 +373,14 @@ class _Pass:
                 raise Unsupported(f"the variable `{name}` never gets a value", span, f"add `{name} = …` to `Init`")
         if self._choices.for_proof:
             self._check_infinite_sets()
+            usable = [each for each in result.fairness if is_usable_fairness(result.ty, each, result.actions)]
+            result.unused_fairness += (each.span for each in result.fairness if each not in usable)
+            result.fairness = usable
             result.abstraction = _abstract_unsupported_terms(result)
             self._add_membership_lemmas()
+            if result.unproved and not result.properties:  # the prover needs a property
+                result.added_lemmas.append(word := "steps_are_defined")
+                result.properties.append(Property(Kind.LEMMA, word, "", self._next.expr.span))
         if unknown := sorted(set(self._choices.without) - result.left_out - {*result.added_lemmas}):
             message = f"`--without {unknown[0]}` names no property and no fairness condition of this model"
             raise BadConfiguration(message, None, "name one that the configuration or its specification has")

@@ -12,6 +12,7 @@ from quorate.tla.resolve.expressions import Level
 from quorate.tla.translate.behaviour.cases import Case
 from quorate.tla.translate.behaviour.fairness import Bounds, Fairness, Pattern
 from quorate.tla.translate.behaviour.properties import Goal, Kind, Property
+from quorate.tla.translate.behaviour.rankings import RankedSet, Ranking
 from quorate.tla.translate.behaviour.temporal import Literal, Mode
 from quorate.tla.translate.expressions.parameters import CONFIGURED_ORDER, sort_elements
 from quorate.tla.translate.translation import Translation
@@ -421,6 +422,35 @@ class _Writer:
                     1,
                     whole=True,
                 )
+        for goal in goals:
+            if goal.ranking:
+                self._write_ranking(name, goal.bounds, goal.ranking)
+
+    def _write_ranking(self, name: str, bounds: Bounds, ranking: Ranking) -> None:
+        self._add("")
+        self._add(f"proof {name}", ranking.span)
+        with self._scope.block():
+            self._forall_prefix(bounds)  # it binds the names of the clause
+            for number, each in enumerate(ranking.sets, 1):
+                text = Group(
+                    "decreases " * (number == 1), self._ranked_set_text(each), "," * (number < len(ranking.sets))
+                )
+                self._add(text, each.span, min(number, 2))
+            if ranking.condition:
+                self._add(Group("while ", self._formula_text(ranking.condition)), ranking.span, 1)
+            for hint in ranking.least:
+                with self._scope.block():
+                    among, names = (
+                        self._expressions.binder_set(hint.among),
+                        ", ".join(map(self._scope.bind, hint.names)),
+                    )
+                    self._add(Group(f"least {names} in ", among, " by ", self._formula_text(hint.order)), hint.span, 1)
+
+    def _ranked_set_text(self, ranked: RankedSet) -> Doc:
+        with self._scope.block():
+            names = [self._expressions.binding(*bound) for bound in ranked.bounds]
+            names = names or [f"{self._scope.bind(Local('b', BOOL))} in Bool"]
+            return Group("{", comma_list(names), " | ", self._formula_text(ranked.condition), "}")
 
     def _goal_text(self, goal: Goal) -> Doc:
         literal, operand = goal.literal, Precedence.IMPLIES

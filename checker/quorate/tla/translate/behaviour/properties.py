@@ -11,6 +11,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.errors import BadConfiguration, Unsupported
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Level, Op
+from quorate.tla.translate.behaviour.rankings import Ranking
 from quorate.tla.translate.behaviour.temporal import (
     Clause,
     Literal,
@@ -45,6 +46,7 @@ class Goal:
     span: Span | None
     bounds: tuple[tuple[Local, Term], ...] = ()
     initially: Term | None = None
+    ranking: Ranking | None = None
 
 
 @dataclass
