@@ -129,4 +129,4 @@ def test_a_search_that_runs_out_of_time_keeps_the_proof_of_safety(monkeypatch: p
     monkeypatch.setattr(liveness, "_MIN_SECONDS", 0.0)
     found = inferred(replaced(RETRIES, ("liveness", "invariant Counted\n    done => tries == most\nliveness")))
     assert [p.name for p in found.proved_properties] == ["Counted"]
-    assert found.verdict.cut == "time" and "cut short" in message(found)
+    assert found.verdict.cut == "time" and "gets a tenth of the time limit" in message(found)

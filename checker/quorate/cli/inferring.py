@@ -11,7 +11,7 @@ from quorate.cli import command_line
 from quorate.cli.errors import limit_diagnostic, usage_error
 from quorate.cli.exit_codes import Exit, exit_code_for, worst_exit_code
 from quorate.cli.load_specs import LoadedSpecs
-from quorate.cli.next_command import NextCommand, ranking_advice, recommend
+from quorate.cli.next_command import DEFAULT_SEARCH_SECONDS, NextCommand, longer_time_limit, ranking_advice, recommend
 from quorate.cli.output.console import Console
 from quorate.cli.output.output_files import save_bytes
 from quorate.cli.output.repair_progress import SearchObserver
@@ -42,8 +42,6 @@ from quorate.verdict.repair import ProofRepair
 if TYPE_CHECKING:
     from quorate.proving.modules import ModuleProver
 
-_DEFAULT_TOTAL_SECONDS = 600.0
-
 
 @frozen
 class InferRequest:
@@ -59,7 +57,7 @@ class InferRequest:
 
     @property
     def seconds(self) -> float:
-        return self.total or _DEFAULT_TOTAL_SECONDS
+        return self.total or DEFAULT_SEARCH_SECONDS
 
 
 def infer_files(found: LoadedSpecs, request: InferRequest, formats: Formats, console: Console) -> Exit:
@@ -199,9 +197,7 @@ class _FileSearch:
             return None
         if found.repaired is not None and self.request.write:
             is_done = needs_only_rankings(found) and not found.verdict.cut
-            return (
-                ranking_advice() if is_done else NextCommand("search for what is still missing", ["infer", self.path])
-            )
+            return ranking_advice() if is_done else self._search_on(found, self.path)
         if found.repaired is not None and self.prover.spec.source.invariants:
             return NextCommand(
                 "write the lemmas, first declare the invariant in the file", ["infer", self.path, "--write"]
@@ -211,6 +207,13 @@ class _FileSearch:
         if needs_only_rankings(found) and not found.verdict.cut:
             return ranking_advice()
         return None
+
+    def _search_on(self, found: ProofRepair, *words: str) -> NextCommand:
+        """The command for the rest of a proof whose first part is written. Its time limit is never lower."""
+        total = self.request.total
+        same = ["--time-limit", f"{total:.0f}s"] if total and total > DEFAULT_SEARCH_SECONDS else []
+        limit = longer_time_limit(total) if found.verdict.cut == "time" else same
+        return NextCommand("search for what is still missing", ["infer", *words, *limit])
 
 
 class _ModuleSearch(_FileSearch):
@@ -266,8 +269,7 @@ class _ModuleSearch(_FileSearch):
         if found.repaired is None or (found.is_unfinished and not self.request.write):
             return super().advice(found)
         if found.is_unfinished:
-            words = ["infer", str(saved.saved_path(own)), "--write"]
-            return NextCommand("search for what is still missing", words)
+            return self._search_on(found, str(saved.saved_path(own)), "--write")
         if found.false_lemmas and (self.request.write or not found.proved):
             return None
         if found.proved and not own.invariants:

@@ -3,6 +3,7 @@
 import shlex
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from math import ceil
 from pathlib import Path
 from typing import NamedTuple
 
@@ -22,6 +23,9 @@ from quorate.verdict.check import UNSUPPORTED
 
 _WITHOUT_ADVICE = (Exit.OK, Exit.INTERRUPTED, Exit.INTERNAL)
 _PROVABLE = ("invariant", "initial", "lemma", "step", "liveness")
+DEFAULT_SEARCH_SECONDS = 600.0
+"""The time limit of `infer`."""
+_LONGER = 3
 
 
 class NextCommand(NamedTuple):
@@ -182,6 +186,20 @@ def _with_default_limits(arguments: Sequence[str]) -> NextCommand | None:
     return None if words == list(arguments) else NextCommand("try with the default limits", words)
 
 
+def _with_greater_search_limits(verdict: Verdict | None, context: click.Context) -> NextCommand | None:
+    """The same `infer` with more of what it has run out of. Its default time limit may be lower than the given one."""
+    if verdict is None or verdict.cut == "time":
+        limit = longer_time_limit(context.params["total"])
+        return NextCommand("search for longer", command_line.arguments_with(*limit, without=["--time-limit"]))
+    words = command_line.arguments_with(without=["--memory"])
+    return None if words == command_line.current_arguments() else NextCommand("try with the default memory", words)
+
+
+def longer_time_limit(seconds: float | None) -> list[str]:
+    """The option for a search after one that has run out of these seconds. Each part of it gets more time."""
+    return ["--time-limit", f"{ceil(_LONGER * max(seconds or 0.0, DEFAULT_SEARCH_SECONDS) / 60)}m"]
+
+
 def _explain_error_command(error: Diagnostic) -> NextCommand:
     return NextCommand("understand the error", ["explain", error.code])
 
@@ -208,6 +226,8 @@ def _advice_for_result(result: Result, context: click.Context) -> NextCommand | 
         return _explain_error_command(result.diagnostics[0])
     if result.outcome is Outcome.NOTHING:
         return NextCommand("add a property", ["explain", "language/properties"])
+    if result.outcome is Outcome.BUDGET and context.info_name == "infer":
+        return _with_greater_search_limits(verdict, context) or _advice_for_verdict(result, context)
     if result.outcome is Outcome.BUDGET and (verdict is None or is_proof(verdict)):
         return _with_default_limits(command_line.current_arguments()) or _advice_for_verdict(result, context)
     return _advice_for_verdict(result, context)

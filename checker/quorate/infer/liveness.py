@@ -22,6 +22,7 @@ from quorate.verdict import Cut, Status
 
 _MIN_SECONDS, _SHARE = 60.0, 0.1
 """The time for one property: these seconds, or this part of the time limit if that is more."""
+_SHARE_TEXT = "each liveness property gets a tenth of the time limit, and at least a minute"
 _MAX_PROPOSALS = 4
 
 
@@ -43,8 +44,11 @@ def prove_liveness(
         try:
             found = search.run(options, on_checkpoint)
         except STOPS as stop:
-            found, cut = search.give_up("the search for its proof was cut short"), cause_of(stop)
-            if cut != "time" or total.is_late:
+            cut = cause_of(stop)
+            is_only_its_share = cut == "time" and not total.is_late
+            share = f" after its {budget.clock.seconds:.0f} s: {_SHARE_TEXT}" if is_only_its_share else ""
+            found = search.give_up(f"the search for its proof was cut short{share}")
+            if not is_only_its_share:
                 break
     return replace(found, cut=cut or found.cut, seconds=total.clock.seconds)
 
