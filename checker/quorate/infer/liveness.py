@@ -22,6 +22,7 @@ from quorate.verdict import Cut, Status
 
 _MIN_SECONDS, _SHARE = 60.0, 0.1
 """The time for one property: these seconds, or this part of the time limit if that is more."""
+_SHARE_TEXT = "each liveness property gets a tenth of the time limit, and at least a minute"
 _MAX_PROPOSALS = 4
 
 
@@ -43,8 +44,11 @@ def prove_liveness(
         try:
             found = search.run(options, on_checkpoint)
         except STOPS as stop:
-            found, cut = search.give_up("the search for its proof was cut short"), cause_of(stop)
-            if cut != "time" or total.is_late:
+            cut = cause_of(stop)
+            is_only_its_share = cut == "time" and not total.is_late
+            share = f" after its {budget.clock.seconds:.0f} s: {_SHARE_TEXT}" if is_only_its_share else ""
+            found = search.give_up(f"the search for its proof was cut short{share}")
+            if not is_only_its_share:
                 break
     return replace(found, cut=cut or found.cut, seconds=total.clock.seconds)
 
@@ -54,8 +58,10 @@ def _open_properties(spec: ir.Spec, found: Repair) -> list[str]:
     verdict, liveness = found.verdict, {p.name: p for p in spec.liveness}
     unproved = [p for p in verdict.properties if p.status is not Status.HOLDS]
     subjects = {p.name for p in unproved} | {o.property for o in verdict.obligations if o.status is not Status.HOLDS}
-    if found.cut or verdict.violations or spec.source.is_for_proof or not subjects <= liveness.keys():
+    if found.cut or verdict.violations or not subjects <= liveness.keys():
         return []
+    if spec.source.is_for_proof:  # the rankings of a module cannot be replaced
+        unproved = [p for p in unproved if not any(ranking.name == p.name for ranking in spec.rankings)]
     return [p.name for p in unproved if not p.vacuous and not unsupported_reason(spec, liveness[p.name])]
 
 

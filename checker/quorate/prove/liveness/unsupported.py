@@ -6,7 +6,6 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import monitored_steps
-from quorate.language.analyses.unbounded_types import unbounded_types
 from quorate.language.passes.slow_steps import slow_steps_obstacle
 
 
@@ -16,8 +15,6 @@ def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:
 
 
 def _unsupported_reasons(spec: ir.Spec, property_: ir.Liveness) -> Iterator[str]:
-    for name in unbounded_types(spec) if spec.source.is_for_proof else ():  # its formulas may depend on the bound
-        yield f"proofs of liveness do not support the unbounded type `{name}` of a module"
     yield from filter(None, [slow_steps_obstacle(replace(spec, liveness=(property_,)))])
     for line in property_.slow:
         if line.condition is not None and not Analysis(spec).is_total(line.condition):
