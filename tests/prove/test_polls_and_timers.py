@@ -114,7 +114,7 @@ TWINS = {
     "only the first version counts": (POLL, ("done := true", "done := done or m.version == zero")),
     "only the first version is taken": (POLL, ("done := true", "require m.version == zero\n        done := true")),
     "a reply is optional": (POLL, ("    on Get\n", "    on Get\n        pick b in Bool\n        if b\n    ")),
-    "requests keep fair links busy": (TIMERS_ON_LINKS, ASKING),
+    "polls keep fair links busy": (TIMERS_ON_LINKS, ("timeout poll", "action poll")),
     "each poll resets the deadline": (TIMERS, ("expired := true", "require heard\n        expired := true")),
     "polls are not slow": (TIMERS, ("timeout poll", "action poll")),
     "requests are not slow": (TIMERS, ASKING),

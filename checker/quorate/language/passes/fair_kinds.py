@@ -39,7 +39,7 @@ def is_fair_by_kind(spec: ir.Spec, action: ir.ActionDecl) -> bool:
 
 def is_link_copy(action: ir.ActionDecl) -> bool:
     """Whether `with_fair_kinds` has added the action."""
-    choice = action.fairness and action.fairness.choice
+    choice = None if action.fairness is None else action.fairness.choice
     return choice is not None and _ON_LINK in choice.actions
 
 
