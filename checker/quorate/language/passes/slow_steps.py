@@ -45,7 +45,7 @@ def with_slow_steps(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
     """A result of `prepare_for_fair_runs` with only this property, and with steps in place of its `assuming slow`."""
     span = property_.slow[0].span
     is_early = build.not_(ir.Read(_IS_SLOW, type=t.Bool(), span=span))
-    tests = [*_none_enabled_guards(spec, awaited_actions(without_outcomes(with_fair_copies(spec)), property_), span)]
+    tests = [*_none_enabled_guards(spec, awaited_actions(spec, property_), span)]
 
     def slowed(action: ir.ActionDecl) -> ir.ActionDecl:
         if not is_named_slow(property_, action):
@@ -89,9 +89,10 @@ def required_guards(spec: ir.Spec, property_: ir.Liveness, action: ir.ActionDecl
 
 
 def awaited_actions(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
-    """The fair actions for which the slow steps wait."""
+    """The fair actions for which the slow steps wait, with a copy for each fairness condition."""
     others = {*property_.unawaited, *(line.action for line in property_.slow)}
-    return [action for action in spec.actions if action.fairness is not None and action.qualified not in others]
+    single = without_outcomes(with_fair_copies(spec))
+    return [action for action in single.actions if action.fairness is not None and action.qualified not in others]
 
 
 def limits_in(spec: ir.Spec, action: ir.ActionDecl) -> list[Limit]:

@@ -41,7 +41,7 @@ def with_fair_slow_steps(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
     names = {line.action for line in property_.slow}
     single = without_outcomes(with_fair_copies(spec))
     members = [action for action in single.actions if action.qualified in names and _is_weak(action)]
-    if not members or not (awaited := awaited_actions(single, property_)):
+    if not members or not (awaited := awaited_actions(spec, property_)):
         return slowed
     steps = _AddedSteps(slowed, property_, awaited)
     added = [*steps.stand_ins(members), steps.quiet_state_action()]

@@ -23,7 +23,6 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.order_bounds import guard_against_order_ends, passed_orders
 from quorate.language.analyses.unbounded_types import can_disable
 from quorate.language.ir import build
-from quorate.language.passes.fair_copies import with_fair_copies, without_outcomes
 from quorate.language.passes.links import is_fair_set
 from quorate.language.passes.slow_steps import awaited_actions, is_named_slow, required_guards
 from quorate.language.traverse import assigned_variables, walk_with_callees, with_fresh_uids
@@ -36,7 +35,7 @@ def slow_step_premises(spec: ir.Spec, property_: ir.Liveness) -> dict[str, ir.Ex
     """For the name of each slow action, a formula about its parameters and the state before its step."""
     if not property_.slow:
         return {}
-    disabled = (_disabled_formula(spec, a) for a in _awaited(spec, property_) if not _uses_fair_set(spec, a))
+    disabled = (_disabled_formula(spec, a) for a in awaited_actions(spec, property_) if not _uses_fair_set(spec, a))
     quiet = [guard_against_order_ends(formula, Analysis(spec)) for formula in disabled]
     slow = (action for action in spec.actions if is_named_slow(property_, action))
     parts = {a.qualified: [*(x.condition for x in required_guards(spec, property_, a)), *quiet] for a in slow}
@@ -48,7 +47,7 @@ def with_waiting_guards(spec: ir.Spec, property_: ir.Liveness) -> ir.Spec:
     if not property_.slow:
         return spec
     draining = _draining_handlers(spec, property_)
-    awaited = [action for action in _awaited(spec, property_) if action.qualified not in draining]
+    awaited = [action for action in awaited_actions(spec, property_) if action.qualified not in draining]
     is_known = not any(_uses_fair_set(spec, action) for action in awaited)
 
     slow = [action for action in spec.actions if is_named_slow(property_, action)]
@@ -75,10 +74,6 @@ def _without_choices(action: ir.ActionDecl, keys: set[object]) -> ir.ActionDecl:
     """The action without these choices, which another member could satisfy in its place."""
     kept = [fairness for fairness in action.fairness_conditions if _choice_key(fairness) not in keys]
     return replace(action, fairness=replace(kept[0], more=tuple(kept[1:])) if kept else None)
-
-
-def _awaited(spec: ir.Spec, property_: ir.Liveness) -> list[ir.ActionDecl]:
-    return awaited_actions(without_outcomes(with_fair_copies(spec)), property_)
 
 
 def _disabled_formula(spec: ir.Spec, action: ir.ActionDecl) -> ir.Expr:
