@@ -56,6 +56,13 @@ def test_proved_rankings_hold() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("first", [0, 3], ids=["by kind", "slow"])
+def test_proved_rankings_hold_with_changing_messages_and_slow_steps(first: int) -> None:
+    campaign = compare(seed=0, specs=1, kind="polls", first=first)
+    assert campaign.outcomes["proved"] and not campaign.refused
+
+
+@pytest.mark.slow
 def test_proved_rankings_hold_on_each_network() -> None:
     campaign = compare(seed=0, specs=5, kind="requests")
     assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.refused

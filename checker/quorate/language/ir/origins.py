@@ -39,6 +39,7 @@ class Origin(enum.Enum):
     NEXT_ROUND = enum.auto()
     FAULTS_END = enum.auto()  # the step, and the variable that it sets
     SLOWING = enum.auto()  # the step after which slow steps wait, and the variable that it sets
+    TURNS = enum.auto()  # the steps, the choice and the variable that make slow steps take turns
     BREAK_CONNECTIONS = enum.auto()
     RESENDING = enum.auto()  # a message reappears on fair-lossy links, or all are lost
 
@@ -50,6 +51,7 @@ class Origin(enum.Enum):
     # variables
     UNSENT = enum.auto()  # the messages of a restart that wait for new connections
     ARRIVALS = enum.auto()  # negated by a step on fair-lossy links that changes nothing else
+    COUNTER_STORED = enum.auto()  # negated by a step whose real counterpart may or may not change a counter
     CHOSEN = enum.auto()  # the value of a name that a liveness clause binds
     TOGGLE = enum.auto()  # negated by the steps of a goal
 
