@@ -263,6 +263,8 @@ class _ModuleSearch(_FileSearch):
 
     def advice(self, found: ProofRepair) -> NextCommand | None:
         own = self.prover.request
+        if needs_only_rankings(found) and not found.verdict.cut and (self.request.write or found.repaired is None):
+            return NextCommand("write a ranking", ["explain", "from-tla"])
         if found.repaired is None or (found.is_unfinished and not self.request.write):
             return super().advice(found)
         if found.is_unfinished:
@@ -270,7 +272,7 @@ class _ModuleSearch(_FileSearch):
             return NextCommand("search for what is still missing", words)
         if found.false_lemmas and (self.request.write or not found.proved):
             return None
-        if found.proved and not own.invariants:
+        if (found.proved or found.rankings) and not own.invariants:
             return NextCommand("save this in a module that extends yours", command_line.arguments_with("--write"))
         added = [("--lemma", each.name) for each in found.lemmas]
         pairs = (*(("--invariant", x) for x in own.invariants), *(("--lemma", x) for x in own.lemmas), *added)

@@ -15,6 +15,7 @@ from quorate.support.plurals import count
 from quorate.tla.loading import LoadedModule, read_configuration
 from quorate.tla.mistakes import MISTAKE_CODES
 from quorate.tla.proofs.fixed_constants import has_search_sections
+from quorate.tla.reporting.weak_claims import with_weak_claims
 from quorate.tla.request import ForCheck
 from quorate.tla.values.forms import ModelValue
 from quorate.verdict import Assurance, Outcome, ProofGraph, ProofScope, Status, Verdict
@@ -36,26 +37,37 @@ def may_prove_by_search(module: LoadedModule, options: ProofOptions) -> bool:
 def prove_by_search(
     proof: ModuleTranslation, options: ProofOptions, observer: Observer = NO_OBSERVER
 ) -> Verdict | None:
-    """Return the proof of safety if one search covers all behaviours of the module. Otherwise, return None."""
-    request = replace(proof.request, purpose=ForCheck(), expected=())
+    """Return the proof if one search covers all behaviours of the module, with its liveness if that holds, or None."""
     if not may_prove_by_search(proof.module, options):
         return None
-    request = replace(request, without=(*request.without, *(word.text for word in proof.module.model.config.possible)))
+    is_open = proof.has_liveness and proof.runs.translation.unproved
+    if is_open and (verdict := _search_all(proof, options, observer, liveness=True)):
+        return verdict
     if proof.is_evidently_inductive(options, observer):
         return None  # the prover is quick, and needs no compiler
+    return _search_all(proof, options, observer, liveness=False)
+
+
+def _search_all(
+    proof: ModuleTranslation, options: ProofOptions, observer: Observer, *, liveness: bool
+) -> Verdict | None:
+    request = replace(proof.request, purpose=ForCheck(), expected=())
+    request = replace(request, without=(*request.without, *(word.text for word in proof.module.model.config.possible)))
     limits = search_limits(options)
     with suppress(SpecError), limits.budget.suppress_own_stop():
         instance = ModuleInstance(request)
         instance.require_unchanged(proof.sources)
         if instance.module.stale_translations or not instance.is_direct_and_pure():
             return None
-        searched = instance.check(limits, lambda _: observer.tick(), Method(liveness=False, may_hunt=False)).verdict
+        searched = instance.check(limits, lambda _: observer.tick(), Method(liveness=liveness, may_hunt=False)).verdict
         if searched.cut == "interrupted":
             raise KeyboardInterrupt
-        skipped = {x.name for x in instance.undecided_results(limits) if x.kind == "liveness"}
+        skipped = {x.name for x in instance.undecided_results(limits) if x.kind == "liveness" and not liveness}
         may_be_unsound = any(warning.code not in MISTAKE_CODES for warning in instance.warnings)
         if _is_complete(searched) and skipped <= proof.runs.translation.unproved.keys() and not may_be_unsound:
             verdict = _as_proof(searched, instance, proof)
+            if liveness:
+                return with_weak_claims(verdict, proof.module)
             return proof.verdict_translator().add_unproved_liveness(verdict, is_open=proof.has_liveness)
     return None
 
@@ -77,7 +89,8 @@ def _is_complete(searched: Verdict) -> bool:
     is_exhaustive = searched.assurance is searched.error_free is Assurance.EXHAUSTIVE and not searched.census.frontier
     is_limited = searched.cut or searched.depth_bound is not None or searched.depth_limit
     holds = searched.outcome is Outcome.PASSED and {x.status for x in searched.properties} == {Status.HOLDS}
-    return is_exhaustive and holds and not is_limited and searched.census.states > 0
+    is_qualified = any(x.kind == "liveness" for x in searched.qualified)  # such as a vacuous property
+    return is_exhaustive and holds and not (is_limited or is_qualified) and searched.census.states > 0
 
 
 def _as_proof(searched: Verdict, instance: ModuleInstance, proof: ModuleTranslation) -> Verdict:

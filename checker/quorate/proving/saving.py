@@ -35,10 +35,20 @@ def prove_saved_module(request: Request, repair: ProofRepair, options: ProofOpti
         prover = ModuleProver(with_saved_options(replace(request, is_saved=False)))
         verdict = prover.prove(partial_proof_options(options) if repair.is_unfinished else options, observer=observer)
     if verdict.assurance is Assurance.PROVED:
-        return verdict if repair.proved or not (repair.rankings and repair.repaired) else repair.repaired
+        return _with_open_liveness(verdict, repair)
     if repair.is_unfinished and has_proved_lemmas(verdict, repair.lemmas):
         return replace(verdict, cut=repair.verdict.cut or verdict.cut)
     raise SavedProofFails(verdict.reason)
+
+
+def _with_open_liveness(saved: Verdict, repair: ProofRepair) -> Verdict:
+    """Return the verdict of a saved proof with what the search says about the properties that this leaves out."""
+    found = repair.repaired or saved
+    if repair.rankings and not repair.proved:
+        return found
+    names = {item.name for item in saved.left_out}
+    reasons = (note for note in found.notes if note.partition(" ")[0] in names)
+    return replace(saved, notes=tuple(dict.fromkeys((*saved.notes, *reasons))))
 
 
 def additions_to_save(proof: ModuleTranslation, repair: ProofRepair, choice: ModuleOptions) -> Additions:

@@ -44,6 +44,7 @@ _LEMMA_ADVICE = "name a lemma with `--lemma`, or let `quorate infer` find one"
 _MAY_BE_UNDEFINED = "a step may be undefined"
 WRONG_GUESS = "the translation has added this lemma, but it is false"
 _NEVER_ENABLED = re.compile(r"(\w+) is not enabled in any state .*")
+_FAIRNESS_NOTE = re.compile(r"[\w, ]+ rel(?:y|ies) on fairness")
 _UNDEFINED_ALIKE = ir.Call, ir.Unwrap, ir.At, ir.Suffix, ir.Append, ir.SeqLiteral
 
 
@@ -112,7 +113,7 @@ class ModuleVerdicts:
                     replace(x, message=new.message) if x.name == new.property and x.status is Status.UNKNOWN else x
                     for x in results
                 ]
-        notes = map(self._convert_note, self._merge_notes_about_actions(original.notes))
+        notes = map(self._convert_note, map(self._convert_fairness, self._merge_notes_about_actions(original.notes)))
         verdict = replace(
             original,
             spec=self._runs.translation.model.modules.root.name,
@@ -196,6 +197,15 @@ class ModuleVerdicts:
             uses = [name for name, case in actions.items() if case.word == actions[match[1]].word]
             if match[1] == uses[0] and disabled.issuperset(uses):
                 yield note
+
+    def _convert_fairness(self, note: str) -> str:
+        """Return a note on the fair steps of a proof with the module's conditions in their place. Others stay."""
+        if (match := _FAIRNESS_NOTE.match(note)) is None:
+            return note
+        translation = self._runs.translation
+        spans = filter(None, (fairness.span for fairness in translation.fairness))
+        texts = dict.fromkeys(f"`{translation.model.modules.one_line_text(span)}`" for span in spans)
+        return f"{match[0]}: {', '.join(texts)}"
 
     def _convert_note(self, text: str) -> str:
         """Return the facts of a note, and its advice to add an assumption."""

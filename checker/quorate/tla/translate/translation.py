@@ -48,7 +48,8 @@ class TranslationOptions:
     the assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to
     read. Values of different kinds are unequal in one for an import, and in the comparisons that are `relaxed`. One
     `for_proof` has the `lemmas` among its invariants, and can list `Nat`. Of the liveness properties, it has only
-    those with a ranking and the `unranked` ones. If it `has_identifiers`, a set of strings or numbers can become a sort.
+    those with a ranking and the `unranked` ones. If it `has_identifiers`, a set of strings or numbers can become a
+    sort.
     """
 
     without: Collection[str] = ()
@@ -217,9 +218,10 @@ class _Pass:
             with _suggest_leaving_out(word.text, word.span):
                 raise Unsupported("`POSTCONDITION` is not supported", word.span, "delete it")
         self._add_temporal_conjuncts(liveness := [claim for claim in result.properties if claim.kind is Kind.LIVENESS])
-        for claim in liveness if self._choices.for_proof else ():
-            with _suggest_leaving_out(claim.origin, claim.span):
-                require_provable(claim)
+        for name in dict.fromkeys(claim.origin for claim in liveness if self._choices.for_proof):
+            parts = [claim for claim in liveness if claim.origin == name]
+            with _suggest_leaving_out(name, parts[0].span):
+                self._add_rankings(name, parts)
         for words, level in ((config.constraints, Level.STATE), (config.action_constraints, Level.ACTION)):
             result.constraints += ((formulas.formula(self._formula_up_to_level(word, level)), level) for word in words)
         if config.view:
@@ -259,9 +261,7 @@ class _Pass:
         others = [part for part in parts if not self._is_liveness(part)]
         self._result.has_guarded_properties |= not all(map(properties.is_written_as_safety, others))
         if name in self._choices.unranked or self._model.has_definition(ranking_name(name)):
-            whole = properties.translate_temporal(self._formulas, name, formula, parts, self._init, changing)
-            self._add_rankings(name, [part for part in whole if part.kind is Kind.LIVENESS])
-            return whole
+            return properties.translate_temporal(self._formulas, name, formula, parts, self._init, changing)
         translated = (
             properties.translate_temporal(self._formulas, name, formula, others, self._init, changing) if others else []
         )
@@ -273,7 +273,9 @@ class _Pass:
         return safety
 
     def _add_rankings(self, name: str, parts: Sequence[Property]) -> None:
-        """Give each clause of a property its ranking, unless a search looks for these."""
+        """Give each clause of a property its ranking, unless a search looks for these. Raises a Refusal."""
+        for part in parts:
+            require_provable(part)
         clauses = [(part, position) for part in parts for position in range(len(part.goals))]
         for number, (part, position) in enumerate(() if name in self._choices.unranked else clauses):
             goal = part.goals[position]
