@@ -45,6 +45,7 @@ _STATES = 700  # of each instance; a proposal fits them all
 _FIRST_MOVES = 1_500  # of each instance, on which all candidates are measured
 _ADDED_POINTS = 60  # of those at which a proposal fails
 _MAX_ROUNDS = 6
+_SMALL_NUMBER = 2
 _MAX_CANDIDATES = 1_500
 
 
@@ -191,6 +192,16 @@ def _spread(points: list[Point]) -> Iterator[Point]:
         yield from points[start : start + 2]
 
 
+def _with_small_numbers(spec: ir.Spec, decl: ir.InstanceDecl) -> Iterator[ir.InstanceDecl]:
+    """For a module, an instance whose sample can reach the end of its runs. A configuration is often too large."""
+    small = tuple(
+        (name, replace(x, value=min(x.value, _SMALL_NUMBER)) if isinstance(x, ir.Const) and x.type == ty.Int() else x)
+        for name, x in decl.constants
+    )
+    if spec.source.is_for_proof and small != decl.constants:
+        yield replace(decl, constants=small)
+
+
 def _sampled_instances(spec: ir.Spec, liveness: ir.Liveness) -> list[ir.InstanceDecl]:
     """An instance of the spec, and a larger one, in which fewer sets shrink by accident."""
     checking = [decl for decl in spec.instances if decl.only is None or liveness.name in decl.only]
@@ -203,6 +214,7 @@ def _sampled_instances(spec: ir.Spec, liveness: ir.Liveness) -> list[ir.Instance
         each
         for decl in (checking or spec.instances)[:1]
         for each in (
+            *_with_small_numbers(spec, decl),
             decl,
             replace(
                 decl,
