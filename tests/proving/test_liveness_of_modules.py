@@ -216,7 +216,9 @@ def random_module(seed):
     groups = choose([[["Start(p)", "End(p)"]], [["Start(p)"], ["End(p)"]]])
     target = choose(['"done"'] * 5 + ['IF tick THEN "new" ELSE "done"'])
     goal = choose([r'pc[p] = "done"', r'(\A q \in Proc : pc[q] = "done")'])
-    form = choose(["<>({})", "[]<>({})", "<>[]({})", 'pc[p] = "busy" ~> {}', "~tick => <>({})"]).format(goal)
+    form = choose(
+        ["<>({})", "[]<>({})", "<>[]({})", 'pc[p] = "busy" ~> {}', "~tick => <>({})", "Proc # {{p}} => []<>({})"]
+    ).format(goal)
     sets = r'<<{q \in Proc : pc[q] # "done"}, {q \in Proc : pc[q] = "new"}>>'
     return redefined(
         JOBS,

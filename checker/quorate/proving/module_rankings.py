@@ -7,6 +7,7 @@ the module is proved again with that text. So a bug in the search or the printer
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from typing import cast
 
 from quorate.language.load import reload_with_warnings
 from quorate.prove.options import TRIAL, ProofOptions
@@ -17,7 +18,7 @@ from quorate.proving.prover import InferOptions, Observer
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation, is_refuted
 from quorate.source import SpecError
-from quorate.support.budget import STOPS, Budget, Stopwatch, cause_of
+from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, cause_of, stop_for
 from quorate.tla.errors import UnsupportedProperty
 from quorate.tla.proofs.guesses import as_added_definition
 from quorate.tla.request import Request
@@ -127,12 +128,11 @@ class _PropertySearch:
             assumed.drop_range_guesses(self._options, self._observer)
         with assumed.errors_in_module():
             result = self._search.run(assumed.spec, self._options.without_stored_failures(), lambda _: None)
-            if result.verdict.cut == "interrupted":
-                raise KeyboardInterrupt
+            if result.verdict.cut and not (result.proved or result.verdict.violations):
+                raise stop_for(cast(Cause, result.verdict.cut))  # a proof has no limit on states or disk
             if not result.proved:
-                verdict = translate_result(
-                    replace(result, verdict=result.repaired or result.verdict, repaired=None), assumed
-                ).verdict
+                last = ProofRepair(result.repaired or result.verdict, result.text)
+                verdict = translate_result(last, assumed).verdict
                 if is_refuted(verdict):
                     return ProofRepair(verdict, self._found.text)
                 raise _NoRanking(self._explain(verdict))
@@ -142,9 +142,7 @@ class _PropertySearch:
 
     def _explain(self, verdict: Verdict) -> str:
         rows = (row for row in verdict.properties if row.kind == "liveness" and row.status is not Status.HOLDS)
-        message = next((row.message for row in rows), "")
-        if verdict.cut:
-            return "the search for its ranking was cut short"
+        message = next((row.message for row in rows), "")  # one about a `proof` has the words of a spec
         return message if message and "`proof" not in message else "no ranking was found"
 
     def _with_text(self, result: ProofRepair, assumed: ModuleTranslation) -> ProofRepair:

@@ -160,13 +160,17 @@ def _normal_clauses(formulas: Formulas, formula: Closure) -> list[Clause]:
 
 
 def _with_premise_inside(clause: Clause, changing: AbstractSet[str]) -> Clause:
-    """Return `[](P => Q)` for `P => []Q`, if P has one value in each behaviour. Any other clause stays."""
-    match clause.literals_in(Mode.NOW), clause.literals_in(Mode.ALWAYS), len(clause.literals):
-        case [Literal(formula=other, needs_step=None)], [always], 2 if not other.next and other.reads.isdisjoint(
+    """Return `[](P => Q)` for `P => []Q`, if P has one value in each behaviour. Any other clause stays.
+
+    Such a P also moves into `[]<>Q`, `<>[]Q` and `R ~> Q`.
+    """
+    later = clause.literals_in(Mode.ALWAYS, Mode.RECURRING, Mode.STABLE, Mode.LEADS_TO)
+    match clause.literals_in(Mode.NOW), later, len(clause.literals):
+        case [Literal(formula=other, needs_step=None)], [goal], 2 if not other.next and other.reads.isdisjoint(
             changing
         ):
-            formula = logic.implication(logic.negation(other), always.formula)
-            return replace(clause, literals=(replace(always, formula=formula),))
+            formula = logic.implication(logic.negation(other), goal.formula)
+            return replace(clause, literals=(replace(goal, formula=formula),))
     return clause
 
 
