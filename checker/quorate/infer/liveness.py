@@ -40,6 +40,7 @@ def prove_liveness(
         if name in holding_properties(found.verdict):  # its `by strong` has needed an earlier one
             continue
         budget = total.sub_budget(max(_MIN_SECONDS, _SHARE * (total.seconds or 0.0)))
+        budget = total if spec.source.is_for_proof else budget  # the search of a module has shared its time already
         search = _PropertySearch(spec, found, name, budget, progress)
         try:
             found = search.run(options, on_checkpoint)
