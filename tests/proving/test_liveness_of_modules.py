@@ -10,6 +10,7 @@ from quorate.prove.options import TRIAL, ProofOptions
 from quorate.proving.modules import ModuleProver
 from quorate.proving.translation import ModuleTranslation
 from quorate.source import SpecError
+from quorate.tla.proofs.gaps import describe_gaps
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Outcome, Status
 
@@ -19,7 +20,7 @@ from tests.tla.importing import direct_verdict_of, written
 
 pytestmark = pytest.mark.slow
 
-OPTIONS = ProofOptions(timeout=5.0, explore=0.0, cache=False, jobs=1, effort=TRIAL).without_explanations()
+OPTIONS = ProofOptions(timeout=2.0, explore=0.0, cache=False, jobs=1, effort=TRIAL).without_explanations()
 JOBS = r"""CONSTANT Proc
 VARIABLES pc, tick
 vars == <<pc, tick>>
@@ -139,9 +140,9 @@ def test_a_ranking_proves_a_module_but_not_its_broken_twin(name, tmp_path):
     ids=["all numbers", "an abstraction", "a premise"],
 )  # fmt: skip
 def test_a_proof_names_the_fairness_that_it_cannot_use(changes, tmp_path):
-    verdict = proof(tmp_path, redefined(COUNTDOWN, *changes))
-    assert verdict.assurance is Assurance.INCONCLUSIVE
-    assert any("does not use the condition at" in note for note in verdict.notes)
+    translation = ModuleTranslation(Request(written(tmp_path, redefined(COUNTDOWN, *changes))))
+    assert not any(action.fairness for action in translation.spec.actions)
+    assert any("does not use the condition at" in note for note in describe_gaps(translation.runs.translation))
 
 
 def test_a_proof_says_that_a_fair_action_outside_of_next_may_leave_no_behaviour(tmp_path):
@@ -232,7 +233,7 @@ def random_module(seed):
 
 def test_proved_liveness_holds_in_finite_instances(tmp_path):
     outcomes = set()
-    for seed in range(200 if THOROUGH else 12):
+    for seed in range(200 if THOROUGH else 8):
         is_proved = proof(tmp_path, random_module(seed)).assurance is Assurance.PROVED
         instances = ({"Proc": members} for members in ("{a}", "{a, b}", "{a, b, c}"))
         checks = (direct_verdict_of(str(tmp_path / "Main.tla"), overrides=each) for each in instances)

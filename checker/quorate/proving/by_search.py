@@ -23,6 +23,7 @@ from quorate.verdict.agenda import WHOLE_PROOF, Item, Topic
 
 _MAX_STATES, _MAX_DEPTH, _MAX_SECONDS = 1_000_000, 2_000, 60.0
 """Limits that end the search of an infinite module soon, so that the prover gets it. The time includes compiling."""
+_OPEN_LIVENESS = "the search has not confirmed the liveness, which may be false: run `quorate check`"
 
 
 def may_prove_by_search(module: LoadedModule, options: ProofOptions) -> bool:
@@ -45,7 +46,8 @@ def prove_by_search(
         return verdict
     if proof.is_evidently_inductive(options, observer):
         return None  # the prover is quick, and needs no compiler
-    return _search_all(proof, options, observer, liveness=False)
+    verdict = _search_all(proof, options, observer, liveness=False)
+    return replace(verdict, notes=(*verdict.notes, _OPEN_LIVENESS)) if verdict and is_open else verdict
 
 
 def _search_all(

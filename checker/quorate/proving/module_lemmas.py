@@ -37,7 +37,7 @@ from quorate.tla.proofs.assumptions import (
     propose_orders,
     propose_signs,
 )
-from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict import Status, Verdict
 from quorate.verdict.repair import NewLemma, ProofRepair
 
 _TRIAL_SECONDS = 2.0  # of work for each obligation of a proof that may fail
@@ -264,7 +264,7 @@ class _LemmaProver:
         with suppress(SpecError):
             if (verdict := self.prove(assumptions, self.brief)).cut == "interrupted":
                 raise KeyboardInterrupt
-            if verdict.assurance is Assurance.PROVED or (verdict.unprovable and is_safety_proved(verdict)):
+            if is_safety_proved(verdict):
                 return verdict
         return None
 
