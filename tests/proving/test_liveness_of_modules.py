@@ -38,6 +38,7 @@ LiveRanking(p) == <<pc[p] # "done", pc[p] = "new">>
 COUNTDOWN = r"""CONSTANTS Proc, N
 ASSUME N \in Nat
 VARIABLE left
+Busy == {p \in Proc : left[p] > 0}
 Init == left = [p \in Proc |-> N]
 Work(p) == left[p] > 0 /\ left' = [left EXCEPT ![p] = @ - 1]
 Next == \E p \in Proc : Work(p)
@@ -86,7 +87,6 @@ def quorate(tmp_path, monkeypatch, capfd):
     return command
 
 
-ALL_RANKED = r'LiveRanking == <<{p \in Proc : pc[p] # "done"}, {p \in Proc : pc[p] = "new"}>>'
 TWINS = {
     "each process": (JOBS, [], r"Fair == \A p \in Proc : WF_vars(Start(p))"),
     "a choice has no idle member": (
@@ -106,7 +106,11 @@ TWINS = {
     ),
     "one choice for all": (
         JOBS,
-        [r"Fair == WF_vars(\E p \in Proc : Start(p) \/ End(p))", r'Live == <>[](\A p \in Proc : pc[p] = "done")', ALL_RANKED],
+        [
+            r"Fair == WF_vars(\E p \in Proc : Start(p) \/ End(p))",
+            r'Live == <>[](\A p \in Proc : pc[p] = "done")',
+            r'LiveRanking == <<{p \in Proc : pc[p] # "done"}, {p \in Proc : pc[p] = "new"}>>',
+        ],
         "Fair == WF_vars(Next)",
     ),
     "two clauses": (
@@ -117,6 +121,14 @@ TWINS = {
             r'LiveRanking2(p) == pc[p] = "busy"',
         ],
         r'Live == \A p \in Proc : (pc[p] = "new" ~> pc[p] = "done") /\ []<>(pc[p] = "busy")',
+    ),
+    "the least element": (
+        COUNTDOWN,
+        [
+            r"Work(p) == p \in Busy /\ (\A q \in Busy : left[p] <= left[q]) /\ left' = [left EXCEPT ![p] = 0]",
+            r"LiveRanking == [decreases |-> Busy, least |-> [q \in Busy |-> left[q]]]",
+        ],
+        r"Work(p) == p \in Busy /\ (\A q \in Busy : left[p] < left[q]) /\ left' = [left EXCEPT ![p] = 0]",
     ),
     "numbers": (COUNTDOWN, [], r"Next == \E p \in Proc : Work(p) \/ left' = [left EXCEPT ![p] = @ + 1]"),
 }  # fmt: skip
@@ -134,7 +146,7 @@ def test_a_ranking_proves_a_module_but_not_its_broken_twin(name, tmp_path):
     "changes",
     [
         [r"Work(p) == \E n \in Nat : n < left[p] /\ left' = [left EXCEPT ![p] = n]"],
-        [r"Work(p) == left[p] > 0 /\ (CHOOSE s \in SUBSET Proc : p \in s) = Proc /\ left' = [left EXCEPT ![p] = @ - 1]"],
+        [r"Work(p) == (CHOOSE s \in SUBSET Proc : p \in s) = Proc /\ left' = [left EXCEPT ![p] = 0]"],
         ["Fair == N > 5 => WF_left(Next)"],
     ],
     ids=["all numbers", "an abstraction", "a premise"],

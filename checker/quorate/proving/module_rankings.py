@@ -101,6 +101,8 @@ class _PropertySearch:
 
     def run(self) -> ProofRepair:
         """Search for every size, and then with the configured sets. Raises _NoRanking, SpecError and the STOPS."""
+        if not self._proof.module.model.behaviour().others:
+            raise _NoRanking("the specification has no fairness")
         with self._observer.stage("checking", self._options.total):
             proposed = (proposal.formula for proposal in first_proposals(self._proof))
             assumptions = tuple(dict.fromkeys((*self._found.assumptions, *proposed)))
@@ -134,7 +136,8 @@ class _PropertySearch:
                 last = ProofRepair(result.repaired or result.verdict, result.text)
                 verdict = translate_result(last, assumed).verdict
                 if is_refuted(verdict):
-                    return ProofRepair(verdict, self._found.text)
+                    note = f"to prove the other properties, add `--without {self._name}`"
+                    return ProofRepair(replace(verdict, notes=(*verdict.notes, note)), self._found.text)
                 raise _NoRanking(self._explain(verdict))
             ranked = self._with_text(result, assumed)
         with self._observer.stage("proving", self._options.total):
