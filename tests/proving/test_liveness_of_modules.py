@@ -88,7 +88,7 @@ def quorate(tmp_path, monkeypatch, capfd):
 
 
 TWINS = {
-    "each process": (JOBS, [], r"Fair == \A p \in Proc : WF_vars(Start(p))"),
+    "each process": (JOBS, [], r"Fair == \A p \in {q \in Proc : Proc # {q}} : WF_vars(Start(p) \/ End(p))"),
     "a choice has no idle member": (
         JOBS,
         [r"Fair == \A p \in Proc : SF_vars(Start(p)) /\ WF_vars(End(p))"],
@@ -224,7 +224,8 @@ def random_module(seed):
         action = f"({r' \/ '.join([*actions, *choose([[], [], [], ['Spin(p)']])])})"
         action = choose(["{}"] * 5 + [r"tick /\ {}", r"{} /\ pc' # pc", r"(ENABLED {0}) /\ {0}"]).format(action)
         head = choose(["WF", "WF", "SF"]) + "_" + choose(["vars", "vars", "vars", "pc", "pc", "<<tick>>"])
-        return choose([rf"(\A p \in Proc : {head}({action}))"] * 2 + [rf"{head}(\E p \in Proc : {action})"])
+        among = choose(["Proc"] * 5 + [r"{q \in Proc : Proc # {q}}"])
+        return choose([rf"(\A p \in {among} : {head}({action}))"] * 2 + [rf"{head}(\E p \in Proc : {action})"])
 
     groups = choose([[["Start(p)", "End(p)"]], [["Start(p)"], ["End(p)"]]])
     target = choose(['"done"'] * 5 + ['IF tick THEN "new" ELSE "done"'])

@@ -93,7 +93,7 @@ def test_a_search_does_not_pass_with_a_false_property(formula, tmp_path):
 def test_a_search_names_what_it_does_not_prove(tmp_path):
     text = replaced(DIAL, ("Inv ==", "Ends == <>(x = 7)\nInv =="), ("INVARIANT", "PROPERTY Ends INVARIANTS Low"))
     verdict = searched(tmp_path, text, without=["Low"])
-    assert verdict.unprovable == ("Ends",) and verdict.outcome is api.Outcome.UNKNOWN
+    assert verdict.reason == "no proof of Ends" and verdict.outcome is api.Outcome.UNKNOWN
     assert verdict.scope.uncovered == ("Low",) and "all its 3 states" in verdict.scope.sizes[0]
     assert searched(tmp_path, DIAL, lemmas=["x > 0"]) is None
 
