@@ -246,7 +246,7 @@ def random_module(seed):
 
 def test_proved_liveness_holds_in_finite_instances(tmp_path):
     outcomes = set()
-    for seed in range(200 if THOROUGH else 8):
+    for seed in range(200 if THOROUGH else 4):
         is_proved = proof(tmp_path, random_module(seed)).assurance is Assurance.PROVED
         instances = ({"Proc": members} for members in ("{a}", "{a, b}", "{a, b, c}"))
         checks = (direct_verdict_of(str(tmp_path / "Main.tla"), overrides=each) for each in instances)

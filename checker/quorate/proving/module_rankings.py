@@ -23,7 +23,7 @@ from quorate.tla.errors import UnsupportedProperty
 from quorate.tla.proofs.guesses import as_added_definition
 from quorate.tla.request import Request
 from quorate.tla.translate.behaviour.rankings import ranking_name
-from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict import Assurance, Cut, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import NewLemma, ProofRepair
 
@@ -42,7 +42,8 @@ def add_rankings(
     if not names or verdict.cut or safety.false_lemmas:
         return safety
     clock, budget = Stopwatch(), Budget(search.seconds and max(_MIN_SECONDS, search.seconds - safety.seconds))
-    found, reasons, cut = safety, dict[str, tuple[str, str]](), verdict.cut
+    found, reasons = safety, dict[str, tuple[str, str]]()
+    cut: Cut = ""
     for number, name in enumerate(names):
         share = InferOptions(budget.seconds_left and budget.seconds_left / (len(names) - number), hunt=search.hunt)
         try:

@@ -3,7 +3,7 @@
 `instances` gives the states of a counterexample their constants and replays its run, `verdicts` puts a whole verdict
 into the module's words, `scope` says what a proof covers, and `gaps` what it does not know.
 
-`printer` writes formulas of the translation as TLA+. Before that, `expansion` removes what the module has no name for,
+`printer` writes formulas and rankings as TLA+. Before that, `expansion` removes what the module has no name for,
 quantifiers get `finite_domains`, and `options` become `module_terms` in the module's `notations`.
 
 **A module is proved as a spec** (`proving/translation.py`), so it gets the same kernel and validation. This translation

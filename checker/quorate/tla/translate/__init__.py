@@ -8,7 +8,8 @@ model is translated again and again, until no type changes. Only the terms of th
 * `typed/` has the types, terms and statements.
 * `operations/` builds terms for sets, functions, numbers and folds.
 * `expressions/` translates the formulas and actions of a module.
-* `behaviour/` translates the initial predicate, the next-state action, fairness and properties.
+* `behaviour/` translates the initial predicate, the next-state action, fairness and properties. Its `provable` says
+  which liveness a proof takes, and why that is sound.
 
 **A recursion that is a fold loses its recursion in the translation** (`expressions/recursions.py`). A spec can write
 `sum`, `max` and quantifiers directly, so the prover needs no induction over definitions.
