@@ -27,7 +27,8 @@ def with_weak_claims(verdict: Verdict, module: LoadedModule) -> Verdict:
 
         def qualify(result: PropertyResult) -> PropertyResult:
             origin = result.name if result.name in names else result.name.rpartition("_")[0]
-            if origin not in names or not (result.status is Status.HOLDS or result.code == UNSUPPORTED):
+            is_unproved = module.request.for_proof and result.kind == "liveness" and result.status is Status.UNKNOWN
+            if origin not in names or not (result.status is Status.HOLDS or result.code == UNSUPPORTED or is_unproved):
                 return result
             if result.kind == INITIAL_KIND:
                 return _add_message(result, _ONLY_INITIALLY) if origin in of_states else result
