@@ -86,5 +86,5 @@ def test_sets_that_share_an_element_are_not_two_sorts(tmp_path):
 
 def test_a_premise_about_a_variable_that_changes_is_not_read_as_one_about_each_state(tmp_path):
     text = "VARIABLE x\nInit == x = 0\nNext == x' = 1 - x\nSafe == x = 0 => [](x = 0)\n-- PROPERTY Safe"
-    translation = translated(tmp_path, text).runs.translation
+    translation = ModuleTranslation(Request(written(tmp_path, text))).runs.translation
     assert [*translation.unproved] == ["Safe"] and not any(claim.origin for claim in translation.properties)
