@@ -7,6 +7,7 @@ the module is proved again with that text. So a bug in the search or the printer
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from typing import cast
 
 from quorate.language.load import reload_with_warnings
 from quorate.prove.options import TRIAL, ProofOptions
@@ -17,12 +18,12 @@ from quorate.proving.prover import InferOptions, Observer
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation, is_refuted
 from quorate.source import SpecError
-from quorate.support.budget import STOPS, Budget, Stopwatch, cause_of
+from quorate.support.budget import STOPS, Budget, Cause, Stopwatch, cause_of, stop_for
 from quorate.tla.errors import UnsupportedProperty
 from quorate.tla.proofs.guesses import as_added_definition
 from quorate.tla.request import Request
 from quorate.tla.translate.behaviour.rankings import ranking_name
-from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict import Assurance, Cut, Status, Verdict
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import NewLemma, ProofRepair
 
@@ -41,7 +42,8 @@ def add_rankings(
     if not names or verdict.cut or safety.false_lemmas:
         return safety
     clock, budget = Stopwatch(), Budget(search.seconds and max(_MIN_SECONDS, search.seconds - safety.seconds))
-    found, reasons, cut = safety, dict[str, tuple[str, str]](), verdict.cut
+    found, reasons = safety, dict[str, tuple[str, str]]()
+    cut: Cut = ""
     for number, name in enumerate(names):
         share = InferOptions(budget.seconds_left and budget.seconds_left / (len(names) - number), hunt=search.hunt)
         try:
@@ -100,6 +102,8 @@ class _PropertySearch:
 
     def run(self) -> ProofRepair:
         """Search for every size, and then with the configured sets. Raises _NoRanking, SpecError and the STOPS."""
+        if not self._proof.module.model.behaviour().others:
+            raise _NoRanking("the specification has no fairness")
         with self._observer.stage("checking", self._options.total):
             proposed = (proposal.formula for proposal in first_proposals(self._proof))
             assumptions = tuple(dict.fromkeys((*self._found.assumptions, *proposed)))
@@ -127,14 +131,14 @@ class _PropertySearch:
             assumed.drop_range_guesses(self._options, self._observer)
         with assumed.errors_in_module():
             result = self._search.run(assumed.spec, self._options.without_stored_failures(), lambda _: None)
-            if result.verdict.cut == "interrupted":
-                raise KeyboardInterrupt
+            if result.verdict.cut and not (result.proved or result.verdict.violations):
+                raise stop_for(cast(Cause, result.verdict.cut))  # a proof has no limit on states or disk
             if not result.proved:
-                verdict = translate_result(
-                    replace(result, verdict=result.repaired or result.verdict, repaired=None), assumed
-                ).verdict
+                last = ProofRepair(result.repaired or result.verdict, result.text)
+                verdict = translate_result(last, assumed).verdict
                 if is_refuted(verdict):
-                    return ProofRepair(verdict, self._found.text)
+                    note = f"to prove the other properties, add `--without {self._name}`"
+                    return ProofRepair(replace(verdict, notes=(*verdict.notes, note)), self._found.text)
                 raise _NoRanking(self._explain(verdict))
             ranked = self._with_text(result, assumed)
         with self._observer.stage("proving", self._options.total):
@@ -142,9 +146,7 @@ class _PropertySearch:
 
     def _explain(self, verdict: Verdict) -> str:
         rows = (row for row in verdict.properties if row.kind == "liveness" and row.status is not Status.HOLDS)
-        message = next((row.message for row in rows), "")
-        if verdict.cut:
-            return "the search for its ranking was cut short"
+        message = next((row.message for row in rows), "")  # one about a `proof` has the words of a spec
         return message if message and "`proof" not in message else "no ranking was found"
 
     def _with_text(self, result: ProofRepair, assumed: ModuleTranslation) -> ProofRepair:
