@@ -123,7 +123,8 @@ class _PropertySearch:
     def _find_lemmas(self, ranked: ir.Spec, options: RepairOptions) -> Repair:
         proof = options.proof.with_network(in_transit=ranked.has_transit)
         trial = Trial(self._name, tuple(each.helpers for each in self._unproved))
-        return repair(ranked, RepairOptions(proof, self._budget.seconds_left, trial=trial), self._progress)
+        known = tuple(guess for each in self._unproved for guess in each.guesses)
+        return repair(ranked, RepairOptions(proof, self._budget.seconds_left, known, trial=trial), self._progress)
 
     def _explain_failure(self, trial: Repair) -> str:
         if trial.stuck:

@@ -1,6 +1,6 @@
 """Candidates for the sets of a ranking: the elements with a property, and numbers as sets that are as large."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from functools import cached_property
 
@@ -17,8 +17,10 @@ from quorate.language.analyses.transit import (
     transit_variables,
 )
 from quorate.language.analyses.unbounded_types import unbounded_types_in
+from quorate.language.control_paths import control_paths_of
 from quorate.language.ir import build
 from quorate.language.traverse import subterms, walk_with_callees, with_fresh_uids
+from quorate.prove.liveness.footprints import moved_labels
 from quorate.support.frozen import frozen_by_identity
 
 
@@ -27,13 +29,14 @@ class Candidate:
     """The set of all choices of the binders that satisfy the condition. Without binders, it is empty or not.
 
     `is_number`: the last binder only counts, so the condition cannot restrict another set. `least` has the positions of
-    which a proof needs the first.
+    which a proof needs the first. `is_label`: the condition is one test of a program counter.
     """
 
     binders: tuple[ir.Binder, ...]
     condition: ir.Expr
     is_number: bool = False
     least: ir.Expr | None = None
+    is_label: bool = False
 
     @cached_property
     def cost(self) -> int:
@@ -86,17 +89,34 @@ def compared_keys(vocabulary: Vocabulary) -> Iterator[tuple[ir.Binder, ir.Expr]]
                 yield name, term
 
 
+def _program_counters(spec: ir.Spec) -> set[str]:
+    """The variables that steps only move from one label to another."""
+    paths = (path for action in spec.actions for path in control_paths_of(spec, action))
+    moves = {(u.variable, moved_labels(path, u) is not None) for path in paths for u in path.updates}
+    return {name for name, _ in moves if (name, False) not in moves}
+
+
+def _tests_label(atom: ir.Expr, counters: Collection[str]) -> bool:
+    match atom:
+        case ir.Binary("==" | "!=", ir.Read(name) | ir.At(ir.Read(name)), ir.Const()):
+            return name in counters
+        case _:
+            return False
+
+
 def _from_atoms(vocabulary: Vocabulary) -> Iterator[Candidate]:
+    counters = _program_counters(vocabulary.spec)
     for atom in vocabulary.atoms:
         names, defined = vocabulary.names_in(atom), f.definedness_conditions(atom)
+        is_label = _tests_label(atom, counters)
         if any(
             binder.domain is not None and atom == build.compare(build.use(binder), "in", binder.domain)
             for binder in names
         ):
             yield Candidate(names, build.boolean(True, atom.span))
             continue
-        yield Candidate(names, whole := build.all_of([*defined, atom]))
-        yield Candidate(names, f.negate(whole))
+        yield Candidate(names, whole := build.all_of([*defined, atom]), is_label=is_label)
+        yield Candidate(names, f.negate(whole), is_label=is_label)
         if defined:
             yield Candidate(names, build.all_of([*defined, f.negate(atom)]))
 

@@ -9,6 +9,7 @@ from operator import or_
 
 from quorate.infer.rankings.candidates import Candidate, compared_keys, generate_candidates
 from quorate.infer.rankings.condition import find_condition, moves_around
+from quorate.infer.rankings.holders import guess_holders
 from quorate.infer.rankings.sample import (
     UNMEASURABLE,
     Change,
@@ -50,10 +51,11 @@ _MAX_CANDIDATES = 1_500
 
 @frozen
 class Proposal:
-    """The lines of a proof, and the fair steps that it needs in the sample."""
+    """The lines of a proof, the fair steps that it needs in the sample, and guesses for its lemmas."""
 
     lines: tuple[str, ...]
     helpers: frozenset[str]
+    guesses: tuple[ir.Expr, ...] = ()
 
 
 class ProofProposer:
@@ -77,6 +79,7 @@ class ProofProposer:
         for decl in _sampled_instances(spec, liveness):
             with suppress(SpecError, EvaluationError):  # `check` reports the errors of instances
                 self._add_instance(instantiate(prepare_for_stepping(spec, decl), decl))
+        self._guesses = tuple(guess_holders(spec, Sample(spec, clause, self._outlooks), self._candidates))
 
     @property
     def has_sample(self) -> bool:
@@ -147,7 +150,8 @@ class ProofProposer:
             return None
         condition = None if self._condition == self._premise else self._condition
         lines = self._writer.lines(sets, condition, compared_keys(self._vocabulary))
-        return Proposal(tuple(lines), frozenset(self._fair.actions[number].qualified for number in helpers))
+        names = frozenset(self._fair.actions[number].qualified for number in helpers)
+        return Proposal(tuple(lines), names, self._guesses)
 
     def _measure_candidates(self, sample: Sample) -> dict[Candidate, Members]:
         """The candidates that are defined in the sample, and for each set the condition that it is empty, or not."""

@@ -2,10 +2,13 @@
 
 A set that no remaining move enlarges may come next, and the moves that shrink it no longer remain. Such a set stays
 possible, so no choice has to be taken back. Sets with more conditions are tried only if no simpler one is left.
+
+The labels of a program counter come first. Steps pass them in their order in any state, so they need no lemma, while
+data that follows the labels does. Other sets then only cut the loops of the program.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from quorate.infer.rankings.candidates import Candidate
@@ -56,13 +59,14 @@ def search_ranking(
     while defects := sample.find_defects(covered, smaller):
         tick()
         remaining, ranked = covered & ~smaller, covered & sample.assumed & ~smaller
-        plain = (_Option(each, (), x.shrinks & remaining) for each, x in changes.items() if not x.grows & ranked)
-        tiers = [
+        plain = [_Option(each, (), x.shrinks & remaining) for each, x in changes.items() if not x.grows & ranked]
+        tiers: list[Iterable[_Option]] = [
+            [each for each in plain if each.base.is_label],
             plain,
             _guarded_options(table, remaining, ranked, tick),
             _phase_options(table, remaining, ranked, defects, tick),
         ]
-        for tier in tiers if combined < _MAX_COMBINED else tiers[:1]:
+        for tier in tiers if combined < _MAX_COMBINED else tiers[:2]:
             options = sorted((each for each in tier if each.shrinks), key=lambda each: _rank(each, defects))
             if chosen := next(filter(is_usable, map(_Option.to_candidate, options)), None):
                 break
@@ -74,7 +78,7 @@ def search_ranking(
             changes[chosen] = change_of(table[chosen])
         ranking.append(chosen)
         smaller |= changes[chosen].shrinks
-    for each in sorted(ranking, key=lambda each: each.cost)[::-1]:
+    for each in sorted(ranking, key=lambda each: (not each.is_label, each.cost))[::-1]:
         tick()
         fewer = [other for other in ranking if other is not each]
         if not find_faults(sample, covered, [changes[other] for other in fewer]):
