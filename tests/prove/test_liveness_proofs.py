@@ -202,6 +202,52 @@ def test_step_that_takes_a_job_off_its_way_breaks_the_proof(step: str) -> None:
     assert "has a counterexample" in why(f"{text}action jump(j in Job, k in Job)\n    {step}\n", "Ends")
 
 
+# --- kinds of messages in one queue
+
+RELAY = """
+spec Relay
+message Noise from Source to Sink
+message Note from Source to Sink
+network fifo, breaking
+single role Source
+    fault crash
+    durable is_sent: Bool = false
+    action chat
+        require not is_sent
+        send Noise to Sink
+    action tell
+        require not is_sent
+        is_sent := true
+        send Note to Sink
+single role Sink
+    durable has_note: Bool = false
+    on Noise
+        has_note := has_note
+    on Note
+        has_note := true
+fair handlers
+liveness Arrives
+    forall s in Source: s.is_sent and flying Note leads to Sink.has_note or not flying Note
+proof Arrives
+    decreases {b in Bool | not Sink.has_note}, {m in flying Noise, i in 1..copies(m) | true}
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("edits", "reason"),
+    [
+        ([], ""),
+        ([("require not is_sent\n        send Noise", "send Noise")], "set 2 does not grow by Source.chat"),
+        ([(" or not flying Note", "")], "the premise stays true after Source.crash"),
+        ([("flying Noise, i", "flying Note, i")], "a fair step is enabled"),
+    ],
+)
+def test_step_changes_only_the_sets_of_its_kinds_of_messages(edits: list[tuple[str, str]], reason: str) -> None:
+    text = replaced(RELAY, *edits)
+    assert reason in why(text, "Arrives") if reason else verdict(text).assurance is Assurance.PROVED
+
+
 # --- strong fairness
 
 

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+from quorate.prove.liveness import footprints
 from quorate.prove.liveness.helpful import HelpfulSteps, _OutcomeTranslator
 from quorate.prove.liveness.obligations import RankingObligations
 from quorate.prove.liveness.ranking import RankingSetFormulas
@@ -15,6 +16,7 @@ from tests.cases.headers import CASES
 from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 from tests.prove.random_rankings import Generator, LabelGenerator
+from tests.prove.test_liveness_proofs import RELAY, workflow
 
 STEPS = """
 spec Chores
@@ -126,6 +128,9 @@ def unconditional(helpful, step, env):
     return helpful, replace(step, fairness=replace(step.fairness, where=None)), env
 
 
+LABELS = workflow(3)
+QUEUES = RELAY.replace("    action chat\n        require not is_sent\n", "    action chat\n")
+
 FAULTS = {
     "a lucky pick helps": (ONE_STEP, instead(HelpfulSteps, "all_outcomes_progress_formula", lambda *_: t.TRUE)),
     "`fair where` is ignored": (ONE_STEP, with_arguments(HelpfulSteps, "helpful_formula", unconditional)),
@@ -140,6 +145,8 @@ FAULTS = {
         WEAK,
         with_arguments(RankingSetFormulas, "loses_element_formula", lambda s, e, a, b, _: (s, e, a, b, set())),
     ),
+    "each write moves a label": (LABELS, (footprints, "moved_labels", lambda *_: (0, 1))),
+    "a step sends only one kind": (QUEUES, (footprints, "_queued_kinds", lambda *_: ["Note"])),
     "a step changes nothing": (WEAK, (RankingObligations, "post_state_env", lambda proof, _: proof.pre_state_env)),
     "an obligation is missing": (WEAK, (RankingObligations, "add_condition_stays_true", lambda *_: None)),
     **{f"no {kind} goal": (WEAK, trivial(kind)) for kind in ("start", "pending", "order", "ranking", "helpful")},
@@ -179,7 +186,7 @@ def proved_by_form(o):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("text", [WEAK, ONE_STEP, STABLE, STRONG, PARTIAL, COUNTED], ids=range(6))
+@pytest.mark.parametrize("text", [WEAK, ONE_STEP, STABLE, STRONG, PARTIAL, COUNTED, QUEUES], ids=range(7))
 def test_the_real_formulas_agree_with_the_interpreter(text) -> None:
     assert validate_plan(build_full_plan(spec(text)), work=400_000).steps > 50
 

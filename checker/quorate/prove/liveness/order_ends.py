@@ -14,7 +14,7 @@ disabled, and its witness has no step that observes.
 
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
-from functools import cached_property
+from functools import cached_property, lru_cache
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -59,6 +59,7 @@ def premise_of(spec: ir.Spec, clause: ir.LeadsTo, spared_orders: AbstractSet[str
     return build.quantified("exists", clause.binders, formula) if clause.binders else formula
 
 
+@lru_cache(maxsize=4)
 def ending_orders(spec: ir.Spec) -> frozenset[str]:
     """The orders whose end disables a step in proofs of liveness."""
     return node_orders(spec).union(OrderEndAnalysis(spec).observed_orders)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 
 from quorate.language import ir
 from quorate.language import types as ty
@@ -24,11 +24,12 @@ class _Condition:
     holds: Callable[[Environment], Term]
 
 
-@frozen
 class RankingSetFormulas:
     """Formulas about sets of tuples. `writes` is the footprint of a step: only that can differ after it."""
 
-    e: SymbolicEvaluator
+    def __init__(self, e: SymbolicEvaluator) -> None:
+        self.e = e
+        self._membership_conditions = cache(self._find_conditions)
 
     def read_variables(self, each: ir.RankingSet) -> frozenset[str]:
         """The variables on which the set depends."""
@@ -36,7 +37,7 @@ class RankingSetFormulas:
         return frozenset[str]().union(*map(self.e.analysis.variables_read, parts))
 
     def footprint(self, each: ir.RankingSet) -> Footprint:
-        return read_footprint(self.e.analysis, (each.where, *(b.domain for b in each.binders)))
+        return frozenset().union(*(condition.reads for condition in self._membership_conditions(each)))
 
     def contains(self, each: ir.RankingSet, env: Environment) -> Term:
         """The formula stating that the set contains the elements that `env` binds."""
@@ -69,11 +70,13 @@ class RankingSetFormulas:
         cases = [rest(env.bind(first.uid, self.e.value(end, env))) for end in ends]
         return t.or_(*cases, self.e.quantify_over("exists", [unrestricted_binder(first)], env, rest))
 
-    def _membership_conditions(self, each: ir.RankingSet) -> list[_Condition]:
-        reads = partial(read_footprint, self.e.analysis)
-        found = [_Condition(reads([b.domain]), partial(self.in_domain_formula, b)) for b in each.binders]
+    def _find_conditions(self, each: ir.RankingSet) -> list[_Condition]:
+        def reads(expr: ir.Expr | None) -> Footprint:
+            return read_footprint(self.e.analysis, [expr and self.e.analysis.inline_calls(expr)])
+
+        found = [_Condition(reads(b.domain), partial(self.in_domain_formula, b)) for b in each.binders]
         parts = () if each.where is None else conjuncts(each.where)
-        return [*found, *(_Condition(reads([part]), partial(self.e.truth, part)) for part in parts)]
+        return [*found, *(_Condition(reads(part), partial(self.e.truth, part)) for part in parts)]
 
     def in_domain_formula(self, binder: ir.Binder, env: Environment) -> Term:
         """The formula stating that the value of a name is in its domain."""
