@@ -121,6 +121,43 @@ def test_each_clause_gets_a_proof_and_a_wrong_one_becomes_a_comment() -> None:
     assert not inferred(replaced(text, ("    fair\n    require tries ==", "    require tries =="))).proved
 
 
+LOCKED = """\
+spec Locked
+sort Process
+enum Label = waiting, reading, writing, done
+state pc: Map[Process, Label] = [p in Process -> waiting]
+state is_locked: Bool = false
+state readers: Set[Process] = {}
+action acquire(p in Process)
+    require pc[p] == waiting and not is_locked
+    is_locked := true
+    pc[p] := reading
+action read(p in Process)
+    require pc[p] == reading
+    readers := readers union {p}
+    pc[p] := writing
+action release(p in Process)
+    require pc[p] == writing
+    is_locked := false
+    pc[p] := done
+forall p in Process: fair any acquire(p) or read(p) or release(p)
+liveness Ends
+    eventually forall p in Process: pc[p] == done
+instance two
+    Process = 2
+    allow deadlock
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_processes_are_ranked_by_their_labels_and_a_lock_has_a_holder() -> None:
+    found = inferred(LOCKED)
+    assert found.proved and "readers" not in found.text.partition("proof Ends")[2]
+    assert "is_locked => exists p in Process: pc[p] == reading or pc[p] == writing" in found.text
+    assert not inferred(replaced(LOCKED, ("    is_locked := false\n", ""))).proved
+
+
 def test_the_search_asks_for_an_instance() -> None:
     assert "needs a small instance" in message(inferred(RETRIES.partition("instance")[0]))
 
