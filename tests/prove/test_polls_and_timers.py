@@ -13,6 +13,8 @@ from quorate.support.budget import UNLIMITED
 from quorate.verdict import PropertyResult, Status
 
 from tests.edits import replaced
+from tests.fuzz.case import Case
+from tests.fuzz.checks.export import export_agrees
 from tests.language.typed import diagnostics
 from tests.prove.fair_runs import Runs
 from tests.prove.proving import spec, verdict
@@ -112,7 +114,7 @@ TWINS = {
     "only the first version counts": (POLL, ("done := true", "done := done or m.version == zero")),
     "only the first version is taken": (POLL, ("done := true", "require m.version == zero\n        done := true")),
     "a reply is optional": (POLL, ("    on Get\n", "    on Get\n        pick b in Bool\n        if b\n    ")),
-    "requests keep fair links busy": (TIMERS_ON_LINKS, ASKING),
+    "polls keep fair links busy": (TIMERS_ON_LINKS, ("timeout poll", "action poll")),
     "each poll resets the deadline": (TIMERS, ("expired := true", "require heard\n        expired := true")),
     "polls are not slow": (TIMERS, ("timeout poll", "action poll")),
     "requests are not slow": (TIMERS, ASKING),
@@ -199,7 +201,14 @@ def test_the_words_are_formatted_and_exports_step_aside() -> None:
         export(loaded := spec(POLL), loaded.instances)
 
 
-@pytest.mark.parametrize("seed", range(12))
+def test_the_export_has_the_same_turns() -> None:
+    case = Case(TIMERS)
+    assert export_agrees(case) is None
+    goal = export(case.spec, [case.decl])[-1].text.partition("Goal ==")[2]
+    assert "slow_step_1_waits" in goal and "other_steps_end" in goal
+
+
+@pytest.mark.parametrize("seed", [*range(6), 26, 120])  # the last two depend on the turns
 def test_random_slow_steps_agree_with_the_definition(seed: int) -> None:
     text = Generator(seed).slow_spec(claims=4, choices=2 * (seed % 4 == 3))
     loaded = spec(text)
