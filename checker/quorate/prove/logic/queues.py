@@ -260,4 +260,20 @@ def ite_queue[M](condition: Term, a: QueueV[M], b: QueueV[M], choose: Callable[[
         if a.store and b.store and a.store != b.store
         else a.store or b.store
     )
-    return QueueV({kind: lane(own, b.lanes[kind]) for kind, own in a.lanes.items()}, store, link)
+    return QueueV(_LazyLanes(tuple(a.lanes), cache(lambda kind: lane(a.lanes[kind], b.lanes[kind]))), store, link)
+
+
+class _LazyLanes[M](Mapping[str, Lane[M]]):
+    """Lanes that are computed when they are read. Most formulas about a queue read only one."""
+
+    def __init__(self, kinds: tuple[str, ...], lane: Callable[[str], Lane[M]]) -> None:
+        self._kinds, self._lane = kinds, lane
+
+    def __getitem__(self, kind: str) -> Lane[M]:
+        return self._lane(kind)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._kinds)
+
+    def __len__(self) -> int:
+        return len(self._kinds)
