@@ -248,6 +248,18 @@ def test_step_changes_only_the_sets_of_its_kinds_of_messages(edits: list[tuple[s
     assert reason in why(text, "Arrives") if reason else verdict(text).assurance is Assurance.PROVED
 
 
+@pytest.mark.slow
+def test_interval_for_each_node_is_finite() -> None:
+    text = replaced(RELAY, ("single role Sink", "sort Sink\nrole Sink"), ("action chat", "action chat(k in Sink)"))
+    text = text.replace("Noise to Sink", "Noise to k").replace("Note to Sink", "Note to each k in Sink")
+    text = (
+        text.partition("liveness")[0] + "liveness Drains\n    Source.is_sent leads to not flying Note\nproof Drains\n"
+    )
+    sets = ", ".join(f"{{k in Sink, i in 1..copies(flying {kind} to k) | true}}" for kind in ("Noise", "Note"))
+    assert verdict(f"{text}    decreases {sets}\n").assurance is Assurance.PROVED
+    assert "a fair step is enabled" in why(f"{text}    decreases {sets.replace('Noise', 'Note')}\n", "Drains")
+
+
 # --- strong fairness
 
 

@@ -1,6 +1,8 @@
 """A clause of a liveness property together with its proof."""
 
 from quorate.language import ir
+from quorate.language import types as ty
+from quorate.language.traverse import free_uids
 from quorate.prove.liveness.fair_steps import with_usable_fair_steps, without_bound_tests
 from quorate.prove.liveness.waiting import slow_step_premises
 from quorate.support.frozen import frozen
@@ -45,3 +47,15 @@ def liveness_claims(spec: ir.Spec) -> dict[str, LivenessClaim]:
 def claims_of(spec: ir.Spec, name: str) -> dict[int, LivenessClaim]:
     """The clauses of one property that have a proof, by their positions."""
     return {r.clause: LivenessClaim(p, r) for p in spec.liveness for r in spec.rankings if p.name == r.name == name}
+
+
+def needs_bounds(binder: ir.Binder, each: ir.RankingSet) -> bool:
+    """Whether obligations must bound a name of a set. A range needs none, nor does an interval that depends on earlier
+    names: these have finitely many values in the set, and each gives finitely many numbers. A solver could not find one
+    bound for all, since it does not know that sorts are finite. Elements of orders do not count as such names, because
+    their bounds may rest on those of the integers.
+    """
+    if isinstance(binder.type, ty.Int | ty.Range) and isinstance(binder.domain, ir.Interval):
+        used = [other.type for other in each.binders if other.uid in free_uids(binder.domain)]
+        return not (used and all(isinstance(type_, ty.Sort | ty.Enum | ty.Int | ty.Range) for type_ in used))
+    return not (isinstance(binder.type, ty.Range) and binder.domain is None)

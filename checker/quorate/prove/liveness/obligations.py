@@ -14,7 +14,7 @@ from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.control_paths import Path, control_paths_of
 from quorate.language.ir import build
-from quorate.prove.liveness.claim import LivenessClaim
+from quorate.prove.liveness.claim import LivenessClaim, needs_bounds
 from quorate.prove.liveness.footprints import Footprint, read_footprint, write_footprint
 from quorate.prove.liveness.helpful import FairAction, HelpfulSteps
 from quorate.prove.liveness.order_ends import ending_orders
@@ -214,7 +214,7 @@ class RankingObligations:
 
     def add_set_bounds(self, each: ir.RankingSet, name: str) -> None:
         for binder in each.binders:
-            if isinstance(binder.type, ty.Range) and binder.domain is None:
+            if not needs_bounds(binder, each):
                 continue
             with locate_errors_at(each.span):
                 for shape in self.e.signature.shapes(ty.erase_ranges(binder.type)):

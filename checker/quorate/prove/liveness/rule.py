@@ -10,7 +10,7 @@ from quorate.language import types as ty
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.canonical import canonical_form
 from quorate.language.control_paths import control_paths_of
-from quorate.prove.liveness.claim import LivenessClaim, liveness_claims
+from quorate.prove.liveness.claim import LivenessClaim, liveness_claims, needs_bounds
 from quorate.prove.planning.transitions import ObligationKind
 
 
@@ -49,9 +49,9 @@ def _required_state_kinds(spec: ir.Spec, claim: LivenessClaim) -> Iterator[Oblig
             yield "defined"
     if ranking.condition is not None:
         yield "start"
-    for binder in (*(b for each in ranking.sets for b in each.binders), *(hint.least for hint in ranking.least)):
-        is_range = isinstance(binder.type, ty.Range) and binder.domain is None
-        if not is_range and any(isinstance(part, ty.Int | ty.Range) for part in ty.types_in(binder.type, spec)):
+    sets = (*ranking.sets, *(ir.RankingSet((hint.least,), None, hint.span) for hint in ranking.least))
+    for binder in (b for each in sets for b in each.binders if needs_bounds(b, each)):
+        if any(isinstance(part, ty.Int | ty.Range) for part in ty.types_in(binder.type, spec)):
             yield from repeat("finite", 2)  # from above and from below
     for _ in ranking.least:
         yield from repeat("order", 2)  # total and transitive

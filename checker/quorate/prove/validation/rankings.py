@@ -16,7 +16,7 @@ from quorate.interpret.evaluation_errors import CutOff, EvaluationError
 from quorate.interpret.interpreter import EnabledStep
 from quorate.language import ir
 from quorate.language import types as ty
-from quorate.prove.liveness.claim import LivenessClaim, liveness_claims
+from quorate.prove.liveness.claim import LivenessClaim, liveness_claims, needs_bounds
 from quorate.prove.logic import terms as t
 from quorate.prove.logic.symbols import BoundName, FairParameter, Owner, SampleElement
 from quorate.prove.logic.terms import Term
@@ -141,7 +141,7 @@ class RankingRules(ValidationRules):
         self.formulas.interpretation.integers.update(
             n for b, x in element for n in _integers_in_value(domains, b.type, x)
         )
-        unbounded = ((b, x) for b, x in element if b.domain is not None or not isinstance(b.type, ty.Range))
+        unbounded = ((b, x) for b, x in element if needs_bounds(b, each))
         numbers = [n for b, x in unbounded for n in _integers_in_value(domains, b.type, x)]
         sign = self.rng.choice((1, -1))
         left = [o for o in obligations if o.goal.op == "exists" and [v.sort for v in o.goal.bound] == [t.INT]]
