@@ -224,3 +224,34 @@ def test_random_slow_steps_agree_with_the_definition(seed: int) -> None:
     finally:
         check.close()
     assert not false
+
+
+SPINNER = """spec Spinner
+order Slot from zero
+state used: Set[Slot] = {}
+state slot: Slot = zero
+state is_odd: Bool = false
+state done: Bool = false
+action spin(s in Slot)
+    fair
+    slot := s.next
+    is_odd := not is_odd
+action clear
+    require forall s in Slot: s in used
+    used := {}
+timeout finish
+    fair
+    done := true
+liveness Done
+    assuming slow timeouts
+    eventually done
+proof Done
+    decreases {b in Bool | not done}
+instance one
+    Slot = 3
+"""
+
+
+def test_a_step_that_one_parameter_takes_past_the_end_of_an_order_keeps_slow_steps_waiting() -> None:
+    (result,) = verdict(SPINNER).properties
+    assert result.status is Status.UNKNOWN and "the end of the order `Slot`" in result.message

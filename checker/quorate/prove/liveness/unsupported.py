@@ -6,7 +6,9 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language.analyses.expressions import Analysis
 from quorate.language.analyses.liveness import monitored_steps
+from quorate.language.analyses.unbounded_orders import node_orders
 from quorate.language.passes.slow_steps import slow_steps_obstacle
+from quorate.prove.liveness.order_ends import ending_orders
 
 
 def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:
@@ -16,6 +18,8 @@ def unsupported_reason(spec: ir.Spec, property_: ir.Liveness) -> str:
 
 def _unsupported_reasons(spec: ir.Spec, property_: ir.Liveness) -> Iterator[str]:
     yield from filter(None, [slow_steps_obstacle(replace(spec, liveness=(property_,)))])
+    if property_.slow and (observed := sorted(ending_orders(spec) - node_orders(spec))):
+        yield f"proofs do not support `assuming slow` if a formula can observe the end of the order `{observed[0]}`"
     for line in property_.slow:
         if line.condition is not None and not Analysis(spec).is_total(line.condition):
             yield f"the formula after `requiring` in line {line.span.line} has an operation that can be undefined"

@@ -10,7 +10,7 @@ excluded ones, or from other such handlers, without a cycle. Suppose that the gu
 many states are quiet. Then slow steps end, so finitely many messages are sent to these handlers. Each is used up or
 finally not accepted, so all later states are quiet after all.
 
-The functions here take a spec in which no bound of an unbounded type disables a step.
+The functions here take a spec in which no bound of an unbounded type disables a step, and only orders of nodes end.
 """
 
 from collections.abc import Iterator, Sequence
@@ -25,7 +25,7 @@ from quorate.language.analyses.unbounded_types import can_disable
 from quorate.language.ir import build
 from quorate.language.passes.links import is_fair_set
 from quorate.language.passes.slow_steps import awaited_actions, is_named_slow, required_guards
-from quorate.language.traverse import assigned_variables, walk_with_callees, with_fresh_uids
+from quorate.language.traverse import assigned_variables, walk_with_callees
 from quorate.prove.liveness.order_ends import ending_orders
 
 _LASTING_GUARDS = ir.Origin.ADDRESSED, ir.Origin.NOT_STOPPED  # they cannot become true again
@@ -77,9 +77,7 @@ def _without_choices(action: ir.ActionDecl, keys: set[object]) -> ir.ActionDecl:
 
 
 def _disabled_formula(spec: ir.Spec, action: ir.ActionDecl) -> ir.Expr:
-    ending = frozenset(map(ty.Order, ending_orders(spec)))
-    enabled = guard_against_order_ends(EnabledConditions(spec).formula(action), Analysis(spec), ending)
-    return build.not_(with_fresh_uids(enabled))
+    return build.not_(EnabledConditions(spec).formula(action))
 
 
 def _uses_fair_set(spec: ir.Spec, action: ir.ActionDecl) -> bool:
