@@ -25,9 +25,12 @@ class StepTests:
 
     def restrict_action(self, action: ir.ActionDecl) -> ir.ActionDecl:
         """The action with only these steps."""
-        guard = ir.Require(self._match_condition(action), action.span)
         moves = ir.Require(self._state_change_condition(action), action.span)
-        return replace(action, body=(*action.body, moves, *self._definedness_statements(action), guard))
+        return replace(action, body=(*action.body, moves, *self.match_statements(action)))
+
+    def match_statements(self, action: ir.ActionDecl) -> tuple[ir.Statement, ...]:
+        """The statements that pass if the step matches, also if it changes nothing."""
+        return *self._definedness_statements(action), ir.Require(self._match_condition(action), action.span)
 
     def record_match_in_flag(self, action: ir.ActionDecl, flag: ir.Read) -> ir.ActionDecl:
         """The action that stores whether its step is one of these."""

@@ -95,6 +95,6 @@ def _member_body(spec: ir.Spec, member: _Member, shared: Sequence[ir.Binder]) ->
             start.append(ir.Pick(parameter, build.all_of(tests) if tests else None, parameter.span))
     if fairness.where is not None:  # it may be undefined if a guard is false
         action = replace(action, body=(*action.body, ir.Require(build.old(fairness.where), fairness.span)))
-    if fairness.outcome is not None:
-        action = StepTests(spec, [match_any_step(fairness.outcome)]).restrict_action(action)
+    if fairness.outcome is not None:  # a step that only sends a message again changes nothing here, but it counts
+        return (*start, *action.body, *StepTests(spec, [match_any_step(fairness.outcome)]).match_statements(action))
     return (*start, *action.body)
