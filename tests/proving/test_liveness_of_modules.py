@@ -7,9 +7,11 @@ from random import Random
 import pytest
 from quorate.cli import run
 from quorate.prove.options import TRIAL, ProofOptions
+from quorate.proving import module_rankings
 from quorate.proving.modules import ModuleProver
 from quorate.proving.translation import ModuleTranslation
 from quorate.source import SpecError
+from quorate.support.budget import Stopped
 from quorate.tla.proofs.gaps import describe_gaps
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Outcome, Status
@@ -254,3 +256,29 @@ def test_proved_liveness_holds_in_finite_instances(tmp_path):
         assert holds or not is_proved, random_module(seed)
         outcomes.add((is_proved, holds))
     assert outcomes >= {(True, True), (False, False)}
+
+
+PAIR = r"""CONSTANT N
+ASSUME N \in Nat
+VARIABLES x, y
+Init == x = N /\ y = N
+Next == x > 0 /\ x' = x - 1 /\ y' = y - 1
+Spec == Init /\ [][Next]_<<x, y>> /\ WF_<<x, y>>(Next)
+Inv == y >= 0
+Live == <>(x = 0)
+-- SPECIFICATION Spec CONSTANT N = 2 INVARIANT Inv PROPERTY Live
+"""
+
+
+def test_a_search_that_is_cut_short_loses_no_ranking_and_is_not_cached(quorate, monkeypatch):
+    def run_out_of_time(_):
+        raise Stopped("time")
+
+    assert quorate("infer Main.tla --write --jobs 1", PAIR)[0] == 0
+    saved = Path("MainProved.tla").read_text()
+    with monkeypatch.context() as patch:
+        patch.setattr(module_rankings._PropertySearch, "run", run_out_of_time)
+        code, said = quorate("infer Main.tla --write --jobs 1", PAIR.replace("y >= 0", "y + 1 > 0"))
+    assert code == 2 and "it has a ranking for `Live`" in said and Path("MainProved.tla").read_text() == saved
+    assert quorate("infer Main.tla --write --jobs 1")[0] == 0
+    assert "LiveRanking" in Path("MainProved.tla").read_text()

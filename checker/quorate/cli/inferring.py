@@ -2,9 +2,11 @@
 
 import json
 import os
+import re
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import field, replace
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from quorate.cli import command_line
@@ -18,6 +20,7 @@ from quorate.cli.output.repair_progress import SearchObserver
 from quorate.cli.output.report_files import Formats, report_of
 from quorate.cli.output.spec_files import apply_changes, edit_in_place, is_current, require_editable
 from quorate.cli.solver_options import SolverOptions
+from quorate.files import read_text
 from quorate.language.load import LoadedSpec, load
 from quorate.proving.prover import InferOptions, Prover
 from quorate.proving.specs import SpecProver
@@ -239,6 +242,8 @@ class _ModuleSearch(_FileSearch):
         additions = additions_to_save(self.prover.translation, found, choice)
         _require_savable(own)
         before = path.read_bytes() if path.exists() else None
+        if before is not None and not own.is_saved:
+            _require_rankings_kept(path, self.prover.translation.runs.translation.unproved, found)
         if own.is_saved and before is not None:
             save_bytes(apply_changes(before, saved.proof_insertions(own.path, additions)), str(path))
         else:
@@ -280,6 +285,17 @@ class _ModuleSearch(_FileSearch):
         pairs = (*(("--invariant", x) for x in own.invariants), *(("--lemma", x) for x in own.lemmas), *added)
         words = ["prove", *own.command_arguments, *(word for pair in pairs for word in pair)]
         return NextCommand("prove the module after you have added this text", words)
+
+
+def _require_rankings_kept(path: Path, liveness: Iterable[str], found: ProofRepair) -> None:
+    """Raises SpecError (Q0715) if a saved proof has a ranking for a property for which the new one has none."""
+    from quorate.tla.translate.behaviour.rankings import ranking_name
+
+    for name in liveness:
+        ranking = ranking_name(name, 0)
+        if ranking not in found.rankings and re.search(rf"^{ranking}\b", read_text(str(path)), re.MULTILINE):
+            message = f"`{path}` is not replaced: it has a ranking for `{name}`, and this search has found none"
+            raise usage_error("Q0715", message, f"to keep it, run `quorate infer {path} --write`; or delete the file")
 
 
 def _require_savable(request: Request) -> None:

@@ -62,7 +62,7 @@ def add_rankings(
             break
     if found.rankings and found.repaired and any(result.name in names for result in verdict.properties):
         found = replace(found, repaired=_with_open_liveness(found.repaired, verdict))
-    explained = _with_reasons(found.repaired or found.verdict, reasons)
+    explained = replace(_with_reasons(found.repaired or found.verdict, reasons), cut=cut)
     found = replace(found, repaired=explained) if found.repaired else replace(found, verdict=explained)
     return replace(found, verdict=replace(found.verdict, cut=cut), seconds=safety.seconds + clock.seconds)
 
