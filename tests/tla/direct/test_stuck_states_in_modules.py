@@ -100,3 +100,20 @@ def test_a_property_holds_only_within_the_levels(tmp_path):
 def test_a_property_that_needs_an_automaton_is_refused(tmp_path):
     with pytest.raises(Unsupported, match="with liveness of this form"):
         direct_verdict_of(written(tmp_path, replaced(RING, ("<>(x = 9)", r"<>(x = 1 /\ <>(x = 9))"))))
+
+
+FLIP = r"""VARIABLES x, n
+Flip == x < 2 /\ x' = 1 - x /\ n' = (n + 1) % 40
+Quit == x = 0 /\ x' = 2 /\ n' = n
+Spec == x = 0 /\ n = 0 /\ [][Flip \/ Quit]_<<x, n>> /\ WF_<<x, n>>(Flip \/ Quit)
+Live == <>(x = 2)
+Shown == x
+Short == LIMIT
+-- SPECIFICATION Spec PROPERTY Live VIEW Shown CONSTRAINT Short CHECK_DEADLOCK FALSE"""
+
+
+@pytest.mark.parametrize("limit", ['TLCGet("level") < 20', "n < 20"])
+def test_a_constraint_that_a_view_hides_from_the_search_for_safety_limits_liveness(tmp_path, limit):
+    verdict = direct_verdict_of(written(tmp_path, FLIP.replace("LIMIT", limit)), Options(threads=1))
+    (live,) = (each for each in verdict.properties if each.name == "Live")
+    assert (live.status, live.only_within_bounds) == (Status.HOLDS, True)

@@ -102,9 +102,13 @@ class LivenessCheck(NamedTuple):
         return Replay(self.system, self.reference, TraceBuilder(self.system, runtime))
 
     def _cutting_constraints_text(self, census: Census) -> str:
-        """Return the constraints that have cut a step, as the configuration names them."""
+        """Return the constraints that may have cut a step, as the configuration names them.
+
+        The census is of the search for safety. With a view, that can end before it meets a constraint.
+        """
         sections = {each.name: "ACTION_CONSTRAINT" for each in self.system.constraints if each.is_of_steps}
-        names = (text.removeprefix("constraint ") for text, _ in census.bounds)
+        met = [text.removeprefix("constraint ") for text, _ in census.bounds]
+        names = dict.fromkeys(each.name for each in self.system.constraints) if self.system.model.config.view else met
         return " or ".join(f"`{sections.get(name, 'CONSTRAINT')} {name}`" for name in names)
 
     def _ignored_reductions(self, verdict: Verdict) -> str:
