@@ -220,6 +220,9 @@ class _LoopTrial(LoopRuns):
             or any(at + long_period.headroom >= run.system.sizes[order] for order, at in used)
         ):
             return None
+        rests_on_sizes = self.counts and ((plain := find_period(run)) is None or plain.rounds)
+        if rests_on_sizes and run.may_branch_at_a_size():
+            return None
         # A spec may observe only the end of a long order.
         observable = [
             order for order in run.moving_orders if order in self.bounds.orders and may_observe_end(run, order)

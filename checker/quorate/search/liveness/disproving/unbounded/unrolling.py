@@ -11,6 +11,7 @@ from quorate.interpret.interpreter import CutStep, EnabledStep, State
 from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.language.traverse import walk_with_callees
 from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
 from quorate.search.liveness.disproving.longer.resizing import initial_states, is_assumed, label_of
 from quorate.search.liveness.disproving.unbounded.attempt import BreakOffPoint, PropertySearch
@@ -217,6 +218,20 @@ class RepeatedRun:
         avoiding = self._steps_avoiding_goal(step for enabled in loop.enabled for step in enabled.steps)
         neglected = unserved_groups(self.system, loop) - {step.group for step in avoiding}
         return any(not (without_elements and self.system.group_parameters(group).elements) for group in neglected)
+
+    def may_branch_at_a_size(self) -> bool:
+        """Return whether an action that the run never takes tests a size, and may lead away without the goal.
+
+        Its guard can be false in each instance, so no other loop has that action. If it is not fair, the period of the
+        run does not cover its guard.
+        """
+        spec, taken = self._source.system.bounds.spec, {step.action for step in self.steps}
+        for number, action in enumerate(spec.actions):
+            if number not in taken and any(isinstance(part, ir.Size) for part in walk_with_callees(spec, action)):
+                steps = (step for state in self.states for step in self.system.steps_of_action(state, number))
+                if action.fairness is None or any(self._steps_avoiding_goal(steps)):
+                    return True
+        return False
 
     def misses_some_goal(self, start: int, *, must_be_fair: bool) -> bool:
         """Return whether the run, with its loop from `start` on, violates any clause for any of its names."""
