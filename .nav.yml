@@ -8,6 +8,8 @@ nav:
       - docs/commands.md
       - Gallery: specs/README.md
       - docs/from-tla.md
+      - docs/replacing-tlc.md
+      - docs/proving-modules.md
       - docs/translating-tla.md
       - docs/comparison.md
       - docs/glossary.md

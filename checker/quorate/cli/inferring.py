@@ -272,7 +272,7 @@ class _ModuleSearch(_FileSearch):
     def advice(self, found: ProofRepair) -> NextCommand | None:
         own = self.prover.request
         if needs_only_rankings(found) and not found.verdict.cut and (self.request.write or found.repaired is None):
-            return NextCommand("write a ranking", ["explain", "from-tla"])
+            return NextCommand("write a ranking", ["explain", "proving-modules"])
         if found.repaired is None or (found.is_unfinished and not self.request.write):
             return super().advice(found)
         if found.is_unfinished:
