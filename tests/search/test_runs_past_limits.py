@@ -75,3 +75,16 @@ def test_a_loop_is_refuted_only_if_a_size_enables_the_goal_for_good(guard, holds
 def test_a_loop_is_not_refuted_if_a_size_also_lets_it_begin_again(guard):
     text = replaced(BATCH, ("liveness Flushes", f"action evict\n    {guard}\n    batch := {{}}\nliveness Flushes"))
     assert result(verdict_of(text), "Flushes").status is not Status.HOLDS
+
+
+@pytest.mark.parametrize(
+    ("head", "end"),
+    [
+        ("state f: Bool = false\naction shed\n    require f\n    batch := {}\naction add", "f := size(batch) == 8"),
+        ("action add(sheds in Bool)", "require sheds => size(batch) == 8\n    if sheds\n        batch := {}"),
+    ],
+    ids=["a variable", "a parameter"],
+)
+def test_a_loop_is_not_refuted_if_a_size_reaches_a_guard_in_another_way(head, end):
+    text = replaced(BATCH, ("action add", head), ("action flush_early", f"    {end}\naction flush_early"))
+    assert result(verdict_of(text), "Flushes").status is not Status.HOLDS

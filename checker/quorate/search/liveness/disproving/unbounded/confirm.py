@@ -221,7 +221,7 @@ class _LoopTrial(LoopRuns):
         ):
             return None
         rests_on_sizes = self.counts and ((plain := find_period(run)) is None or plain.rounds)
-        if rests_on_sizes and run.may_branch_at_a_size():
+        if rests_on_sizes and run.may_branch():
             return None
         # A spec may observe only the end of a long order.
         observable = [

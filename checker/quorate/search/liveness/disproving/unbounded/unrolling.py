@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import chain
+from itertools import chain, pairwise
 from operator import ge
 
 from quorate.bounds import Limit
@@ -219,19 +219,22 @@ class RepeatedRun:
         neglected = unserved_groups(self.system, loop) - {step.group for step in avoiding}
         return any(not (without_elements and self.system.group_parameters(group).elements) for group in neglected)
 
-    def may_branch_at_a_size(self) -> bool:
-        """Return whether an action that the run never takes tests a size, and may lead away without the goal.
+    def may_branch(self) -> bool:
+        """Return whether a step of the whole spec may leave the run without reaching the goal.
 
-        Its guard can be false in each instance, so no other loop has that action. If it is not fair, the period of the
-        run does not cover its guard.
+        If a size enables such a step, no small instance has it, so no other loop stands for it. The period of the run
+        does not cover an action that is neither fair nor taken, so one that reads a size counts in any case.
         """
-        spec, taken = self._source.system.bounds.spec, {step.action for step in self.steps}
-        for number, action in enumerate(spec.actions):
-            if number not in taken and any(isinstance(part, ir.Size) for part in walk_with_callees(spec, action)):
-                steps = (step for state in self.states for step in self.system.steps_of_action(state, number))
-                if action.fairness is None or any(self._steps_avoiding_goal(steps)):
-                    return True
-        return False
+        bounds, taken = self._source.system.bounds, {step.action for step in self.steps}
+        others = (a for number, a in enumerate(bounds.spec.actions) if number not in taken and not a.fairness)
+        if any(isinstance(part, ir.Size) for action in others for part in walk_with_callees(bounds.spec, action)):
+            return True
+        whole = self._source.system.with_sizes(self.system.sizes, bounds=bounds, meter=self.attempt.meter)
+        return any(
+            step.taken.state not in (state, following)
+            for state, following in pairwise(self.states)
+            for step in self._steps_avoiding_goal(whole.enabled(state).steps)
+        )
 
     def misses_some_goal(self, start: int, *, must_be_fair: bool) -> bool:
         """Return whether the run, with its loop from `start` on, violates any clause for any of its names."""
