@@ -255,3 +255,36 @@ instance one
 def test_a_step_that_one_parameter_takes_past_the_end_of_an_order_keeps_slow_steps_waiting() -> None:
     (result,) = verdict(SPINNER).properties
     assert result.status is Status.UNKNOWN and "the end of the order `Slot`" in result.message
+
+
+TICKETS = """spec Tickets
+order Ticket from zero
+state issued: Set[Ticket] = {}
+state cur: Ticket = zero
+state phase: 0..2 = 0
+action follow(t in Ticket)
+    fair
+    require t.next == cur and t in issued
+    issued := issued minus {t}
+action issue
+    issued := issued union {cur}
+    cur := cur.next
+action advance
+    fair
+    phase := min(phase + 1, 2)
+timeout give_up
+    phase := 0
+liveness Goal
+    assuming slow timeouts
+    eventually always phase == 2
+proof Goal
+    decreases {i in 0..2 | i > phase}
+reachable R
+    phase == 1
+instance two
+    Ticket = 3
+"""
+
+
+def test_a_fair_step_that_tries_the_successor_of_each_element_excludes_no_slow_step() -> None:
+    assert not is_proved(TICKETS)

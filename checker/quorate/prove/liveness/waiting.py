@@ -1,7 +1,8 @@
 """What a proof knows about slow steps (`assuming slow`). A state is *quiet* if it enables no awaited step.
 
 **They happen only in quiet states.** So from some point on, each satisfies a premise. This formula may be
-weaker than the real guard, and leaves out what it cannot say exactly, such as the handlers of links that duplicate.
+weaker than the real guard, and leaves out what it cannot say exactly, such as the handlers of links that duplicate,
+and steps that can pass the end of an order in a finite scope.
 
 **They do happen.** If quiet states recur, a slow step whose own guards stay true is taken (`slow_turns`). So it may
 help only with further guards that make them recur. These say that no awaited step is enabled, except for handlers
@@ -19,8 +20,8 @@ from dataclasses import replace
 from quorate.language import ir
 from quorate.language import types as ty
 from quorate.language.analyses.enabled import EnabledConditions
-from quorate.language.analyses.expressions import Analysis
-from quorate.language.analyses.order_bounds import guard_against_order_ends, passed_orders
+from quorate.language.analyses.order_bounds import passed_orders
+from quorate.language.analyses.unbounded_orders import node_types
 from quorate.language.analyses.unbounded_types import can_disable
 from quorate.language.ir import build
 from quorate.language.passes.links import is_fair_set
@@ -36,7 +37,7 @@ def slow_step_premises(spec: ir.Spec, property_: ir.Liveness) -> dict[str, ir.Ex
     if not property_.slow:
         return {}
     disabled = (_disabled_formula(spec, a) for a in awaited_actions(spec, property_) if not _uses_fair_set(spec, a))
-    quiet = [guard_against_order_ends(formula, Analysis(spec)) for formula in disabled]
+    quiet = [formula for formula in disabled if passed_orders(spec, formula) <= node_types(spec)]
     slow = (action for action in spec.actions if is_named_slow(property_, action))
     parts = {a.qualified: [*(x.condition for x in required_guards(spec, property_, a)), *quiet] for a in slow}
     return {name: build.all_of(formulas) for name, formulas in parts.items() if formulas}
