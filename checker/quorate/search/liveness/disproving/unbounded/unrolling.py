@@ -11,7 +11,7 @@ from quorate.interpret.interpreter import CutStep, EnabledStep, State
 from quorate.interpret.replay import NotARun, consumed_message
 from quorate.interpret.runs import Run
 from quorate.language import ir
-from quorate.language.traverse import walk_with_callees
+from quorate.language.traverse import assigned_variables, walk_with_callees
 from quorate.search.liveness.disproving.longer.bounds import HUGE_NUMBER
 from quorate.search.liveness.disproving.longer.resizing import initial_states, is_assumed, label_of
 from quorate.search.liveness.disproving.unbounded.attempt import BreakOffPoint, PropertySearch
@@ -223,13 +223,25 @@ class RepeatedRun:
         """Return whether a step of the whole spec may leave the run without reaching the goal.
 
         If a size enables such a step, no small instance has it, so no other loop stands for it. The period of the run
-        does not cover an action that is neither fair nor taken, so one that reads a size counts in any case.
+        does not cover an action that is neither fair nor taken. So that must read nothing which the run changes, except
+        in guards that it already passes, and then it must have only one outcome.
         """
         bounds, taken = self._source.system.bounds, {step.action for step in self.steps}
-        others = (a for number, a in enumerate(bounds.spec.actions) if number not in taken and not a.fairness)
-        if any(isinstance(part, ir.Size) for action in others for part in walk_with_callees(bounds.spec, action)):
-            return True
         whole = self._source.system.with_sizes(self.system.sizes, bounds=bounds, meter=self.attempt.meter)
+        changed = {name for number in taken for name in assigned_variables(bounds.spec, bounds.spec.actions[number])}
+
+        def is_constant(part: object) -> bool:
+            return not any(isinstance(x, ir.Read) and x.name in changed for x in walk_with_callees(bounds.spec, part))
+
+        for number, action in enumerate(bounds.spec.actions):
+            if number in taken or action.fairness or is_constant(action):
+                continue
+            effects = [line for line in action.body if not isinstance(line, ir.Require)]
+            has_one_outcome = not action.parameters and all(
+                isinstance(x, ir.Assign) and is_constant(x) for x in effects
+            )
+            if not (has_one_outcome and whole.steps_of_action(self.states[-2], number)):
+                return True
         return any(
             step.taken.state not in (state, following)
             for state, following in pairwise(self.states)
