@@ -282,3 +282,18 @@ def test_a_search_that_is_cut_short_loses_no_ranking_and_is_not_cached(quorate, 
     assert code == 2 and "it has a ranking for `Live`" in said and Path("MainProved.tla").read_text() == saved
     assert quorate("infer Main.tla --write --jobs 1")[0] == 0
     assert "LiveRanking" in Path("MainProved.tla").read_text()
+
+
+def test_a_fair_step_can_write_into_a_sequence(tmp_path):
+    text = r"""CONSTANT Proc
+VARIABLES q, done
+Step(p) == p \notin done /\ done' = done \cup {p} /\ q' = [q EXCEPT ![1] = "b"]
+Grow == Len(q) < 2 /\ q' = Append(q, "a") /\ UNCHANGED done
+Work == \E p \in Proc : Step(p)
+Spec == q = <<"a">> /\ done = {} /\ [][Grow \/ Work]_<<q, done>> /\ WF_<<q, done>>(Work)
+Filled == Len(q) > 0
+Live == <>(done = Proc)
+LiveRanking == <<Proc \ done>>
+-- SPECIFICATION Spec CONSTANT Proc = {a, b} INVARIANT Filled PROPERTY Live
+"""
+    assert proof(tmp_path, text).assurance is Assurance.PROVED

@@ -81,7 +81,7 @@ def moved_labels(path: Path, update: Update) -> tuple[int, int] | None:
     """The labels before and after the update; None if it is no move."""
     place: ir.Expr = ir.Read(update.variable, type=update.value.type, span=update.span)
     value = update.value
-    if isinstance(value, ir.WithAt) and value.operand == place:
+    if isinstance(value, ir.WithAt) and isinstance(value.type, ty.Map) and value.operand == place:
         place, value = build.at(place, value.key), value.value
     for guard in (part for item in path.items if isinstance(item, Guard) for part in conjuncts(item.condition)):
         if isinstance(guard, ir.Binary) and guard.operator == "==" and guard.left == place:
