@@ -277,7 +277,7 @@ class _ModuleSearch(_FileSearch):
             return super().advice(found)
         if found.is_unfinished:
             return self._search_on(found, str(saved.saved_path(own)), "--write")
-        if found.false_lemmas and (self.request.write or not found.proved):
+        if (found.false_lemmas and (self.request.write or not found.proved)) or (found.rankings and self.request.write):
             return None
         if (found.proved or found.rankings) and not own.invariants:
             return NextCommand("save this in a module that extends yours", command_line.arguments_with("--write"))
