@@ -146,7 +146,7 @@ def test_each_listed_name_leads_to_its_page(quorate):
     verbs = [verb for verb in VERBS if verb != "ci"]
     pages = [*(p.name for p in manual.pages()), "reference", *topics]
     assert listed == [*pages, *verbs, "Keywords:", *explain.codes()]
-    assert re.findall(r"^[\w/.-]+", quorate("explain")[1], re.MULTILINE) == pages
+    assert re.findall(r"^[\w/.-]+", quorate("explain")[1].rpartition("\n\n")[0], re.MULTILINE) == pages
     assert len(set(listed)) == len(listed)
     assert [manual.find(page.name) for page in manual.pages()] == list(manual.pages())
 
