@@ -67,10 +67,10 @@ invariant Ordered
 #   help: to compare sets, write `subset`
     red <= green
 #   ^^^^^^^^^^^^ Q0305: values of type `Colour` are not ordered
-#   help: use a range or an `order` instead of the `enum`
+#   help: to order its cases, write `<` between them: `enum Colour = low < high`
     forall m, n in Node: m < n
 #                        ^^^^^ Q0305: values of type `Node` are not ordered
-#   help: only integers, elements of an `order`, and records and options of these can be compared
+#   help: only integers, elements of an `order`, enums with `<`, and records and options of these can be compared
     ballot < count
 #            ^^^^^ Q0301: this has the type `Int`, but `ballot` has the type `Ballot`
 #   help: elements of the order `Ballot` are not numbers: use `zero`, `.next` and `.prev`
@@ -83,7 +83,7 @@ invariant Ordered
 #   help: declare it as `order Rank from zero`
     max(red, green) == red
 #   ^^^^^^^^^^^^^^^ Q0305: values of type `Colour` are not ordered
-#   help: use a range or an `order` instead of the `enum`
+#   help: to order its cases, write `<` between them: `enum Colour = low < high`
     (max n in nodes) == (min x in log by x.ballot).value
 #        ^ Q0305: values of type `Node` are not ordered
 #   help: add an ordered key: `max n in … by n.…`

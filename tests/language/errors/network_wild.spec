@@ -7,4 +7,4 @@ message Ping from Node to Node
 
 network wild
 #       ^^^^ Q0405: `wild` is not a property of networks
-#   help: use one of `lossy`, `fair lossy`, `duplicating`, `reordering`, `fifo`, `breaking`, `synchronous`; TCP is `fifo, breaking`
+#   help: use one of `lossy`, `fair lossy`, `fair lossy by kind`, `duplicating`, `reordering`, `fifo`, `breaking`, `synchronous`; TCP is `fifo, breaking`
