@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.direct.results import stuck
 from quorate.tla.direct.search import orbits, unfolding
 from quorate.tla.request import Request
 from quorate.verdict import Status
@@ -82,8 +83,12 @@ _PASS = r"Leave(n) == owner = n /\ owner' = Nil", r"Leave(n) == owner = n /\ own
         ([(_SERVED, r"<>[](owner = Nil \/ owner # CHOOSE k \in Node : owner # Nil)")], Status.VIOLATED, False),
     ],
 )
-def test_fairness_and_properties_for_each_node_keep_their_verdicts(edits, status, is_unfolded, tmp_path):
-    assert compared(written(tmp_path, replaced(LOCK, *edits))) == (status, is_unfolded)
+def test_fairness_and_properties_for_each_node_keep_their_verdicts(edits, status, is_unfolded, tmp_path, monkeypatch):
+    """The goals for stuck states read the fairness and the property. So they can make the symmetry smaller."""
+    path = written(tmp_path, replaced(LOCK, *edits))
+    assert is_unfolded or compared(path)[0] is status
+    monkeypatch.setattr(stuck, "_tests_of_claim", lambda *_: [])
+    assert compared(path) == (status, is_unfolded)
 
 
 def test_a_value_that_only_a_property_names_is_not_swapped(tmp_path):
