@@ -138,7 +138,9 @@ static void begin(Worker *w)
 {
     const Options *options = &w->search->options;
     w->state = NULL;
+    w->cuts = 0;
     if (!options->start_count) initial_states(w);
+    FOR_EACH_BIT(bound, w->cuts) w->bounds[bound]++;
     for (uint32_t i = 0; i < options->start_count; i++) {
         State s = {{0}};
         memcpy(&s, options->starts + (size_t)i * STATE_BYTES, STATE_BYTES);

@@ -176,7 +176,7 @@ HOT bool accepts(const Worker *w);
 HOT void begin_step(Worker *w);
 #endif
 
-/* In `expand`: a bound of the instance disabled a step. */
+/* In `expand`: a bound of the instance disabled a step. In `initial_states`: it left out a state. */
 static inline void cut(Worker *w, uint32_t bound);
 
 /* In `check_state`: the state violates an invariant, satisfies a `reachable` property, or makes a property undefined.
