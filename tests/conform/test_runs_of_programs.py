@@ -604,3 +604,24 @@ def test_two_broadcasts_of_one_step_need_a_copy_for_each_node(head):
     event = {"node": "a", "action": "ping", "sent": [message(to, "Ping", to) for to in "bc"]}
     answer = RunChecker(spec_of(text)).check([head, event]).answer
     assert answer.answer is YES and any("`to` of `Ping`" in each.text for each in answer.not_done)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("head", [HEAD, INPUTS], ids=["step", "input"])
+@pytest.mark.parametrize(
+    ("values", "expected"),
+    [
+        ((1, None, None), YES),
+        ((None, 1, None), YES),
+        ((1, None, 1), YES),
+        ((None, None, 2), NO),
+        ((2, None, None), NO),
+        ((1, None, 2), NO),
+    ],
+)
+def test_only_some_copies_of_a_broadcast_need_to_give_a_field(head, values, expected):
+    fields = [{} if n is None else {"n": n} for n in values]
+    sent = [message(to, "Ping", to, **given) for to, given in zip("bcd", fields, strict=True)]
+    event = {"node": "a", "action": "ping", "set": {"count": 1}, "sent": sent}
+    lines = [{**head, "nodes": {"Node": [*"abcd"]}}, event]
+    assert RunChecker(spec_of(PINGER)).check(lines).answer.answer is expected

@@ -5,7 +5,7 @@ from functools import cached_property
 
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
-from quorate.conform.resolve.patterns import MessagePattern, group_copies
+from quorate.conform.resolve.patterns import MessagePattern, possible_broadcasts
 from quorate.conform.resolve.places import END, KnownValue, replace_at, value_at
 from quorate.conform.stepping.action_bodies import merged_sends, parameters_in_messages, sent_kinds, written_variables
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
@@ -156,10 +156,13 @@ class EventMatcher:
         kinds = frozenset() if exact else self.uncounted_kinds(resolved)
         repeatable = tuple(each for each in sent if each[0] in kinds)
         yield from self._assignments(resolved, patterns, sent, repeatable)
-        if any(each.copy_for for each in patterns) and len(groups := group_copies(patterns)) < len(patterns):
+        if not any(each.copy_for for each in patterns):
+            return
+        for groups in (each for each in possible_broadcasts(patterns) if len(each) < len(patterns)):
             numbers = sorted((i, number) for number, group in enumerate(groups) for i in group)
             for found in self._assignments(resolved, [patterns[group[0]] for group in groups], sent, repeatable):
-                yield tuple(found[number] for _, number in numbers)
+                if all(patterns[i].fits(found[number][0][1]) for i, number in numbers):
+                    yield tuple(found[number] for _, number in numbers)
 
     def uncounted_kinds(self, resolved: ResolvedEvent) -> frozenset[str]:
         """The kinds whose repetitions the step of an event can lose, because they are only in a set."""

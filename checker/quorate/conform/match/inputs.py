@@ -17,7 +17,7 @@ from quorate.conform.match.successors import MAX_TRIED, Attempt, Successors
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import ResolvedEvent
 from quorate.conform.resolve.members import EventForm
-from quorate.conform.resolve.patterns import MessagePattern, group_copies, unchecked_end
+from quorate.conform.resolve.patterns import MessagePattern, possible_broadcasts, unchecked_end
 from quorate.conform.stepping.action_bodies import always_sends
 from quorate.conform.stepping.folding import UndecidedStep
 from quorate.conform.stepping.single_step import TakenStep
@@ -234,9 +234,10 @@ class InputSteps:
 def _initial_progress(run: Hypothesis, resolved: ResolvedEvent) -> Iterator[_Progress]:
     """The run before an input. Copies that leave out a field are one broadcast, or else parts of different ones."""
     patterns = [pattern for _, pattern in resolved.sent or ()]
-    groups = group_copies(patterns)
     needs_core = bool(resolved.core) or resolved.received is not None
-    yield _Progress(run, tuple(map(tuple, groups)), needs_core)
+    groups, *joined = possible_broadcasts(patterns)
+    for each in (groups, *joined):
+        yield _Progress(run, tuple(map(tuple, each)), needs_core)
     if may_differ := [group for group in groups if len(group) > 1 and patterns[group[0]].full is None]:
         sends = [*(tuple(group) for group in groups if group not in may_differ), *((i,) for i in chain(*may_differ))]
         unchecked = (unchecked_end("to", patterns[group[0]].kind).text for group in may_differ)

@@ -1,7 +1,8 @@
 """The messages that an event sends and receives, as far as it gives their fields."""
 
-from collections.abc import Iterable, Mapping, Sequence, Set
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
+from itertools import product
 
 from quorate.conform.read.events import Event, Json, TraceFiles, is_node_name
 from quorate.conform.stepping.folding import surely_equal
@@ -180,3 +181,25 @@ def group_copies(patterns: Sequence[MessagePattern]) -> list[list[int]]:
         else:
             groups.append([i])
     return groups
+
+
+def possible_broadcasts(patterns: Sequence[MessagePattern]) -> Iterator[list[list[int]]]:
+    """Yield the groups of equal copies, and then larger groups if copies that give different fields agree."""
+    yield (equal := group_copies(patterns))
+    joined: list[list[int]] = []
+    for group in equal:
+        for earlier in joined:
+            if all(_may_be_one_broadcast(patterns[i], patterns[j]) for i, j in product(earlier, group)):
+                earlier.extend(group)
+                break
+        else:
+            joined.append([*group])
+    if len(joined) < len(equal):
+        yield joined
+
+
+def _may_be_one_broadcast(one: MessagePattern, other: MessagePattern) -> bool:
+    if one.kind != other.kind or None in (one.copy_for, other.copy_for) or one.copy_for == other.copy_for:
+        return False
+    given = dict(one.places)
+    return all(surely_equal(given[i], value) for i, value in other.places if i in given)
