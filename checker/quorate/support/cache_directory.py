@@ -43,7 +43,7 @@ def directory(name: str = "") -> Path | None:
 
 def require_trusted(name: str = "") -> Path:
     """Like `directory`, but raises UntrustedCache, OSError or RuntimeError if it cannot be used."""
-    found = _avoid_home_checkout(location().absolute())
+    found = _avoid_home_checkout(Path(os.path.abspath(location())))  # git refuses a path with `..`
     for place in dict.fromkeys((found, found / name)):
         place.mkdir(mode=0o700, parents=True, exist_ok=True)
         if why := _why_untrusted(place):
