@@ -51,7 +51,7 @@ class Recording:
             self.given_fields[kind] = self.given_fields.get(kind, fields) & fields
         self.untraced.update(each.type for each in step.sent if not (is_client(each.dest) or each.id in self.kinds))
 
-    def doubt_about(self, spec: ir.Spec, line: int) -> str:
+    def describe_doubt(self, spec: ir.Spec, line: int) -> str:
         """Return why a deviation in this line may be a fault of the recording; empty if it is one of the program."""
         if self.first_guess is not None and self.first_guess <= line:
             return _GUESSED_RESTART

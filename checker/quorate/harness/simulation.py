@@ -143,7 +143,7 @@ class _Simulation:
         return Record(plan, self.trace, self.clients.history, self.accepted_calls, failure, self.stderr, digest)
 
     def _check_inputs_read(self) -> None:
-        """A node may ignore each message, so the spec cannot tell that one has stopped reading."""
+        """Fail a node that has stopped reading. The spec would accept this, because a node may ignore messages."""
         for host in self.hosts.values():
             if host.unread_since is not None and host.unread_since <= self.plan.seconds + self.plan.calm / 2:
                 message = f"{host.name} leaves input unread from {host.unread_since:g} s to the end of the run"

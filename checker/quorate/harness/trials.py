@@ -86,7 +86,7 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
     if (
         judgement.trace.answer is Conforms.NO
         and fault
-        and (doubt := record.trace.doubt_about(subject.spec, fault.line))
+        and (doubt := record.trace.describe_doubt(subject.spec, fault.line))
     ):
         judgement = replace(judgement, trace=make_inconclusive(judgement.trace, doubt))
     return Trial(job, record, replace(judgement, failure=record.failure), checked.coverage, dict(checked.untested))

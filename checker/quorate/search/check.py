@@ -88,7 +88,7 @@ def check(
         answer = answer_if_decisive(safety_problem, excluded_starts) or with_findings(
             solve(watched, options, report), excluded_starts
         )
-        answer = tests.after_search(answer) if tests else answer
+        answer = tests.finish_tests(answer) if tests else answer
         answer = with_hidden_findings(safety_problem, answer)
         if Preserves.DEADLOCKS not in answer.preserves:
             task = replace(task, problem=replace(safety_problem, deadlock=False))

@@ -96,11 +96,11 @@ class _AddedSteps:
         """They are disabled in quiet states. There, a run must still end if a bound disables the slow step."""
         for number, action in enumerate(members, start=1):
             guards = self._require(build.read(self._is_slow), build.not_(build.read(self.ever_busy)), self._is_busy)
-            guards += self._own_guards(action)
+            guards += self._guards_without_waiting(action)
             fairness = replace(_as_choice(action), where=None)
             yield self._action(f"slow step {number} waits", action.parameters, guards, fairness)
 
-    def _own_guards(self, action: ir.ActionDecl) -> Iterator[ir.Statement]:
+    def _guards_without_waiting(self, action: ir.ActionDecl) -> Iterator[ir.Statement]:
         """The statements that pass if the action is enabled without waiting. A bound that hides this cuts them."""
         yield from self._require(*(guard.condition for guard in required_guards(self._spec, self._property, action)))
         is_enabled = EnabledConditions(self._spec).formula_for_parameters(action)

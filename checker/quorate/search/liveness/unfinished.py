@@ -91,7 +91,7 @@ class UnfinishedTests:
             return replace(answer, end=End.from_exception(stop))
         return answer if self.ends_check and ERROR not in runs else search(problem)
 
-    def after_search(self, answer: Answer) -> Answer:
+    def finish_tests(self, answer: Answer) -> Answer:
         """Make the tests that are still due. Return the answer, which has `FOUND` a violation that has ended it."""
         budget = self._options.budget
         try:

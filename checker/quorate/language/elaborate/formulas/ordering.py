@@ -122,7 +122,7 @@ class _Comparison:
         if t.is_ordered(a.type):
             return self._binary(a, operator, b)
         if isinstance(a.type, t.Enum):
-            return self._of_cases(a, operator, b)
+            return self._compare_cases(a, operator, b)
         if isinstance(a.type, t.Option):
             return self._of_options(a, operator, b)
         return self._of_fields(a, operator, b, _record_fields(self._ex, a.type))
@@ -140,7 +140,7 @@ class _Comparison:
         tie = self._and(self._binary(first(a), "==", first(b)), self._of_fields(a, operator, b, rest))
         return self._or(decides, tie)
 
-    def _of_cases(self, a: ir.Expr, operator: ir.BinaryOperator, b: ir.Expr) -> ir.Expr:
+    def _compare_cases(self, a: ir.Expr, operator: ir.BinaryOperator, b: ir.Expr) -> ir.Expr:
         """Test the cases in order, until one is that of an operand. With positions, reports would show numbers."""
         lesser, greater = (a, b) if operator in ("<", "<=") else (b, a)
         positions, is_strict = range(len(self._ex.symbols.enums[t.show(a.type)].values)), operator in ("<", ">")

@@ -66,9 +66,11 @@ class LevelBounds:
 
     def find_max_depth(self, limit: Node, value_of: Callable[[Node], Value]) -> int:
         """Return the least depth from which a limit on steps allows none. An initial state has depth 0 and level 1."""
-        return bisect_left(range(_MAX_DEPTH), True, key=lambda depth: not value_of(self._at_level(limit, depth + 1)))
+        return bisect_left(
+            range(_MAX_DEPTH), True, key=lambda depth: not value_of(self._substitute_level(limit, depth + 1))
+        )
 
-    def _at_level(self, n: Node, level: int) -> Node:
+    def _substitute_level(self, n: Node, level: int) -> Node:
         """Return a node with a number in place of the level."""
         if not self.reads_level(n):
             return n
@@ -76,8 +78,8 @@ class LevelBounds:
             case Code.VARIABLE | Code.PRIMED:
                 return self._graph.literal(level + (n.code is Code.PRIMED))
             case Code.PRIME:
-                return self._at_level(n.parts[0], level + 1)
-        return self._graph.node(n.code, *(self._at_level(each, level) for each in n.parts), detail=n.detail)
+                return self._substitute_level(n.parts[0], level + 1)
+        return self._graph.node(n.code, *(self._substitute_level(each, level) for each in n.parts), detail=n.detail)
 
     def _compares_level_to_limit(self, number: Node, limit: Node) -> bool:
         """Whether `number` is the level plus an offset, and neither that offset nor the `limit` reads the level."""

@@ -95,19 +95,19 @@ class StuckStates:
 def _tests_of_claim(system: System, claim: Claim) -> list[Node]:
     """Return two tests, unless they are equal: the premise of `P ~> Q` is still true, or it may have been earlier."""
     g = system.graph
-    is_stuck = [_at_rest(g, each, has_premises=True) for each in system.assumed]
-    fails = (g.negation(_at_rest(g, claim.formula, has_premises=each)) for each in (True, False))
+    is_stuck = [_evaluate_stuttering(g, each, has_premises=True) for each in system.assumed]
+    fails = (g.negation(_evaluate_stuttering(g, claim.formula, has_premises=each)) for each in (True, False))
     return [*dict.fromkeys(g.conjunction([*system.roots().constraints, each, *is_stuck]) for each in fails)]
 
 
-def _at_rest(g: Graph, n: Node, *, has_premises: bool) -> Node:
+def _evaluate_stuttering(g: Graph, n: Node, *, has_premises: bool) -> Node:
     """Return the value of a temporal formula in a behaviour that never leaves its first state."""
     if not n.is_temporal:
         value = stuttering_value(n)
         return n if value is None and not n.reads & PRIMES else g.literal(bool(value))
     if n.code is Code.FAIR:
         return g.negation(n.parts[0])
-    parts = [_at_rest(g, each, has_premises=has_premises) for each in n.parts]
+    parts = [_evaluate_stuttering(g, each, has_premises=has_premises) for each in n.parts]
     match n.code:
         case Code.ALWAYS | Code.EVENTUALLY:
             return parts[0]
