@@ -6,6 +6,7 @@ spec uses a form if it has these words in this order. The example is from the ne
 
 import re
 from functools import cache
+from itertools import islice
 
 from quorate.bundle.manual import ManualPage, pages
 from quorate.support.frozen import frozen
@@ -102,7 +103,8 @@ def construct(form: str) -> Construct:
     specs = (
         (spec, place) for _, (place, section) in nearest for spec in _SPEC.findall(section) if _uses_form(spec, form)
     )
-    return Construct(form, paragraphs, page, *next(specs))
+    (example,) = islice(specs, 1)  # `next` would silently end the `map` of a caller if there is none
+    return Construct(form, paragraphs, page, *example)
 
 
 def find_constructs(name: str) -> list[Construct]:
