@@ -625,3 +625,13 @@ def test_only_some_copies_of_a_broadcast_need_to_give_a_field(head, values, expe
     event = {"node": "a", "action": "ping", "set": {"count": 1}, "sent": sent}
     lines = [{**head, "nodes": {"Node": [*"abcd"]}}, event]
     assert RunChecker(spec_of(PINGER)).check(lines).answer.answer is expected
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("head", [HEAD, INPUTS], ids=["step", "input"])
+def test_the_first_copy_of_each_broadcast_can_give_its_fields(head):
+    text = PINGER.replace("        send Ping(count)\n", "        send Ping(count)\n        send Ping(0)\n")
+    sent = [message("1", "Ping", "b", n=1), message("2", "Ping", "c")]
+    sent += [message("3", "Ping", "c", n=0), message("4", "Ping", "b")]
+    event = {"node": "a", "action": "ping", "set": {"count": 1}, "sent": sent}
+    assert RunChecker(spec_of(text)).check([head, event]).answer.answer is YES

@@ -235,8 +235,8 @@ def _initial_progress(run: Hypothesis, resolved: ResolvedEvent) -> Iterator[_Pro
     """The run before an input. Copies that leave out a field are one broadcast, or else parts of different ones."""
     patterns = [pattern for _, pattern in resolved.sent or ()]
     needs_core = bool(resolved.core) or resolved.received is not None
-    groups, *joined = possible_broadcasts(patterns)
-    for each in (groups, *joined):
+    groups, *others = possible_broadcasts(patterns)
+    for each in (groups, *others):
         yield _Progress(run, tuple(map(tuple, each)), needs_core)
     if may_differ := [group for group in groups if len(group) > 1 and patterns[group[0]].full is None]:
         sends = [*(tuple(group) for group in groups if group not in may_differ), *((i,) for i in chain(*may_differ))]

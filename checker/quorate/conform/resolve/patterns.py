@@ -1,8 +1,7 @@
 """The messages that an event sends and receives, as far as it gives their fields."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import replace
-from itertools import product
 
 from quorate.conform.read.events import Event, Json, TraceFiles, is_node_name
 from quorate.conform.stepping.folding import surely_equal
@@ -168,14 +167,26 @@ def unchecked_end(end: str, kind: str) -> CheckNotDone:
     return CheckNotDone(f"`{end}` of `{kind}` (the spec declares this message without it)")
 
 
-def group_copies(patterns: Sequence[MessagePattern]) -> list[list[int]]:
-    """The positions of the patterns, in groups: equal copies for different nodes are one broadcast."""
+def _are_equal(one: MessagePattern, other: MessagePattern) -> bool:
+    return surely_equal(one.places, other.places)
+
+
+def _agree_where_both_given(one: MessagePattern, other: MessagePattern) -> bool:
+    given = dict(one.places)
+    return all(surely_equal(given[i], value) for i, value in other.places if i in given)
+
+
+def group_copies(
+    patterns: Sequence[MessagePattern], are_alike: Callable[[MessagePattern, MessagePattern], bool] = _are_equal
+) -> list[list[int]]:
+    """The positions of the patterns, in groups: copies for different nodes that are alike are one broadcast."""
     groups: list[list[int]] = []
     for i, pattern in enumerate(patterns):
         for group in groups if pattern.copy_for else ():
-            first, taken = patterns[group[0]], {patterns[each].copy_for for each in group}
-            is_equal = first.kind == pattern.kind and surely_equal(first.places, pattern.places)
-            if is_equal and taken.isdisjoint((None, pattern.copy_for)):
+            if all(
+                each.kind == pattern.kind and each.copy_for not in (None, pattern.copy_for) and are_alike(each, pattern)
+                for each in map(patterns.__getitem__, group)
+            ):
                 group.append(i)
                 break
         else:
@@ -183,23 +194,7 @@ def group_copies(patterns: Sequence[MessagePattern]) -> list[list[int]]:
     return groups
 
 
-def possible_broadcasts(patterns: Sequence[MessagePattern]) -> Iterator[list[list[int]]]:
-    """Yield the groups of equal copies, and then larger groups if copies that give different fields agree."""
-    yield (equal := group_copies(patterns))
-    joined: list[list[int]] = []
-    for group in equal:
-        for earlier in joined:
-            if all(_may_be_one_broadcast(patterns[i], patterns[j]) for i, j in product(earlier, group)):
-                earlier.extend(group)
-                break
-        else:
-            joined.append([*group])
-    if len(joined) < len(equal):
-        yield joined
-
-
-def _may_be_one_broadcast(one: MessagePattern, other: MessagePattern) -> bool:
-    if one.kind != other.kind or None in (one.copy_for, other.copy_for) or one.copy_for == other.copy_for:
-        return False
-    given = dict(one.places)
-    return all(surely_equal(given[i], value) for i, value in other.places if i in given)
+def possible_broadcasts(patterns: Sequence[MessagePattern]) -> list[list[list[int]]]:
+    """Return the groups of equal copies, and then other groups if only some copies give a field."""
+    equal, agreeing = group_copies(patterns), group_copies(patterns, _agree_where_both_given)
+    return [equal] if agreeing == equal else [equal, agreeing]
