@@ -57,9 +57,26 @@ Natural == n >= 0
 Other == n < 100
 ====
 """
+STARTS = """spec Starts
+state x: 0..6 = any
+initially x == 0 or x == 5
+action go
+    require x == 0 or x == 5
+    x := x + 1
+invariant Low
+    x != 6
+reachable One
+    x == 1
+instance small
+    constraint x >= 0
+    constraint x < 3
+    allow deadlock
+"""
+
 FILES = {
     "tickets.spec": TICKETS,
     "clock.spec": CLOCK,
+    "starts.spec": STARTS,
     "Count.tla": COUNT,
     "Count.cfg": "SPECIFICATION Spec INVARIANTS Natural Other CONSTRAINT Small",
     "quorate.toml": '[[module]]\npath = "Count.tla"\n',
@@ -80,7 +97,8 @@ CASES = [
         ],
     ),
     Case("clock.spec", ["`now < 3` stops the clock `now`, so later times are not explored"]),
-    Case("Count.tla", ["the constraint `Small` disabled steps in 1 state; runs that leave it are not covered"]),
+    Case("starts.spec", ["the constraint `x < 3` was reached; runs that leave it are not covered"]),
+    Case("Count.tla", ["the constraint `Small` was reached; runs that leave it are not covered"]),
 ]
 
 

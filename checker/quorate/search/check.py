@@ -3,6 +3,7 @@
 The interpreter replays each run that an engine reports. A verdict never claims more than the search has covered.
 """
 
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
@@ -33,7 +34,12 @@ from quorate.search.early_results import EarlyResults
 from quorate.search.engine import Engine
 from quorate.search.extent import Extent, search_extent
 from quorate.search.interpreted.declared import replay_declared, sample_declared
-from quorate.search.interpreted.excluded_starts import answer_if_decisive, check_excluded_starts, with_findings
+from quorate.search.interpreted.excluded_starts import (
+    answer_if_decisive,
+    check_excluded_starts,
+    constraints_that_exclude_starts,
+    with_findings,
+)
 from quorate.search.interpreted.hidden_deadlocks import hidden_deadlock_reason
 from quorate.search.interpreted.history_errors import search_interpreter
 from quorate.search.interpreted.reference import INTERPRETER
@@ -347,6 +353,8 @@ def _search_statistics(problem: Problem, answer: Answer, exhaustive: bool) -> Ce
     actions = problem.interpreter.spec.actions
     counts = zip(actions, answer.taken, answer.discovered, strict=True)
     subjects = {finding.subject for finding in answer.found}
+    bounds = Counter(answer.bounds)
+    bounds.update(constraints_that_exclude_starts(problem))
     return Census(
         states=answer.states,
         transitions=answer.transitions,
@@ -355,7 +363,7 @@ def _search_statistics(problem: Problem, answer: Answer, exhaustive: bool) -> Ce
         actions=tuple(
             ActionCount(a.qualified, taken, discovered, span_place(a.span)) for a, taken, discovered in counts
         ),
-        bounds=tuple(sorted((str(bound), states) for bound, states in answer.bounds.items())),
+        bounds=tuple(sorted((str(bound), states) for bound, states in bounds.items())),
         vacuous=tuple(
             Clause(span_text(goal.span), (), span_place(goal.span))
             for i, goal in enumerate(problem.goals)

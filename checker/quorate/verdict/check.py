@@ -538,9 +538,9 @@ def _search_gaps(verdict: Verdict) -> Iterator[str]:
 
 
 def _describe_reached_bound(bound: Bound, states: int, verdict: Verdict) -> str:
+    if isinstance(bound, Constraint):  # it can also exclude an initial state
+        return f"the constraint `{bound.text}` was reached; runs that leave it are not covered"
     where = "disabled steps" if verdict.census.reduced else f"disabled steps in {count(states, 'state')}"
-    if isinstance(bound, Constraint):
-        return f"the constraint `{bound.text}` {where}; runs that leave it are not covered"
     if isinstance(bound, Limit):
         return f"the limit {bound} {where}; runs with more are not covered"
     size = dict(verdict.sizes).get(bound.order)

@@ -28,8 +28,8 @@ def with_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
     analysis = Analysis(spec)
 
     def within(constraint: ir.Expr) -> ir.Within:
-        bound = Constraint(" ".join(constraint.span.text.split()))
-        return ir.Within(guard_against_order_ends(with_fresh_uids(constraint), analysis), bound, constraint.span)
+        condition = guard_against_order_ends(with_fresh_uids(constraint), analysis)
+        return ir.Within(condition, constraint_bound(constraint), constraint.span)
 
     def constrained(action: ir.ActionDecl) -> ir.ActionDecl:
         changed = assigned_variables(spec, action)
@@ -45,6 +45,10 @@ def with_constraints(spec: ir.Spec, decl: ir.InstanceDecl) -> ir.Spec:
         actions=tuple(map(constrained, spec.actions)),
         initially=(*spec.initially, *state_constraints(constraints)),
     )
+
+
+def constraint_bound(constraint: ir.Expr) -> Constraint:
+    return Constraint(" ".join(constraint.span.text.split()))
 
 
 def state_constraints(constraints: tuple[ir.Expr, ...]) -> tuple[ir.Expr, ...]:

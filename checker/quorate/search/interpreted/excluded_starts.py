@@ -2,11 +2,15 @@
 
 import itertools
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import replace
 
+from quorate.bounds import Constraint
+from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.expansion import Expansion
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.language.analyses.expressions import Analysis
+from quorate.language.passes.constraints import constraint_bound, state_constraints
 from quorate.search.answer import Answer, End
 from quorate.search.capabilities import Preserves
 from quorate.search.interpreted.reference import INTERPRETER, CallbackModel, goal_monitor
@@ -62,6 +66,18 @@ def check_excluded_starts(problem: Problem, options: Options) -> Answer:
         _ExcludedStarts(problem.interpreter, outside, read).initial, lambda _: Expansion(()), lambda _: True
     )
     return search(model, len(outside.spec.actions), monitors, limits)
+
+
+def constraints_that_exclude_starts(problem: Problem) -> list[Constraint]:
+    """Return the constraints that are false in one initial state, or all if there are too many states to find one."""
+    interpreter = problem.interpreter
+    formulas = state_constraints(interpreter.instance.decl.constraints)
+    if interpreter.cut_interpreter is None or not formulas or problem.starts:
+        return []
+    with suppress(SpecError, EvaluationError):
+        start = next(interpreter.cut_interpreter.initial(), None)
+        formulas = tuple(each for each in formulas if start and not interpreter.holds((each,), start))
+    return [*map(constraint_bound, formulas)]
 
 
 @frozen
