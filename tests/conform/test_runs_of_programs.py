@@ -635,3 +635,14 @@ def test_the_first_copy_of_each_broadcast_can_give_its_fields(head):
     sent += [message("3", "Ping", "c", n=0), message("4", "Ping", "b")]
     event = {"node": "a", "action": "ping", "set": {"count": 1}, "sent": sent}
     assert RunChecker(spec_of(text)).check([head, event]).answer.answer is YES
+
+
+@pytest.mark.slow
+@pytest.mark.every_commit
+def test_three_copies_for_each_peer_are_not_four_whole_broadcasts():
+    text = PINGER.replace("count: 0..3", "count: 0..4").replace("count < 3", "count < 4")
+    text = text.replace("send Ping(count)", "send Ping(if count <= 2 then 1 else 2)")
+    copies = [("b", {"n": 1}), ("c", {}), ("b", {}), ("c", {"n": 2}), ("c", {"n": 1}), ("b", {"n": 2})]
+    sent = [message(str(i), "Ping", to, **fields) for i, (to, fields) in enumerate(copies)]
+    answer = RunChecker(spec_of(text)).check([INPUTS, {"node": "a", "set": {"count": 4}, "sent": sent}]).answer
+    assert answer.answer is YES and any("`to` of `Ping`" in each.text for each in answer.not_done)

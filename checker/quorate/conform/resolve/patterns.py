@@ -195,6 +195,9 @@ def group_copies(
 
 
 def possible_broadcasts(patterns: Sequence[MessagePattern]) -> list[list[list[int]]]:
-    """Return the groups of equal copies, and then other groups if only some copies give a field."""
+    """Return the groups of equal copies, and then fewer groups if only some copies give a field.
+
+    In that case, a group of equal copies lacks a receiver, so the receivers count as unchecked.
+    """
     equal, agreeing = group_copies(patterns), group_copies(patterns, _agree_where_both_given)
-    return [equal] if agreeing == equal else [equal, agreeing]
+    return [equal, agreeing] if len(agreeing) < len(equal) else [equal]
