@@ -354,7 +354,7 @@ def _search_statistics(problem: Problem, answer: Answer, exhaustive: bool) -> Ce
     counts = zip(actions, answer.taken, answer.discovered, strict=True)
     subjects = {finding.subject for finding in answer.found}
     bounds = Counter(answer.bounds)
-    bounds.update(constraints_that_exclude_starts(problem))
+    bounds.update(constraints_that_exclude_starts(problem) if answer.end is End.COMPLETE else ())
     return Census(
         states=answer.states,
         transitions=answer.transitions,

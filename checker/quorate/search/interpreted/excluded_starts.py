@@ -2,7 +2,6 @@
 
 import itertools
 from collections.abc import Callable, Iterator
-from contextlib import suppress
 from dataclasses import replace
 
 from quorate.bounds import Constraint
@@ -69,15 +68,20 @@ def check_excluded_starts(problem: Problem, options: Options) -> Answer:
 
 
 def constraints_that_exclude_starts(problem: Problem) -> list[Constraint]:
-    """Return the constraints that are false in one initial state, or all if there are too many states to find one."""
+    """Return a constraint that excludes an initial state, if one does, or all if these states are too many to list.
+
+    This costs about as much as listing the initial states, so call it only after a complete search.
+    """
     interpreter = problem.interpreter
     formulas = state_constraints(interpreter.instance.decl.constraints)
     if interpreter.cut_interpreter is None or not formulas or problem.starts:
         return []
-    with suppress(SpecError, EvaluationError):
+    try:
         start = next(interpreter.cut_interpreter.initial(), None)
-        formulas = tuple(each for each in formulas if start and not interpreter.holds((each,), start))
-    return [*map(constraint_bound, formulas)]
+        false = (each for each in formulas if start and not interpreter.holds((each,), start))
+        return [*map(constraint_bound, itertools.islice(false, 1))]
+    except SpecError, EvaluationError:
+        return [*map(constraint_bound, formulas)]
 
 
 @frozen
