@@ -18,7 +18,7 @@ from quorate.playground.links import link_fragment
 from selenium.webdriver.common.keys import Keys
 
 from playground.build import ROOT, build
-from tests.chromium import DESK, PHONE, Window, needs_chromium, start
+from tests.browsers import DESK, PHONE, Window, needs_chromium, start_chromium
 from tests.edits import replaced
 from tests.playground.test_answers import CHARGE
 
@@ -119,9 +119,9 @@ def site(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Path:
 
 @pytest.fixture(scope="module")
 def offline(site: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Visitor]:
-    with start(tmp_path_factory.mktemp("profile")) as driver:
+    with start_chromium(tmp_path_factory.mktemp("profile")) as browser:
         with served(site) as (address, requested):
-            page = Visitor(driver, address)
+            page = Visitor(browser, address)
             page.loaded()
             assert not [path for path in requested if "solver" in path], "the first example does not need the solver"
             page.follow("#example=paxos")
@@ -133,7 +133,7 @@ def offline(site: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Vi
 
 @pytest.fixture
 def page(offline: Visitor) -> Visitor:
-    offline.emulate(DESK, "light")
+    offline.browser.emulate(DESK, "light")
     return offline
 
 
@@ -155,7 +155,7 @@ def test_the_look_finds_a_bug_just_beyond_the_instance(page: Visitor) -> None:
 
 
 def test_the_page_opens_with_the_lock_and_a_laptop_shows_its_whole_run(page: Visitor) -> None:
-    page.emulate((1366, 768), "light")
+    page.browser.emulate((1366, 768), "light")
     page.follow("#nothing")
     assert page.text(".cm-line") == "spec Lock" and "bug" in page.text("#advice")
     assert page.count("#example optgroup") > 5
@@ -248,7 +248,7 @@ def test_a_dark_phone_shows_one_view_at_a_time_in_its_whole_width(page: Visitor)
     def style(selector: str, name: str) -> Any:
         return page.ask(f"getComputedStyle(document.querySelector('{selector}')).{name}")
 
-    page.emulate(PHONE, "dark")
+    page.browser.emulate(PHONE, "dark")
     page.open(COUNTER)
     page.result("#check")
     views = ("#editor", "#report", "#trace")

@@ -1,31 +1,23 @@
 """The trace page and the state graph in a browser: keys, clicks, search, sizes and themes.
 
-These tests need Chromium and its driver (Debian: `chromium`, `chromium-driver`), and are skipped without them. The
-tests in `test_html.py` need no browser and always run.
+Each test runs in Chromium and in Firefox, and is skipped for a browser that is missing or has no driver. The tests
+in `test_html.py` need no browser and always run.
 """
 
 import re
-from collections.abc import Iterator
 from itertools import pairwise
 from pathlib import Path
-from typing import Any
 
 import pytest
 from quorate.cli import run
 
-from tests.chromium import DESK, PHONE, Window, needs_chromium, start
+from tests.browsers import DESK, PHONE, Browser, Window
 from tests.edits import replaced
 from tests.report.test_long_runs import WORK
 
 ROOT = Path(__file__).parent.parent.parent
 
-pytestmark = [pytest.mark.slow, needs_chromium]
-
-
-@pytest.fixture(scope="module")
-def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Any]:
-    with start(tmp_path_factory.mktemp("profile")) as driver:
-        yield driver
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture(scope="module")
@@ -67,7 +59,19 @@ def changed_cells(reader: Reader) -> list[str]:
     return cells
 
 
-def test_keys_select_steps(browser: Any, raft: Path) -> None:
+@pytest.mark.parametrize(("policy", "complaint"), [("'unsafe-inline'", "missing is not defined"), ("'none'", "Policy")])
+def test_the_tests_notice_a_failed_or_blocked_script(
+    browser: Browser, tmp_path: Path, policy: str, complaint: str
+) -> None:
+    meta = f'<meta http-equiv="Content-Security-Policy" content="script-src {policy}">'
+    page = tmp_path / "broken.html"
+    page.write_text(f"<!doctype html><meta charset=utf-8>{meta}<script>missing()</script>")
+    reader = Reader(browser, page)
+    assert any(complaint in message for message in reader.complaints())
+    assert reader.complaints() == []
+
+
+def test_keys_select_steps(browser: Browser, raft: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 
     reader = Reader(browser, raft)
@@ -90,7 +94,7 @@ def test_keys_select_steps(browser: Any, raft: Path) -> None:
     assert reader.complaints() == []
 
 
-def test_clicks_and_links_select_a_step(browser: Any, raft: Path) -> None:
+def test_clicks_and_links_select_a_step(browser: Browser, raft: Path) -> None:
     reader = Reader(browser, raft)
     reader.click("#r1-3 .event")
     assert reader.step == "3 / 6"
@@ -109,7 +113,7 @@ def test_clicks_and_links_select_a_step(browser: Any, raft: Path) -> None:
     assert "raft_same_term.spec:" in reader.text("#r1 .place")
 
 
-def test_the_first_screen_of_a_long_run_has_its_story_and_30_steps(browser: Any, tmp_path: Path) -> None:
+def test_the_first_screen_of_a_long_run_has_its_story_and_30_steps(browser: Browser, tmp_path: Path) -> None:
     (spec := tmp_path / "work.spec").write_text(WORK.replace("6", "12"))
     assert run(["check", "-q", str(spec), "--html", str(tmp_path / "work.html")]) == 1
     reader = Reader(browser, tmp_path / "work.html")
@@ -121,11 +125,11 @@ def test_the_first_screen_of_a_long_run_has_its_story_and_30_steps(browser: Any,
     assert reader.complaints() == []
 
 
-def test_another_run_can_be_selected(browser: Any, raft: Path) -> None:
+def test_another_run_can_be_selected(browser: Browser, raft: Path) -> None:
     from selenium.webdriver.support.ui import Select
 
     reader = Reader(browser, raft)
-    Select(browser.find_element("css selector", "#pick")).select_by_value("r2")
+    Select(reader.driver.find_element("css selector", "#pick")).select_by_value("r2")
     assert reader.step == "8 / 8"
     assert "StateMachineSafety" in reader.text("#r2 h1")
     assert reader.ask("document.querySelector('#r1').hidden") is True
@@ -133,7 +137,7 @@ def test_another_run_can_be_selected(browser: Any, raft: Path) -> None:
 
 
 @pytest.mark.parametrize(("fragment", "missing"), [("#r9-1", "no run 9"), ("#r1-7", "no step 7")])
-def test_an_address_of_another_page_is_reported(browser: Any, raft: Path, fragment: str, missing: str) -> None:
+def test_an_address_of_another_page_is_reported(browser: Browser, raft: Path, fragment: str, missing: str) -> None:
     reader = Reader(browser, raft.as_uri() + fragment)
     assert missing in reader.text("#missing") and reader.box("#missing")["height"]
     reader.click("#back")
@@ -157,7 +161,7 @@ instance five
 """
 
 
-def test_the_names_of_lanes_and_the_state_stay_in_view(browser: Any, tmp_path: Path) -> None:
+def test_the_names_of_lanes_and_the_state_stay_in_view(browser: Browser, tmp_path: Path) -> None:
     (spec := tmp_path / "five.spec").write_text(FIVE)
     page = tmp_path / "five.html"
     assert run(["check", "-q", str(spec), "--html", str(page)]) == 1
@@ -170,7 +174,7 @@ def test_the_names_of_lanes_and_the_state_stay_in_view(browser: Any, tmp_path: P
     assert reader.step == "0 / 20" and 0 <= reader.box(".panel")["top"] < PHONE[1] / 2
 
 
-def test_variables_can_be_hidden_and_searched(browser: Any, raft: Path) -> None:
+def test_variables_can_be_hidden_and_searched(browser: Browser, raft: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 
     reader = Reader(browser, raft)
@@ -193,15 +197,16 @@ def test_variables_can_be_hidden_and_searched(browser: Any, raft: Path) -> None:
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
-def test_the_page_is_not_wider_than_the_window(browser: Any, raft: Path, size: tuple[int, int], theme: str) -> None:
+def test_the_page_is_not_wider_than_the_window(browser: Browser, raft: Path, size: tuple[int, int], theme: str) -> None:
     reader = Reader(browser, raft, size, theme)
-    assert reader.ask("document.documentElement.scrollWidth") <= size[0]
+    assert reader.ask("[innerWidth, innerHeight]") == list(size)
+    assert reader.ask("document.documentElement.scrollWidth") <= reader.ask("document.documentElement.clientWidth")
     assert reader.ask("document.querySelector('#r1 .words').getBoundingClientRect().width") > 150
     assert reader.complaints() == []
 
 
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
-def test_the_headings_of_lanes_do_not_overlap(browser: Any, tmp_path: Path, size: tuple[int, int]) -> None:
+def test_the_headings_of_lanes_do_not_overlap(browser: Browser, tmp_path: Path, size: tuple[int, int]) -> None:
     spec, page = tmp_path / "long.spec", tmp_path / "long.html"
     sizes = {"TransactionManager": 1, "Coordinatorsubstitute": 1, "ResourceManager": 3}
     roles = "".join(f"sort {role}\nrole {role}\n    durable up: Bool = false\n" for role in sizes)
@@ -260,7 +265,9 @@ BROKEN_ENTRIES = """(() => {
 
 
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
-def test_no_text_is_cut_off_and_logs_wrap_between_entries(browser: Any, tmp_path: Path, size: tuple[int, int]) -> None:
+def test_no_text_is_cut_off_and_logs_wrap_between_entries(
+    browser: Browser, tmp_path: Path, size: tuple[int, int]
+) -> None:
     (spec := tmp_path / "logs.spec").write_text(LOGS)
     assert run(["check", "-q", str(spec), "--html", str(tmp_path / "logs.html")]) == 1
     reader = Reader(browser, tmp_path / "logs.html", size)
@@ -271,7 +278,7 @@ def test_no_text_is_cut_off_and_logs_wrap_between_entries(browser: Any, tmp_path
     assert reader.complaints() == []
 
 
-def test_light_and_dark(browser: Any, raft: Path) -> None:
+def test_light_and_dark(browser: Browser, raft: Path) -> None:
     paper = "getComputedStyle(document.body).backgroundColor"
     light, dark = Reader(browser, raft).ask(paper), Reader(browser, raft, theme="dark").ask(paper)
     assert light != dark
@@ -283,7 +290,7 @@ def test_light_and_dark(browser: Any, raft: Path) -> None:
     assert reader.ask(paper) == light
 
 
-def test_arrows_are_straight(browser: Any, raft: Path) -> None:
+def test_arrows_are_straight(browser: Browser, raft: Path) -> None:
     """The parts of a message's arrow are on one line, even if rows have different heights."""
     reader = Reader(browser, raft)
     slopes = reader.ask("""[...document.querySelectorAll('#r1 [data-way="0"]')].map(part => {
@@ -303,7 +310,7 @@ def starvation(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
 def test_an_arrow_leads_from_the_end_of_a_loop_to_its_beginning(
-    browser: Any, starvation: Path, size: tuple[int, int]
+    browser: Browser, starvation: Path, size: tuple[int, int]
 ) -> None:
     from selenium.webdriver.common.keys import Keys
 
@@ -319,18 +326,15 @@ def test_an_arrow_leads_from_the_end_of_a_loop_to_its_beginning(
     assert reader.ask("document.documentElement.scrollWidth") <= size[0]
 
 
-def test_the_printed_page_has_the_run_and_no_buttons(browser: Any, raft: Path, tmp_path: Path) -> None:
+def test_the_printed_page_has_the_run_and_no_buttons(browser: Browser, raft: Path, tmp_path: Path) -> None:
     import base64
 
     reader = Reader(browser, raft)
-    printed = base64.b64decode(browser.execute_cdp_cmd("Page.printToPDF", {})["data"])
+    printed = base64.b64decode(reader.driver.print_page())
     assert printed.startswith(b"%PDF")
-    browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {"media": "print"})
-    try:
-        assert reader.ask("getComputedStyle(document.querySelector('.bar')).display") == "none"
-        assert reader.ask("document.querySelector('#r1 .steps').offsetHeight") > 200
-    finally:
-        browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {"media": ""})
+    browser.emulate(DESK, "light", "print")
+    assert reader.ask("getComputedStyle(document.querySelector('.bar')).display") == "none"
+    assert reader.ask("document.querySelector('#r1 .steps').offsetHeight") > 200
 
 
 @pytest.fixture(scope="module")
@@ -341,10 +345,10 @@ def graph(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return target
 
 
-def test_the_state_graph_can_be_walked(browser: Any, graph: Path) -> None:
+def test_the_state_graph_can_be_walked(browser: Browser, graph: Path) -> None:
     reader = Reader(browser, graph)
     assert reader.text("#which") == "State 0"
-    reader.click("[data-node='2']")
+    reader.click("[data-node='2'] circle")
     assert reader.text("#which") == "State 2"
     assert "[1 -> announcing, 2 -> climbing]" in reader.text("#values")
     reader.click("#from button")
@@ -354,7 +358,7 @@ def test_the_state_graph_can_be_walked(browser: Any, graph: Path) -> None:
     assert reader.complaints() == []
 
 
-def test_the_graph_can_be_searched_moved_and_filtered(browser: Any, graph: Path) -> None:
+def test_the_graph_can_be_searched_moved_and_filtered(browser: Browser, graph: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 
     reader = Reader(browser, graph)
@@ -375,7 +379,7 @@ def test_the_graph_can_be_searched_moved_and_filtered(browser: Any, graph: Path)
     assert reader.count(".arc.off") == reader.count(".arc[data-action='2']") > 0
 
 
-def test_the_graph_finds_the_fields_of_nodes(browser: Any, tmp_path: Path) -> None:
+def test_the_graph_finds_the_fields_of_nodes(browser: Browser, tmp_path: Path) -> None:
     (spec := tmp_path / "two.spec").write_text(
         replaced(FIVE, ("Server = 5", "Server = 2"), ("0..4", "0..10"), ("require term < 4", "require term < 10"))
     )
@@ -483,7 +487,7 @@ SEARCHES = {
 
 @pytest.mark.parametrize("name", ["modes.spec", "service.spec", pytest.param("Desk.tla", marks=pytest.mark.compiler)])
 def test_a_search_of_the_graph_has_the_right_count_or_is_not_understood(
-    browser: Any, tmp_path: Path, name: str
+    browser: Browser, tmp_path: Path, name: str
 ) -> None:
     text, counts = SEARCHES[name]
     (tmp_path / name).write_text(text)
@@ -494,7 +498,7 @@ def test_a_search_of_the_graph_has_the_right_count_or_is_not_understood(
     assert reader.complaints() == []
 
 
-def test_an_arrow_within_a_row_passes_no_other_state(browser: Any, graph: Path) -> None:
+def test_an_arrow_within_a_row_passes_no_other_state(browser: Browser, graph: Path) -> None:
     distances = Reader(browser, graph).ask("""[...document.querySelectorAll('.arc')].flatMap(arc => {
         const along = [...Array(41).keys()].map(i => arc.getPointAtLength(arc.getTotalLength() * i / 40));
         const [from, to] = [along[0], along[40]];
@@ -505,7 +509,7 @@ def test_an_arrow_within_a_row_passes_no_other_state(browser: Any, graph: Path) 
 
 
 @pytest.mark.parametrize("theme", ["light", "dark"])
-def test_the_graph_fits_a_phone(browser: Any, graph: Path, theme: str) -> None:
+def test_the_graph_fits_a_phone(browser: Browser, graph: Path, theme: str) -> None:
     reader = Reader(browser, graph, PHONE, theme)
     assert reader.ask("document.documentElement.scrollWidth") <= PHONE[0]
     assert reader.complaints() == []

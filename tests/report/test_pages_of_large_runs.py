@@ -1,4 +1,4 @@
-"""The pages of runs with queues, sets of messages, components and many rounds, in a browser."""
+"""The pages of runs with queues, sets of messages, components and many rounds, in Chromium and Firefox."""
 
 from itertools import pairwise
 
@@ -6,16 +6,10 @@ import pytest
 from quorate.cli import run
 from selenium.webdriver.common.keys import Keys
 
-from tests.chromium import DESK, PHONE, Window, needs_chromium, start
+from tests.browsers import DESK, PHONE, Window
 from tests.edits import replaced
 
-pytestmark = [pytest.mark.slow, needs_chromium]
-
-
-@pytest.fixture(scope="module")
-def browser(tmp_path_factory):
-    with start(tmp_path_factory.mktemp("profile")) as driver:
-        yield driver
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
