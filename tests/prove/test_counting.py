@@ -121,7 +121,7 @@ def test_a_size_that_an_assertion_cannot_compare_prevents_no_other_proof() -> No
 
 def test_a_count_of_options_is_reported_as_a_count_of_their_sort() -> None:
     text = "spec T\nsort N\nstate s: Set[N?] = {}\naction add(n in N?)\n    s := {n}\ninvariant I\n    size(s) <= 1\n"
-    assert "the proof counts the elements of N, so it covers only finitely many of them" in verdict(text).notes
+    assert "the proof counts the elements of N, so it covers any finite number of them" in verdict(text).notes
 
 
 def test_the_facts_that_were_used_are_reported_and_written(tmp_path: Path) -> None:
@@ -131,7 +131,7 @@ def test_the_facts_that_were_used_are_reported_and_written(tmp_path: Path) -> No
     fact = "size(A) + f >= size(Node) and size(B) + f >= size(Node) => size(A intersect B minus faulty) > 0"
     assert [note for note in found.notes if "count" in note] == [
         f"by counting: {fact}",
-        "the proof counts the elements of Node, so it covers only finitely many of them",
+        "the proof counts the elements of Node, so it covers any finite number of them",
     ]
     (text,) = (text for text in map(Path.read_text, tmp_path.iterdir()) if text.startswith(f"; {fact}\n"))
     solver = z3.Solver()

@@ -358,7 +358,7 @@ def _add_listed(names: ElementNames, sort: str, node: str | int, ordered: bool) 
 
 NO_BOUND = 10**30  # for unbounded types: beyond the integers of 64 bits, and their sums
 _HINTS = {
-    "Q0506": "set it with `--set`, or in `constants` of the trace's header",
+    "Q0506": "give it the program's value with `--set NAME=VALUE`, or in `constants` of a map file or a trace's header",
     "Q0509": "set the quorums with `--set`, and the constants with `--set` or in the trace's header",
 }
 """Hints for errors whose usual hints refer to an instance in the spec."""

@@ -80,7 +80,7 @@ def counting_notes(plan: ProofPlan, results: Sequence[DischargeResult]) -> Itera
     }
     items |= {q.of for q in plan.spec.quorums if ty.Quorum(q.name) in items}
     if sorts := sorted(show_sort(each) for each in items if isinstance(each, ty.Sort)):
-        yield gap_note(f"the proof counts the elements of {', '.join(sorts)}, so it covers only finitely many of them")
+        yield gap_note(f"the proof counts the elements of {', '.join(sorts)}, so it covers any finite number of them")
 
 
 def _fact_name(number: int) -> str:

@@ -128,8 +128,9 @@ def _gap_lines(found: ProgramVerdict, style: Style) -> Iterator[str]:
     if missed := [branch for branch in found.branches if branch.taken is False]:
         yield from style.indent_lines(f"branches that no run took, {len(missed)} of {len(found.branches)}:", 2, "warn")
         yield from branch_list_lines(missed, style)
-    if unmeasured := sum(branch.taken is None for branch in found.branches):
-        yield from style.indent_lines(f"branches that cannot be measured: {unmeasured}", 2)
+    if unmeasured := [branch for branch in found.branches if branch.taken is None]:
+        yield from style.indent_lines("branches whose coverage is not known:", 2)
+        yield from branch_list_lines(unmeasured, style)
     if found.not_covered:
         yield "  not covered:"
     for gap in found.not_covered:

@@ -48,7 +48,7 @@ _MAX_SEARCHED = 3  # runs, and other counterexamples, that a short report shows 
 _MAX_ROWS = 12  # of the table of a failed proof, before properties with the same result are only counted
 _RANKING_KINDS = ("start", "pending", "ranking", "helpful", "stays", "stable")  # kinds of obligations
 _CAUSES = {
-    "instances": "the solver found no more values to try in the premises",
+    "instances": "the premises gave the solver no further facts, so a lemma or a hint may be missing",
     "work": "the solver ran out of work",
     "premises": "the premises are too weak, or a run violates it",
     "hints": "with the hints, the solver finds small values that violate it",
