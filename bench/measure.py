@@ -100,10 +100,15 @@ def python(checkout: Path, cache: Path | str | None = None) -> list[str]:
     return ["env", *variables, sys.executable]
 
 
+def installed_quorate(cache: Path | str) -> list[str]:
+    """The command of the Quorate of this Python. With an empty cache, an editable one compiles its evaluators."""
+    return ["env", f"QUORATE_CACHE={cache}", sys.executable, "-m", "quorate"]
+
+
 def first_run(arguments: Sequence[str], cwd: Path | None = None, codes: Sequence[int] = (0,)) -> Finished:
-    """Run the Quorate of this Python with an empty cache. An editable installation then compiles its evaluators."""
+    """Run the installed Quorate with an empty cache."""
     with TemporaryDirectory() as cache:
-        return run(["env", f"QUORATE_CACHE={cache}", sys.executable, "-m", "quorate", *arguments], cwd, codes)
+        return run([*installed_quorate(cache), *arguments], cwd, codes)
 
 
 def package(checkout: Path) -> Path:

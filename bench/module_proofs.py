@@ -20,7 +20,7 @@ from typing import NamedTuple
 import click
 
 from bench.cases import ROOT
-from bench.measure import Capped, python, run_capped
+from bench.measure import Capped, installed_quorate, run_capped
 from bench.proofs import from_empty_cache
 
 _OURS = ROOT / "bench" / "modules"
@@ -79,7 +79,7 @@ def listed_modules(table: Path, directory: Path, lemmas: Path | None) -> Iterato
 def answer(command: Sequence[str], cap: float) -> tuple[str, float]:
     """Return the last line of a command with an empty cache, and its CPU seconds. It is killed at the `cap`."""
     with TemporaryDirectory() as cache:
-        found = run_capped(["env", "COLUMNS=1000", *python(ROOT, cache), "-m", "quorate", *command, "--jobs=1"], cap)
+        found = run_capped(["env", "COLUMNS=1000", *installed_quorate(cache), *command, "--jobs=1"], cap)
     return last_answer(found, cap), found.cpu
 
 

@@ -16,7 +16,7 @@ from typing import NamedTuple
 import click
 
 from bench.cases import ROOT
-from bench.measure import Capped, Failed, python, run_capped
+from bench.measure import Capped, Failed, installed_quorate, run_capped
 from bench.module_proofs import last_answer
 from bench.proofs import from_empty_cache
 
@@ -68,7 +68,7 @@ def read_protocols(table: Path) -> list[Protocol]:
 def run_proof(protocol: Protocol, original: Path, cap: float) -> Capped:
     arguments = [str(protocol.module), f"--library={original}", *(f"--lemma={each}" for each in protocol.lemmas)]
     with TemporaryDirectory() as cache:
-        command = ["env", "COLUMNS=1000", *python(ROOT, cache), "-m", "quorate", "prove", "--jobs=1", "--no-hunt"]
+        command = ["env", "COLUMNS=1000", *installed_quorate(cache), "prove", "--jobs=1", "--no-hunt"]
         return run_capped([*command, *arguments], cap)
 
 
