@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-EXTRA_SECONDS = 300
+EXTRA_SECONDS = 150
 """The recorded CPU seconds that changes may add to a machine's rotation. `.ci/run` has 40 minutes on two cores."""
 
 BATCH_SECONDS = 24 * 60 * 60

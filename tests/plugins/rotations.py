@@ -11,14 +11,14 @@ import pytest
 
 from tests.plugins.durations import Table, row_of
 
-ROTATIONS = 12
+ROTATIONS = 24
 
 TURNS = 6
 """The period of the gallery's proofs, which are jobs of `quorate ci` and not tests."""
 
 PERIODS = [period for period in range(1, ROTATIONS + 1) if ROTATIONS % period == 0]
 
-SHARE = 0.25
+SHARE = 0.125
 """The CPU seconds that a function may cost a commit on average. Lower it if CI takes too long."""
 
 

@@ -113,14 +113,14 @@ def test_a_path_is_taken_whole_if_it_fits(seconds: int, chosen: str, left_out: d
 @pytest.mark.slow
 @pytest.mark.parametrize("workers", [0, 2])
 def test_a_run_adds_changed_packages_and_ends_with_those_that_it_left_out(tmp_path: Path, workers: int) -> None:
-    seconds = {"small": EXTRA_SECONDS / 24, "large": EXTRA_SECONDS, "same": EXTRA_SECONDS / 24}
+    seconds = {"small": EXTRA_SECONDS / 48, "large": EXTRA_SECONDS, "same": EXTRA_SECONDS / 48}
     for name in seconds:
         (tmp_path / "tests" / name).mkdir(parents=True)
-        module = "import pytest\n@pytest.mark.parametrize('n', range(12))\ndef test(n): pass\n"
+        module = "import pytest\n@pytest.mark.parametrize('n', range(24))\ndef test(n): pass\n"
         (tmp_path / f"tests/{name}/test_{name}.py").write_text(module)
     (tmp_path / "pytest.ini").touch()
     (tmp_path / "tests/quick.txt").touch()
-    write(tmp_path, {Row(f"tests/{n}/test_{n}.py", "test", False): Duration(12, s) for n, s in seconds.items()})
+    write(tmp_path, {Row(f"tests/{n}/test_{n}.py", "test", False): Duration(24, s) for n, s in seconds.items()})
     git(tmp_path, "init")
     base = commit(tmp_path)
     for name in ("small", "large"):
@@ -131,6 +131,6 @@ def test_a_run_adds_changed_packages_and_ends_with_those_that_it_left_out(tmp_pa
     command = [sys.executable, "-m", "pytest", "-q", *plugins, *options]
     ran = subprocess.run(command, cwd=tmp_path, env=variables, capture_output=True, text=True, check=True)
     *_, left_out, advice, summary = ran.stdout.splitlines()
-    assert left_out == f"LEFT OUT for lack of time: 11 tests of the changes since {base}, in tests/large (11)."
+    assert left_out == f"LEFT OUT for lack of time: 23 tests of the changes since {base}, in tests/large (23)."
     assert advice == "To run them: pytest -n auto tests/large"
-    assert summary.startswith("14 passed")
+    assert summary.startswith("26 passed")

@@ -100,7 +100,7 @@ def test_the_cost_decides_how_often_a_test_runs_and_rotations_are_even(project: 
     write(project, {Row(module, f"test_{name}", False): Duration(1, n * SHARE) for name, n in shares.items()})
     runs = [passed(project, module, f"--rotation={n:x}") for n in range(100, 100 + ROTATIONS)]
     counts = Counter(name.partition("::test_")[2] for each in runs for name in each)
-    assert counts == {"guard": 12, "unrecorded": 12, "cheap": 12, "half": 6, "third": 4} | dict.fromkeys(singles, 1)
+    assert counts == {"guard": 24, "unrecorded": 24, "cheap": 24, "half": 12, "third": 8} | dict.fromkeys(singles, 1)
     assert {sum("single" in name for name in each) for each in runs} == {1}
 
 

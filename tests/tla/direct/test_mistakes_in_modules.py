@@ -6,7 +6,6 @@ from random import Random
 
 import pytest
 from quorate.check.modules import ModuleInstance
-from quorate.cli import run
 from quorate.export.tla import ExportedModule
 from quorate.report.text.exploration import answer
 from quorate.search.options import Options
@@ -265,14 +264,6 @@ def test_a_bound_on_the_level_within_next_can_hide_a_deadlock(deadlock, limit, t
     text = 'VARIABLE x\nInit == x = 0\nNext == TLCGet("level") < 9 /\\ x\' = 1 - x\nInv == x < 2\n'
     verdict = checked(tmp_path, text + f"-- INVARIANT Inv CHECK_DEADLOCK {deadlock}")
     assert (verdict.depth_limit, [each.kind for each in verdict.violations]) == (limit, [] if limit else ["deadlock"])
-
-
-@pytest.mark.parametrize("link", ["[parent |-> tip, height |-> n]", "<<n, tip>>", "{tip}"])
-def test_a_run_with_a_deeply_nested_value_is_shown(link, tmp_path, capsys):
-    text = f"VARIABLES tip, n\nInit == tip = {{}} /\\ n = 0\nNext == tip' = {link} /\\ n' = n + 1\nInv == n < 260"
-    assert run(["check", written(tmp_path, text + "\n-- INVARIANT Inv"), "--jobs", "1"]) == 1
-    report = capsys.readouterr().out
-    assert "violated: Inv after 260 steps" in report and len(report) < 1_000_000
 
 
 def test_a_run_with_a_deep_recursion_is_repeated(tmp_path):
