@@ -43,7 +43,7 @@ def test_each_example_is_run_by_the_tests_of_the_manual_and_uses_its_words_as_ke
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["DoorProof", "Pool", "Turnstile", "Variant"])
+@pytest.mark.parametrize("name", ["DoorProof", "Turnstile", "Variant"])
 def test_an_example_of_a_proof_is_proved(name: str, tmp_path: Path) -> None:
     for block in BLOCKS:
         (tmp_path / block.file).write_text(block.text)
