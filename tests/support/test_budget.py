@@ -69,9 +69,12 @@ def test_all_other_modules_leave_the_clock_to_a_budget_or_a_stopwatch():
         "cli/interrupts.py",
         # These schedule the work of other threads and processes.
         "ci/pool.py",
+        "harness/node.py",
         "native/disk/levels.py",
         "native/disk/local/shard.py",
         "prove/solver/process/worker_pool.py",
+        # This replaces the clock of a program under test.
+        "harness/preloads/python/sitecustomize.py",
         # These measure CPU time.
         "support/host.py",
         "cli/proving.py",
