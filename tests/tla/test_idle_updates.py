@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 from quorate.source import Severity
+from quorate.tla.mistakes import shapes
 
 from tests.tla.diagnosing import diagnostics_of
 
@@ -150,3 +151,9 @@ def test_a_field_in_an_algorithm_is_an_error(tmp_path: Path) -> None:
 def test_values_that_nest_without_end_are_analysed(tmp_path: Path) -> None:
     text = "VARIABLE x\nInit == x = [up |-> 0]\nNext == x' = [up |-> x] \\/ x' = [x EXCEPT !.down = 1]\n"
     assert [each.code for each in diagnostics_of(tmp_path, text)] == ["Q1150"]
+
+
+def test_the_work_to_join_a_long_literal_is_not_quadratic(monkeypatch):
+    items, made, make_shape = [shapes.shape_of_value(-n) for n in range(2048)], [], shapes.make_shape
+    monkeypatch.setattr(shapes, "make_shape", lambda atoms, *rest: made.append(len(atoms)) or make_shape(atoms, *rest))
+    assert len(shapes.join_all(items).atoms) == 2048 and sum(made) <= 11 * 2048

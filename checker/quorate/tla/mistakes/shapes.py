@@ -149,7 +149,12 @@ def join(first: Shape, second: Shape) -> Shape:
 
 
 def join_all(shapes: Iterable[Shape]) -> Shape:
-    return reduce(join, shapes, NOTHING)
+    """Join by halves. One by one, the items of a long literal would need quadratic time and memory."""
+    items = [*shapes]
+    if len(items) <= 2:
+        return reduce(join, items, NOTHING)
+    middle = len(items) // 2
+    return join(join_all(items[:middle]), join_all(items[middle:]))
 
 
 @cache
