@@ -4,7 +4,9 @@ import sys
 import threading
 from itertools import count
 
+import psutil
 import pytest
+from quorate.native.build import STACK_BYTES, use_large_stacks
 from quorate.native.library import run_in_thread
 
 
@@ -13,6 +15,19 @@ def test_the_search_has_ended_when_the_exception_arrives():
     with pytest.raises(ZeroDivisionError):
         run_in_thread(lambda: ended.append(stopped.wait(60)), lambda: 1 / 0, 0.01, lambda _: stopped.set())
     assert ended == [True]
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
+def test_an_error_keeps_no_stack_of_a_thread():
+    use_large_stacks()
+    errors, reserved = [], []
+    for _ in range(8):
+        with pytest.raises(ZeroDivisionError) as error:
+            run_in_thread(lambda: 1 / 0, lambda: None, 1, lambda _: None)
+        errors.append(error)
+        reserved.append(psutil.Process().memory_info().vms)
+    assert reserved[-1] - reserved[0] < 4 * STACK_BYTES
 
 
 @pytest.mark.parametrize("moment", range(24))

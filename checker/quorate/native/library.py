@@ -185,7 +185,8 @@ def run_in_thread[T](
         running.release()
 
     running.acquire()
-    threading.Thread(target=run, daemon=True).start()
+    thread = threading.Thread(target=run, daemon=True)
+    thread.start()
     while not has_ended:
         try:
             may_begin.put(None)
@@ -196,6 +197,7 @@ def run_in_thread[T](
         except BaseException as error:  # such as a test's timeout; the caller must not free what the function uses
             errors.append(error)
             stop("interrupted")
+    thread.join()  # this frees its large stack, which the traceback of an error would keep
     if errors:
         raise errors[0]
     return result[0]
