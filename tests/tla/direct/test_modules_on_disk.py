@@ -99,6 +99,27 @@ def test_a_resumed_search_has_the_count_in_a_new_heap(section, states, on_disk):
     assert result_of(verdict) == str(states) and verdict.notes[0].startswith("resumed from a checkpoint")
 
 
+def test_liveness_after_a_checkpoint_without_dropped_initial_states_keeps_its_limit(on_disk, monkeypatch):
+    text = r"""VARIABLE x
+Next == x' = IF x < 4 THEN x + 1 ELSE x
+Spec == x \in {0, 9} /\ [][Next]_x /\ WF_x(Next)
+Small == x < 5
+Ends == <>(x = 4)
+-- SPECIFICATION Spec PROPERTY Ends CONSTRAINT Small
+"""
+    on_disk(text, Options(depth=2))
+    restore = search.DiskSearch._restore_checkpoint
+
+    def restore_without_bounds(*arguments):
+        stored = restore(*arguments)
+        return replace(stored, totals=replace(stored.totals, bounds=()))
+
+    monkeypatch.setattr(search.DiskSearch, "_restore_checkpoint", restore_without_bounds)
+    verdict = on_disk(text, resume=True)
+    (found,) = (each for each in verdict.properties if each.kind == "liveness")
+    assert not verdict.census.bounds and found.only_within_bounds
+
+
 @pytest.mark.parametrize("section", ["", "SYMMETRY Symmetry"])
 def test_a_run_is_a_shortest_one(section, on_disk):
     (result,) = on_disk(f"{LOGS}-- {section} INVARIANT Short").violations

@@ -114,7 +114,7 @@ def _search_in(directory: Path, check: _Check, arguments: TlcArguments, console:
     A check can end without a search on disk, and must then keep the checkpoint that it has not resumed.
     """
     from quorate.native.disk.local.directory import CHECKPOINT
-    from quorate.tla.direct.disk.search import RESUMED
+    from quorate.tla.direct.results.verdicts import was_resumed
 
     minutes = arguments.checkpoint_minutes
 
@@ -127,7 +127,7 @@ def _search_in(directory: Path, check: _Check, arguments: TlcArguments, console:
     try:
         storage = Storage(directory, resume=bool(arguments.recovers), interval=interval, on_checkpoint=name_checkpoint)
         verdict = check(storage)
-        is_own = not arguments.recovers or any(note.startswith(RESUMED) for note in verdict.notes)
+        is_own = not arguments.recovers or was_resumed(verdict)
         is_used_up = is_own and not (verdict.cut or verdict.failures)
         return replace(verdict, notes=tuple(note for note in verdict.notes if "`--resume`" not in note))
     except SpecError as error:

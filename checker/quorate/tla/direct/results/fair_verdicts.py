@@ -14,12 +14,12 @@ from quorate.tla.direct.model.system import Claim, System
 from quorate.tla.direct.results.replay import Replay, undecided_result
 from quorate.tla.direct.results.sampling import Sampler
 from quorate.tla.direct.results.traces import TraceBuilder
-from quorate.tla.direct.results.verdicts import with_results
+from quorate.tla.direct.results.verdicts import was_resumed, with_results
 from quorate.tla.direct.search.liveness import AllStates, FairRunSearch
 from quorate.tla.direct.search.safety import FIRST_GOAL, Breaks
 from quorate.tla.reference import Evaluator
 from quorate.tla.reporting.soundness import NO_BEHAVIOUR
-from quorate.verdict import Assurance, Census, PropertyResult, Status, Verdict, cut_text
+from quorate.verdict import Assurance, PropertyResult, Status, Verdict, cut_text
 
 
 class LivenessCheck(NamedTuple):
@@ -76,7 +76,7 @@ class LivenessCheck(NamedTuple):
                     may_clash = bool(self.flagged.places[NodeFlag.INCOMPARABLE])
                     sampler = Sampler(system, self.reference, self._make_replay(runtime), may_clash=may_clash)
                     sampler.check_fair_runs(runs.behaviour, held, runs.max_depth)
-                    met = self._cutting_constraints_text(verdict.census)
+                    met = self._cutting_constraints_text(verdict)
                     results |= {each: _unviolated_result(each, runs, met) for each in held}
         except STOPS as stop:
             verdict = replace(verdict, cut=cause_of(stop))
@@ -101,13 +101,16 @@ class LivenessCheck(NamedTuple):
     def _make_replay(self, runtime: Runtime) -> Replay:
         return Replay(self.system, self.reference, TraceBuilder(self.system, runtime))
 
-    def _cutting_constraints_text(self, census: Census) -> str:
+    def _cutting_constraints_text(self, verdict: Verdict) -> str:
         """Return the constraints that may have cut a step, as the configuration names them.
 
         The census is of the search for safety. With a view, that can end before it meets a constraint.
+        A checkpoint of an earlier version does not say whether a constraint has dropped an initial state.
         """
         sections = {each.name: "ACTION_CONSTRAINT" for each in self.system.constraints if each.is_of_steps}
-        met = [text.removeprefix("constraint ") for text, _ in census.bounds]
+        met = [text.removeprefix("constraint ") for text, _ in verdict.census.bounds]
+        if not met and was_resumed(verdict):
+            met = [each.name for each in self.system.constraints if not each.is_of_steps]
         names = dict.fromkeys(each.name for each in self.system.constraints) if self.system.model.config.view else met
         return " or ".join(f"`{sections.get(name, 'CONSTRAINT')} {name}`" for name in names)
 

@@ -15,7 +15,13 @@ EXIT = 'TLCSet("exit", TRUE)'
 """The `depth_limit` of a verdict whose search the module has ended."""
 WITHOUT_LEVEL = 'states without TLCGet("level")'
 """The `view` of a search that merges the states that differ only in their level, as TLC does."""
+RESUMED = "resumed from a checkpoint"
+"""The first words of the note of a search that has done so."""
 _DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration"
+
+
+def was_resumed(verdict: Verdict) -> bool:
+    return any(note.startswith(RESUMED) for note in verdict.notes)
 
 
 def extent_after_errors(reach: Extent, results: Sequence[PropertyResult]) -> Extent:
