@@ -195,3 +195,27 @@ def test_a_proof_for_fixed_constants_says_that_it_is_only_a_check(assumptions, s
     )
     assert verdict.outcome is api.Outcome.PASSED
     assert any("no more than a complete `quorate check`" in note for note in verdict.notes) == is_one_instance
+
+
+SCAN = r"""CONSTANTS Top, Last
+ASSUME Top \in Nat
+VARIABLES s, i
+Index == Nat
+Init == s \in Seq(Nat) /\ i = 1
+Next == i <= Len(s) /\ i' = i + 1 /\ UNCHANGED s
+Inside == i \in Nat /\ i <= Len(s) + 1
+Small == 0..Top
+Few == 1..Last
+Short(S) == UNION {[1..n -> S] : n \in 0..2}
+-- CONSTANTS Top = 3 Last = 3 Nat <- Small Seq <- Short INVARIANT Inside"""
+
+
+@pytest.mark.parametrize(
+    ("edits", "bound"),
+    [([], "Top = 3"), ([("i \\in Nat", "i \\in Index"), ("Seq <-", "Index <- Few Seq <-")], "Last = 3")],
+    ids=["Nat", "definition"],
+)
+def test_a_proof_keeps_the_bound_of_a_setting_that_it_keeps(edits, bound, tmp_path):
+    proof = ModuleTranslation(Request(written(tmp_path, replaced(SCAN, *edits))))
+    verdict = prove_with_algorithm(proof, ProofOptions(cache=False, jobs=1))
+    assert not verdict.violations and bound in verdict.size_limit

@@ -7,7 +7,7 @@ from quorate.tla.read.configuration import Configuration, Setting
 from quorate.tla.read.modules import Modules
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.constants import ConstantEvaluator
-from quorate.tla.resolve.expressions import Definition, Op
+from quorate.tla.resolve.expressions import Definition, Expr, Op, walk_reachable
 from quorate.tla.resolve.model import Model
 from quorate.tla.resolve.scopes import is_of_library
 from quorate.tla.values.forms import ModelValue, Order, Value
@@ -42,6 +42,23 @@ def drop_limiting_settings(modules: Modules, config: Configuration, order: Order
         config.settings = [each for each in config.settings if each not in limits]
         dropped += limits
     return dropped
+
+
+def find_bounds_of_settings(model: Model) -> Iterator[Definition]:
+    """Yield the constants that size a setting in place of an infinite set, as `Top` does if `Nat` is `0..Top`.
+
+    Another value of such a constant gives another part of that set, and not another instance of the module.
+    """
+    for new in model.replaced_definitions:
+        _, old = model.originals[new]
+        if not isinstance(old, Definition) or is_of_library(old):
+            yield from new.facts.settings
+        elif not old.facts.level and any(map(_names_infinite_set, walk_reachable([old]))):
+            yield from new.facts.settings - old.facts.settings
+
+
+def _names_infinite_set(part: Expr | Definition) -> bool:
+    return part.op in _INFINITE if isinstance(part, Expr) else part.setting and part.name in (*_NUMBERS, "Seq")
 
 
 def _has_only_numbers(model: Model, setting: Setting) -> bool:

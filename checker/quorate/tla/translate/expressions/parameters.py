@@ -7,7 +7,7 @@ from typing import Any
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op, walk_reachable
-from quorate.tla.resolve.limits import is_fresh_value_setting
+from quorate.tla.resolve.limits import find_bounds_of_settings, is_fresh_value_setting
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate.expressions.wider_constants import may_leave_sort
 from quorate.tla.translate.operations import functions, sets
@@ -55,6 +55,8 @@ class Parameters:
         ty.sorts = {name: sort_elements(sort) for name, sort in self.sorts.items()}
         self._sort_of = {item: sort.word for sort in self._model_value_sorts for item in sort_elements(sort)}
         self.fix(setting for setting in self._settings if not self.find_parameter(setting))
+        bounds = {*find_bounds_of_settings(model)} if for_proof else set()
+        self.fix(setting for setting, value in self._settings.items() if setting in bounds and type(value) is int)
         self.fix(setting for setting in self._settings if for_proof and self._may_leave_its_sort(setting))
 
     def _may_leave_its_sort(self, setting: Definition) -> bool:
