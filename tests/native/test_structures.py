@@ -23,7 +23,7 @@ SHARED = {
     "native.walks.structures": ("native/runtime/walks/walks.c", {}),
     "native.disk.local.operations": ("native/disk/runtime/disk.c", {"ShardControl": "Control"}),
     "reduction.native.library": ("reduction/native/runtime/search.c", {"ReducedCounts": "Counts"}),
-    "tla.direct.evaluator.interface": ("tla/direct/runtime/effects.h", {}),
+    "tla.direct.evaluator.interface": ("tla/direct/runtime/operations/effects.h", {}),
 }
 """For each module, the C file and those names in it that are not the class's name without `C`, `_` or `Row`."""
 

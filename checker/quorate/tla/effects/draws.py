@@ -2,7 +2,7 @@
 
 Both evaluators compute the same value, so a step can be taken again, and `ENABLED` agrees with it. The key must differ
 for all draws of one step, or they would be correlated. That is certain only for a call that is written in an action.
-`runtime/effects.h` has the same arithmetic.
+`runtime/operations/effects.h` has the same arithmetic.
 """
 
 from collections.abc import Iterator, Sequence

@@ -1,6 +1,6 @@
 """The Python interface of the evaluator in C, and its speed-up by generated code.
 
-**Values are freed without moving** (`tla/direct/runtime/collector.h`), so stored states keep their hashes. A collection
+**Values are freed without moving** (`runtime/search/collector.h`), so stored states keep their hashes. A collection
 runs while the workers rest between two states, once the heap has grown by 64 MB or memory is short. Nothing is freed
 within one evaluation. Python may hold a word only if it is older than the search, or if the search holds it too.
 

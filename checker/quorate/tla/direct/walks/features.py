@@ -2,7 +2,7 @@
 
 The domains of its functions are taken for nodes. With `log = [n \\in Node |-> <<>>]`, each `log[n]` is a *part* of the
 node `n`, and all of these form one field. A record has a field for each of its keys. The state of a walk has one word
-for each part (`runtime/outlines.h`), from which `hunt` reads its leaves.
+for each part (`runtime/search/outlines.h`), from which `hunt` reads its leaves.
 """
 
 from collections import Counter

@@ -6,7 +6,7 @@
 #ifndef TLA_PROFILE_H
 #define TLA_PROFILE_H
 
-#include "services.h"
+#include "../operations/services.h"
 
 HOT void count_call(uint32_t *count)
 {

@@ -5,8 +5,8 @@
 #ifndef TLA_REORDERING_H
 #define TLA_REORDERING_H
 
-#include "machine.h"
-#include "numbers.h"
+#include "../machine/machine.h"
+#include "../machine/numbers.h"
 
 #define IS_MOVED (UINT32_C(1) << 31) /* beside a value in `moved_values` */
 

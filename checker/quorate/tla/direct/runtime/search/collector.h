@@ -8,7 +8,7 @@
 #ifndef TLA_COLLECTOR_H
 #define TLA_COLLECTOR_H
 
-#include "permutations.h"
+#include "../symmetry/permutations.h"
 #include "threads.h"
 
 #if !defined WALKS && !defined FLAT /* these begin again with an empty heap */

@@ -7,7 +7,7 @@
 #ifndef TLA_ORDER_H
 #define TLA_ORDER_H
 
-#include "numbers.h"
+#include "../machine/numbers.h"
 #include "reordering.h"
 
 #define SCANNED 128 /* the most elements that are searched one by one */

@@ -5,9 +5,9 @@
 #ifndef TLA_TIES_H
 #define TLA_TIES_H
 
-#include "memos.h"
+#include "../machine/memos.h"
+#include "../operations/statements.h"
 #include "refinement.h"
-#include "statements.h"
 
 #define MAX_IMAGES (1 << 16)
 #define IMAGE_BUCKETS 1021

@@ -2,8 +2,8 @@
 #ifndef TLA_SERVICES_H
 #define TLA_SERVICES_H
 
+#include "../machine/memos.h"
 #include "functions.h"
-#include "memos.h"
 #include "statements.h"
 
 #define OUTCOME_BITS 15

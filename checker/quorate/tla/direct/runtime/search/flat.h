@@ -7,7 +7,7 @@
 #ifndef TLA_FLAT_H
 #define TLA_FLAT_H
 
-#include "machine.h"
+#include "../machine/machine.h"
 
 enum { BOOLEAN_TAG = LARGE_NUMBER + 1, NUMBER_TAG, DOMAIN_TAG = IMMEDIATE }; /* the other tags are forms */
 

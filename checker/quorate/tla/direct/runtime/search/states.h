@@ -12,11 +12,11 @@
 #ifndef TLA_STATES_H
 #define TLA_STATES_H
 
+#include "../operations/statements.h"
+#include "../symmetry/refinement.h"
+#include "../symmetry/ties.h"
 #include "flat.h"
-#include "refinement.h"
-#include "statements.h"
 #include "threads.h"
-#include "ties.h"
 
 #ifdef WALKS
 #include "outlines.h"

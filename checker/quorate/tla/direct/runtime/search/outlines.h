@@ -6,7 +6,7 @@
 #ifndef TLA_OUTLINES_H
 #define TLA_OUTLINES_H
 
-#include "order.h"
+#include "../operations/order.h"
 
 #define MAX_KEYS 3 /* as in features.py, like the next one */
 #define LENGTH_BITS 6

@@ -2,7 +2,7 @@
 #ifndef TLA_THREADS_H
 #define TLA_THREADS_H
 
-#include "services.h"
+#include "../operations/services.h"
 
 #include <unistd.h>
 

@@ -10,7 +10,7 @@
 #ifndef TLA_PERMUTATIONS_H
 #define TLA_PERMUTATIONS_H
 
-#include "order.h"
+#include "../operations/order.h"
 
 #define IMAGE_CACHE_BITS 16
 #define FEW_ITEMS 5
