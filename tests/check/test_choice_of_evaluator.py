@@ -101,7 +101,7 @@ def test_a_failure_of_the_evaluator_is_not_hidden_by_the_translation(search, mon
     def fail(*_):
         raise NoValue
 
-    monkeypatch.setattr(Searches, search, fail)
+    monkeypatch.setattr(Searches, "open_runtime", fail)
     module = quorate.load(written(Path(), COUNTER))
     verdict = {"decide": module.check, "hunt": module.hunt, "simulate": module.simulate}[search]()
     assert verdict.outcome is Outcome.UNKNOWN and "the evaluator has failed" in verdict.reason

@@ -138,7 +138,7 @@ Symmetry == Permutations(Node)
 
 
 def test_the_reference_gives_up_on_steps_that_are_too_many(monkeypatch, tmp_path):
-    monkeypatch.setattr("quorate.tla.direct.searches._WORK_AT_LIMIT", 1000)
+    monkeypatch.setattr("quorate.tla.direct.results.findings._WORK_AT_LIMIT", 1000)
     with pytest.raises(TooLarge):
         direct_verdict_of(written(tmp_path, f"{_SETS}Init == x = <<0, 0, 0>>\nNext == x' \\in {_HUGE}"))
 

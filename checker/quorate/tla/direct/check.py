@@ -223,9 +223,13 @@ class DirectCheck:
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for a violation of safety, and leave liveness undecided. Raises as `check`."""
+        from quorate.tla.direct.walks.verdicts import hunt_safety
+
         refuse_uses([*self._ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
         self._require_system()
-        return self._run_search(options, True, lambda searches, open_: searches.hunt(open_, plan, options, progress))
+        return self._run_search(
+            options, True, lambda searches, open_: hunt_safety(searches, open_, plan, options, progress)
+        )
 
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
         """Hunt for so many rounds, and pass as a sample of safety if that finds nothing new. Raises as `check`."""
@@ -242,6 +246,7 @@ class DirectCheck:
         the other walks may never end. If only the time ends those, each of the two gets a third of what is left.
         """
         from quorate.tla.direct.walks.ordered import LIVENESS_WORK, with_sampled_liveness
+        from quorate.tla.direct.walks.verdicts import check_first_levels, simulate_safety
 
         def share_time() -> Options:
             if walks.number != ENDLESS or (seconds := options.budget.seconds_left) is None:
@@ -252,14 +257,14 @@ class DirectCheck:
             if self._ordered or self._effects.exits:
                 return self._walk_in_order(undecided, walks, options, progress)
             if not (self._request.replaces_tlc and self._system and self._system.liveness_claims):
-                return searches.simulate(undecided, walks, options, progress)
+                return simulate_safety(searches, undecided, walks, options, progress)
             stage = stage_progress(progress, "fair runs")
             first = self._walk_in_order(undecided, walks, share_time(), stage, LIVENESS_WORK)
             if first.assurance is Assurance.SAMPLED:
-                first = searches.test_first_levels(first, replace(share_time(), depth=walks.length), progress)
+                first = check_first_levels(searches, first, replace(share_time(), depth=walks.length), progress)
             if first.cut or (first.assurance is not Assurance.SAMPLED and options.stop_at_first):
                 return first
-            return with_sampled_liveness(searches.simulate(undecided, walks, options, progress), first)
+            return with_sampled_liveness(simulate_safety(searches, undecided, walks, options, progress), first)
 
         return self._run_search(options, True, search)
 
