@@ -31,7 +31,7 @@ MODULES = {
         0,
     ),
     "postcondition": (COUNTER + 'Short == TLCGet("stats").diameter < 2\n-- POSTCONDITION Short', "", 1),
-    "translated": (FAIR + "Ends == <>(x = 3)\n-- PROPERTY Ends", "--without Fair", 1),
+    "without": (FAIR + "Ends == <>(x = 3)\n-- PROPERTY Ends", "--without Fair", 1),
 }
 OPTIONS = [
     "",
@@ -64,7 +64,7 @@ def test_no_option_for_speed_or_memory_changes_the_exit_code(name):
     text, needed, expected = MODULES[name]
     for option in OPTIONS:
         code, verdict = check(text, f"{needed} {option}")
-        assert (code, is_translation(verdict)) == (expected, name == "translated"), option
+        assert (code, is_translation(verdict)) == (expected, False), option
 
 
 @pytest.mark.parametrize("option", ["--hash-compact", "--symmetry", "--engine bmc", "--disk states"])

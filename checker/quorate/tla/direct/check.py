@@ -30,7 +30,7 @@ from quorate.tla.direct.results.verdicts import as_random_sample, as_timed_sampl
 from quorate.tla.direct.search.views import with_tested_view
 from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.walks.stepping import ModuleStepper
-from quorate.tla.errors import UncheckedEffect, Unsupported
+from quorate.tla.errors import UncheckedEffect, Unsupported, nothing_to_leave_out_error
 from quorate.tla.loading import CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.expressions import Op
@@ -54,10 +54,7 @@ _USE_CHECK = "search all states, as `quorate check` does"
 
 
 class DirectCheck:
-    """Checks a module with the evaluator.
-
-    The constructor raises a Refusal, and Unavailable if only a translation can leave out what the request names.
-    """
+    """Checks a module with the evaluator. The constructor raises a Refusal."""
 
     def __init__(self, request: Request) -> None:
         self._request = request
@@ -66,8 +63,6 @@ class DirectCheck:
             self.module = LoadedModule(request, is_exact=True, work=BRIEF_WORK)
             self._model, config = self.module.model, self.module.model.config
             named = {each.text for each in config.checked}
-            if not {*request.without} <= named:
-                raise Unavailable("`--without` leaves out a part of the specification")
             assert self.module.host is not None
             self._host = host = self.module.host
             if host.has_exited and self.module.has_behaviour:
@@ -77,6 +72,8 @@ class DirectCheck:
             self._effects = effects = EffectLowering(self._model, self.module.reference, host)
             needs_search = named or (self.module.has_behaviour and not _is_placeholder(self._model))
             self._system = System(self._model, request.without, effects) if needs_search else None
+            if unknown := {*request.without} - named - (self._system.left_out_fairness if self._system else set()):
+                raise nothing_to_leave_out_error(min(unknown))
             self._postconditions = Postconditions(
                 self.module, host, request.without, is_volatile=bool(effects.volatile)
             )

@@ -1,6 +1,6 @@
 """Runs all tests of this package on the formulas that a configuration names."""
 
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 
 from quorate.source import Diagnostic
@@ -13,7 +13,7 @@ from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.model import Model
 
 
-def find_mistakes(model: Model, left_out: Container[str], symmetry: Word | None) -> list[Diagnostic]:
+def find_mistakes(model: Model, left_out: Collection[str], symmetry: Word | None) -> list[Diagnostic]:
     """Return the errors and warnings in the order of their places. The check reports a formula that cannot be read."""
     found = [*idle_parts.find_duplicate_names(model)]
     with suppress(Refusal):
@@ -21,7 +21,7 @@ def find_mistakes(model: Model, left_out: Container[str], symmetry: Word | None)
     return sorted({each.order: each for each in found}.values(), key=lambda each: each.order)
 
 
-def _find_in_formulas(model: Model, left_out: Container[str], symmetry: Word | None) -> Iterator[Diagnostic]:
+def _find_in_formulas(model: Model, left_out: Collection[str], symmetry: Word | None) -> Iterator[Diagnostic]:
     def read(words: Iterable[Word | None]) -> dict[Word, Closure]:
         return {word: model.formula_named(word) for word in words if word and word.text not in left_out}
 
@@ -32,6 +32,7 @@ def _find_in_formulas(model: Model, left_out: Container[str], symmetry: Word | N
     yield from find_idle_updates(behaviour, formulas, model.order)
     yield from find_conflicts(behaviour)
     yield from idle_parts.find_constant_invariants(invariants)
-    yield from idle_parts.find_idle_properties(behaviour, properties)
+    if {*left_out} <= {word.text for word in config.checked}:  # or else the specification has less fairness
+        yield from idle_parts.find_idle_properties(behaviour, properties)
     for formula in read([symmetry]).values():
         yield from idle_parts.find_small_symmetry_sets(model, formula)

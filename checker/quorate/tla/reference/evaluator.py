@@ -1,7 +1,7 @@
 """A module with its configuration, as initial states, successors and properties."""
 
 import sys
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Collection, Container, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -70,6 +70,8 @@ class Evaluator:
         self._root = Names(modules, config.settings, _RULES).root
         self._frame: Frame = ({},)
         self._terms: dict[str, Term] = {}
+        self.left_out: Collection[str] = ()
+        """The names by which fairness of the specification is left out."""
         self._drawn_starts: list[State] | None = None
         self._conjuncts: dict[tuple[Value, ...], list[temporal.Conjunct]] = {}
         self.variables = tuple(k for k, entry in self._root.context.declared.items() if isinstance(entry, Variable))
@@ -352,18 +354,23 @@ class Evaluator:
 
         `Init` and `[][Next]_v` do not count.
         """
-        conjuncts = self._specification.temporal
-        return next((t.span for t, frame in conjuncts if not self._holds(t, frame, run, loop_from)), None)
+        for t, frame in self._specification.temporal:
+            with self._machine_on_run(t, run, loop_from) as m:
+                if not temporal.holds_without(m, t, frame, self.left_out):
+                    return t.span
+        return None
 
     def evaluate_liveness(self, names: Iterable[str], run: Sequence[State]) -> None:
         """Evaluate each part of these properties and of the specification's fairness, on a run that repeats itself.
 
         Raises the first error, which the value of the whole formula may not need.
         """
-        properties = [(self._term_for_name(name), self._frame) for name in names]
-        for t, frame in (*properties, *self._specification.temporal):
+        for t in map(self._term_for_name, names):
             with self._machine_on_run(t, run, 0) as m:
-                temporal.evaluate_parts(m, t, frame)
+                temporal.evaluate_parts(m, t, self._frame, ())
+        for t, frame in self._specification.temporal:
+            with self._machine_on_run(t, run, 0) as m:
+                temporal.evaluate_parts(m, t, frame, self.left_out)
 
     def _holds(self, t: Term, frame: Frame, run: Sequence[State], loop_from: int | None) -> bool:
         with self._machine_on_run(t, run, loop_from) as m:
@@ -438,17 +445,20 @@ class Evaluator:
                 self._sort_conjuncts(t, self._frame, specification)
         return specification
 
-    def _sort_conjuncts(self, t: Term, frame: Frame, specification: _Specification) -> None:
+    def _sort_conjuncts(self, t: Term, frame: Frame, specification: _Specification, is_kept: bool = True) -> None:
         m = self._machine
+        is_kept = is_kept and not temporal.is_left_out(m, t, frame, self.left_out)
         t, frame = calls.unfold(m, t, frame)
         boxed, inner = calls.unfold(m, t.parts[0], frame) if t.kind == "\\always" else (t, frame)
         if t.kind == "\\land":
             for part in t.parts:
-                self._sort_conjuncts(part, frame, specification)
+                self._sort_conjuncts(part, frame, specification, is_kept)
         elif boxed.kind == "step_expr_or_stutter" and not specification.next:
             specification.next.append((boxed.parts[0], inner))
-        else:
-            (specification.temporal if temporal.is_temporal(m, t, set()) else specification.init).append((t, frame))
+        elif not temporal.is_temporal(m, t, set()):
+            specification.init.append((t, frame))
+        elif is_kept:
+            specification.temporal.append((t, frame))
 
 
 def _conjuncts_in(t: Term) -> list[Term]:

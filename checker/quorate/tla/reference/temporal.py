@@ -1,11 +1,11 @@
 """Temporal formulas, on a behaviour that ends in a loop. They are evaluated at the machine's `position` in it."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from enum import Enum, auto
 from typing import NamedTuple
 
 from quorate.tla.errors import Unsupported
-from quorate.tla.reference.calls import argument_cells, unfold, used_parts
+from quorate.tla.reference.calls import TRANSPARENT, argument_cells, compile_entry, unfold, used_parts
 from quorate.tla.reference.machine import AFTER, NOW, Machine, Rule, with_arity, with_place
 from quorate.tla.reference.scopes import Slot
 from quorate.tla.reference.sets import binder_frames
@@ -95,8 +95,44 @@ def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> l
     return [Conjunct(form is Form.LIVENESS, t, frame, witnesses)]
 
 
-def evaluate_parts(m: Machine, t: Term, frame: Frame) -> None:
-    """Evaluate each formula without time within a term, except those that a constant condition leaves out."""
+def is_left_out(m: Machine, t: Term, frame: Frame, names: Collection[str]) -> bool:
+    """Whether a temporal formula stands for a definition with one of the names, or is the fairness of one."""
+    if not names or not is_temporal_in(m, t, frame):
+        return False
+    while t.kind in TRANSPARENT and _called_name(t) not in names:
+        t, frame = compile_entry(m, t)(frame)
+    if t.kind == "fairness":
+        t = t.parts[1]
+        while t.kind == "let_in":
+            t = t.parts[0]
+    return _called_name(t) in names
+
+
+def _called_name(t: Term) -> str:
+    return t.path[-1][0] if t.kind == "definition" and t.path else ""
+
+
+def holds_without(m: Machine, t: Term, frame: Frame, left_out: Collection[str]) -> bool:
+    """Evaluate a formula in which the fairness that is `left_out` is true, unless a run would lose by that."""
+    if is_left_out(m, t, frame, left_out):
+        return True
+    whole, inner = unfold(m, t, frame)
+    match whole.kind if left_out and is_temporal_in(m, t, frame) else "":
+        case "\\land" | "\\lor" as kind:
+            return (all if kind == "\\land" else any)(holds_without(m, x, inner, left_out) for x in whole.parts)
+        case "forall" | "exists" as kind:
+            values = (holds_without(m, whole.parts[-1], x, left_out) for x in binder_frames(m, whole)(inner))
+            return all(values) if kind == "forall" else any(values)
+        case "\\implies" | "if_then_else":
+            arms = whole.parts[1:2] if m.compile_test(whole.parts[0])(inner) else whole.parts[2:]
+            return all(holds_without(m, arm, inner, left_out) for arm in arms)
+    return bool(m.compile_test(t)(frame))
+
+
+def evaluate_parts(m: Machine, t: Term, frame: Frame, left_out: Collection[str]) -> None:
+    """Evaluate each formula without time within a term, except those that a name or a constant condition leaves out."""
+    if is_left_out(m, t, frame, left_out):
+        return
     t, frame = unfold(m, t, frame)
     if not is_temporal_in(m, t, frame):
         m.compile_test(t)(frame)
@@ -105,13 +141,13 @@ def evaluate_parts(m: Machine, t: Term, frame: Frame) -> None:
             m.compile_test(part)(frame)
     elif t.kind in ("forall", "exists"):
         for inner in binder_frames(m, t)(frame):
-            evaluate_parts(m, t.parts[-1], inner)
+            evaluate_parts(m, t.parts[-1], inner, left_out)
     elif t.kind in ("\\implies", "if_then_else") and is_constant(m, t.parts[0], frame):
         for arm in t.parts[1:2] if m.compile_test(t.parts[0])(frame) else t.parts[2:]:
-            evaluate_parts(m, arm, frame)
+            evaluate_parts(m, arm, frame, left_out)
     else:
         for part in t.parts:
-            evaluate_parts(m, part, frame)
+            evaluate_parts(m, part, frame, left_out)
 
 
 def _values_along_run(m: Machine, t: Term, test: Code, frame: Frame, start: int) -> Iterator[bool]:

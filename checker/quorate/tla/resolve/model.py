@@ -65,6 +65,8 @@ class Behaviour(NamedTuple):
     next: Closure
     subscript: Closure | None
     others: list[Closure]
+    names_of_others: Sequence[tuple[str, ...]] = ()
+    """For each of the `others`, the definitions around it, from the outermost on."""
 
 
 class Model(Reader):
@@ -197,7 +199,8 @@ class Model(Reader):
             start = Span(config.source, 1, 1, 1, 1)
             raise BadConfiguration("the assumptions are true, but the configuration has no behaviour", start, hint)
         inits, steps, others = list[Closure](), list[Closure](), list[Closure]()
-        for part in conjuncts(self.formula_named(config.specification)):
+        names_of_others = list[tuple[str, ...]]()
+        for part, names in _named_conjuncts(self.formula_named(config.specification)):
             whole = part.unfold()
             if part.level <= Level.STATE:
                 inits.append(part)
@@ -205,6 +208,7 @@ class Model(Reader):
                 steps.append(box)
             elif part.level is Level.TEMPORAL:
                 others.append(part)
+                names_of_others.append(names)
             else:
                 message = "this conjunct of the specification has an action outside of `[][…]_vars`"
                 raise Unsupported(message, part.expr.span, "move it there, or write it directly after `ENABLED`")
@@ -212,7 +216,7 @@ class Model(Reader):
             message = f"`{config.specification.text}` does not have the form `Init /\\ [][Next]_vars`"
             raise BadConfiguration(message, config.specification.span, "name such a formula, with one `[][…]_vars`")
         action, unchanged = steps[0].parts
-        return Behaviour(inits, action, unchanged.parts[0], others)
+        return Behaviour(inits, action, unchanged.parts[0], others, names_of_others)
 
     @property
     def replaced_definitions(self) -> list[Definition]:
@@ -579,8 +583,16 @@ def _add_name(scope: Scope, node: Node, meaning: Meaning) -> None:
 
 
 def conjuncts(formula: Closure) -> Iterator[Closure]:
-    if formula.level is Level.TEMPORAL and (whole := formula.unfold()).op is Op.AND:
-        for part in whole.parts:
-            yield from conjuncts(part)
-    else:
-        yield formula
+    return (part for part, _ in _named_conjuncts(formula))
+
+
+def _named_conjuncts(formula: Closure, names: tuple[str, ...] = ()) -> Iterator[tuple[Closure, tuple[str, ...]]]:
+    """Yield the conjuncts of a temporal formula, each with the names of the definitions around it."""
+    if formula.level is not Level.TEMPORAL or formula.unfold().op is not Op.AND:
+        yield formula, names
+        return
+    while (inner := formula.unfold_once()) is not None:
+        names += (formula.expr.data.name,) * isinstance(formula.expr.data, Definition)
+        formula = inner
+    for part in formula.parts:
+        yield from _named_conjuncts(part, names)

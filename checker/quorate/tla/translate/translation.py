@@ -7,7 +7,15 @@ from functools import partial
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
-from quorate.tla.errors import BadConfiguration, BadModule, Refusal, TooLarge, Unsupported, UnsupportedProperty
+from quorate.tla.errors import (
+    BadConfiguration,
+    BadModule,
+    Refusal,
+    TooLarge,
+    Unsupported,
+    UnsupportedProperty,
+    nothing_to_leave_out_error,
+)
 from quorate.tla.read.configuration import Word
 from quorate.tla.resolve.closures import Closure, is_liveness
 from quorate.tla.resolve.expressions import Definition, Level, Op
@@ -167,7 +175,7 @@ class _Pass:
         self._variables = frozenset(self._model.variables)
         self._new_formulas = partial(Formulas, result.ty, result.parameters, self._variables, choices.max_action_depth)
         self._formulas = self._new_formulas(is_strict=choices.is_strict)
-        self._init, self._next, _, self._temporal = self._model.behaviour()
+        self._init, self._next, _, self._temporal, self._temporal_names = self._model.behaviour()
         self._next_name = self._next.expr.data.name if self._next.op is Op.CALL else "Next"
         self._has_all_starts = True
 
@@ -302,10 +310,10 @@ class _Pass:
 
     def _add_temporal_conjuncts(self, liveness: Sequence[Property]) -> None:
         """Translate the fairness and the other temporal conjuncts of the specification, as far as they are needed."""
-        result, formulas, spec = self._result, self._formulas, self._model.config.specification
+        result, formulas = self._result, self._formulas
         matcher = FairnessMatcher(formulas, [case for case, _ in result.actions], self._next_name, self._variables)
         claimed = {word.text for word in self._model.config.properties}  # `without` means these, not the fairness
-        whole = (Conjunct(formula, (), (spec.text,)) for formula in self._temporal if spec)
+        whole = (Conjunct(each, (), names) for each, names in zip(self._temporal, self._temporal_names, strict=True))
         for conjunct in (part for outer in whole for part in outer.split(formulas)):
             if names := {*conjunct.names}.intersection(self._choices.without) - claimed:
                 result.left_out |= names
@@ -384,8 +392,7 @@ class _Pass:
                 result.added_lemmas.append(word := "steps_are_defined")
                 result.properties.append(Property(Kind.LEMMA, word, "", self._next.expr.span))
         if unknown := sorted(set(self._choices.without) - result.left_out - {*result.added_lemmas}):
-            message = f"`--without {unknown[0]}` names no property and no fairness condition of this model"
-            raise BadConfiguration(message, None, "name one that the configuration or its specification has")
+            raise nothing_to_leave_out_error(unknown[0])
         for each in filter(None, (result, result.abstraction)):
             each.actions = [(case, schedule_statements(result.ty, statements)) for case, statements in each.actions]
         return result

@@ -90,8 +90,9 @@ class Lowering:
         self._recursions: dict[Definition, dict[tuple[object, ...], Recursion]] = {}
 
     def env_of(self, closure: Closure) -> Env:
+        """Return the bindings of the free names of a closure. Each stands for another closure, or for a node."""
         captured = ((name, closure.env[name]) for name in closure.expr.facts.free)
-        return {name: self.lower_argument(argument.expr, self.env_of(argument)) for name, argument in captured}
+        return {name: x if isinstance(x, Node) else self.lower_argument(x.expr, self.env_of(x)) for name, x in captured}
 
     def lower_closure(self, closure: Closure) -> Node:
         return self.lower(closure.expr, self.env_of(closure))

@@ -10,6 +10,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.direct.model.actions import Actions
 from quorate.tla.direct.model.assignments import count_assignments, find_busiest
 from quorate.tla.direct.model.effects import EffectLowering, EffectUse, refuse_uses
+from quorate.tla.direct.model.fairness import TemporalConjuncts
 from quorate.tla.direct.model.graph import PRIMES, Code, Data, Node, flatten_tuples, walk_nodes
 from quorate.tla.direct.model.level_bounds import LevelBounds
 from quorate.tla.direct.model.lowering import Lowering
@@ -20,7 +21,7 @@ from quorate.tla.direct.model.temporal import constant_set, stuttering_value
 from quorate.tla.effects.operators import RANDOM
 from quorate.tla.errors import BadConfiguration, BadModule, TooLarge, Unsupported
 from quorate.tla.read.configuration import Word
-from quorate.tla.resolve.closures import Closure, is_liveness
+from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Expr, Level
 from quorate.tla.resolve.initial_claims import INITIAL_KIND
 from quorate.tla.resolve.model import Model
@@ -87,9 +88,9 @@ class System:
     """The variables, steps, claims and constraints of a model, as nodes. Raises a Refusal.
 
     `names` are those of the `variables`, and end with `TLCGet("level")` if the module reads it. `assumed` has the
-    temporal conjuncts of the specification. Properties that are `left_out` have no claims. `ordered` has
-    the calls because of which only the reference evaluator can take the steps. `draws` has the other random values
-    of the steps, which a search can repeat, but a walk must not.
+    temporal conjuncts of the specification. Properties that are `left_out` have no claims, and such fairness is not
+    assumed. `ordered` has the calls because of which only the reference evaluator can take the steps. `draws` has the
+    other random values of the steps, which a search can repeat, but a walk must not.
     """
 
     def __init__(self, model: Model, left_out: Collection[str], effects: EffectLowering) -> None:
@@ -121,12 +122,12 @@ class System:
             else [*self.variables]
         )
         self.symmetry = self._lower_named(config.symmetry, Level.CONSTANT) if config.symmetry else None
-        self.assumed = [*map(lowering.lower_closure, behaviour.others)] if self.liveness_claims else []
+        temporal = TemporalConjuncts(model, left_out)
+        self.left_out_fairness = temporal.left_out
+        self.assumed = temporal.lower(lowering) if self.liveness_claims else []
         is_of_whole_runs = self.liveness_claims and not (self.safety_claims or self.possible or config.check_deadlock)
-        for each in behaviour.others:
-            if not is_of_whole_runs and not is_liveness(each):
-                message = "this conjunct of the specification is not supported"
-                raise Unsupported(message, each.expr.span, "move it into `Init` or `Next`")
+        if not is_of_whole_runs:
+            temporal.require_liveness()
         calls = self._find_unrepeatable_calls([*self.assumed, *self._tests_of_search()], with_steps=True)
         self.ordered = [use for node, use in calls.items() if node.code is not Code.DRAW]
         self.draws = [use for node, use in calls.items() if node.code is Code.DRAW]
