@@ -183,8 +183,6 @@ def _decompress(name: str, stream: io.BufferedReader) -> Iterator[bytes]:
 
 def _decompress_part(name: str, method: str, data: bytes, stream: io.BufferedReader) -> Generator[bytes, None, bytes]:
     """The content of the compressed part that begins with `data`. Returns the bytes that were read beyond its end."""
-    if method == "zstd":
-        raise read_error("Q1020", name, "it is compressed with zstd", pipe_hint(method, name))
     unpacker, damage = _decompressor(method)
     with suppress(damage):
         while True:
@@ -210,6 +208,10 @@ def _decompressor(method: str) -> tuple[Any, type[Exception]]:
         import bz2
 
         return bz2.BZ2Decompressor(), OSError
+    if method == "zstd":
+        from compression import zstd
+
+        return zstd.ZstdDecompressor(), zstd.ZstdError
     import lzma
 
     return lzma.LZMADecompressor(), lzma.LZMAError

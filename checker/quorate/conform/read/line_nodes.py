@@ -11,7 +11,7 @@ from quorate.support.frozen import frozen
 PATH_HINT = r"begin the map file with a pattern for the path, such as `file = '(?P<node>[^/]+)/[^/]+$'`"
 
 _PLAIN_NAME = re.compile(r"[^\d.]*\d{0,5}|\d{1,3}(\.\d{1,3}){3}")  # it cannot contain a date or a second number
-_SUFFIXES = re.compile(r"(\.(log|txt|out)([.-][\d_.-]*\d)?)?(\.(gz|bz2|xz))?$", re.IGNORECASE)
+_SUFFIXES = re.compile(r"(\.(log|txt|out)([.-][\d_.-]*\d)?)?(\.(gz|bz2|xz|zst))?$", re.IGNORECASE)
 
 _LEVEL = re.compile(
     r"trace|debug|info|notice|warn(ing)?|error|fatal|critical|fine(r|st)?|severe|[tdiwef]", re.IGNORECASE
