@@ -53,8 +53,7 @@ CASES = {
 @pytest.fixture(autouse=True)
 def six_of_many_cores(tmp_path, monkeypatch):
     monkeypatch.setattr(machine, "PROCESS", tmp_path)
-    monkeypatch.setattr(os, "cpu_count", lambda: 64)
-    monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(6)), raising=False)
+    monkeypatch.setattr(os, "process_cpu_count", lambda: 6)
     monkeypatch.setattr(os, "sysconf", {"SC_PHYS_PAGES": 4 << 20, "SC_PAGE_SIZE": 4096}.get)
 
 
@@ -77,6 +76,5 @@ def test_a_limit_on_addresses_counts(kind, tmp_path, monkeypatch):
     assert (machine.memory(), machine.free_addresses()) == (2 * GIB, 2 * GIB - 1000 * 4096)
 
 
-def test_a_system_without_control_groups_and_affinity_has_all_its_cores(monkeypatch):
-    monkeypatch.delattr(os, "sched_getaffinity")
-    assert (machine.cores(), machine.memory()) == (64, 16 * GIB)
+def test_a_system_without_control_groups_has_all_its_cores():
+    assert (machine.cores(), machine.memory()) == (6, 16 * GIB)

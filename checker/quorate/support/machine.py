@@ -22,7 +22,7 @@ _inherited_bytes = 0
 
 def cores() -> int:
     """The number of cores that the affinity and the CPU quotas of this process allow; at least 1."""
-    allowed = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    allowed = os.process_cpu_count() or 1
     quotas = [*_cgroup_limits("cpu", "cpu.max"), *_cgroup_limits("cpu", "cpu.cfs_quota_us", "cpu.cfs_period_us")]
     return min([allowed, *(math.ceil(numbers[0] / numbers[-1]) for numbers in quotas)])
 
