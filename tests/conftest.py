@@ -10,7 +10,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 from quorate.native import build
 
-pytest_plugins = ["tests.plugins.durations", "tests.plugins.tiers", "tests.plugins.strict"]
+pytest_plugins = ["tests.plugins.tiers", "tests.plugins.cpu_times", "tests.plugins.strict"]
 
 GOLDEN = Path(__file__).parent / "golden"
 

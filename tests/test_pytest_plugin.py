@@ -161,6 +161,7 @@ def test_tests_can_be_chosen_and_the_first_failure_ends_the_run(project: Path) -
     assert re.search(r"^1 failed(, \d passed)? in", run(project, "-q", "-x").stdout, re.MULTILINE)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_an_instance_is_explored_once_for_all_its_tests(project: Path) -> None:
     (project / "conftest.py").write_text(
@@ -192,7 +193,6 @@ def test_a_proof_has_a_test_for_each_property(project: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("arguments", [(), ("-k", "verdict"), ("-k", "NotBothGreen")])
-@pytest.mark.every_commit
 def test_an_inconclusive_result_is_an_error(project: Path, arguments: tuple[str, ...]) -> None:
     text = replaced(LIGHT.partition("instance")[0], ("left == red or right == red", "true or left == red"))
     (project / "light.spec").write_text(text + "instance slow\n")
@@ -272,7 +272,6 @@ instance i
     ("settings", "summary"),
     [("", "1 failed, 1 passed"), ('baseline = ["two.spec:i:A"]\n', "1 failed, 1 skipped")],
 )
-@pytest.mark.every_commit
 def test_a_violation_is_found_after_another_one(project: Path, settings: str, summary: str) -> None:
     """`-k B` used to pass: the search ended with A, which was violated earlier or known, and B counted as skipped."""
     (project / "two.spec").write_text(replaced(TWO, ("x != 4", "x != 4 # ##[group]x")))
@@ -283,7 +282,6 @@ def test_a_violation_is_found_after_another_one(project: Path, settings: str, su
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_an_excused_violation_does_not_hide_others(project: Path) -> None:
     """A test that is expected to fail does not fail the run, so it must not represent other properties."""
     (project / "two.spec").write_text(TWO)
@@ -299,7 +297,6 @@ def test_an_excused_violation_does_not_hide_others(project: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_verdict_is_discarded_when_the_text_changes(project: Path) -> None:
     """The spec was corrected between collection and test. When the violated text returned, the test had passed."""
     (project / "two.spec").write_text(TWO)

@@ -46,11 +46,15 @@ jobs:
       fail-fast: false
       matrix:
         shard: [1/4, 2/4, 3/4, 4/4]
+    env:
+      # The full tier with all seeds: each night, by hand, and for a release.
+      QUORATE_THOROUGH: >-
+        ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')
+        && '1' || '' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          fetch-depth: 0 # the number of commits chooses the rotation, and the base gives the changes
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version-file: .python-version # the long tests need Ray
@@ -59,14 +63,18 @@ jobs:
           node-version: "26"
           package-manager-cache: false
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq clang spin vim
-      - run: .ci/run "$SHARD"
+      - name: Download today's TLC and Community Modules # a failure then shows that the pinned ones are out of date
+        if: env.QUORATE_THOROUGH
+        working-directory: ${{ runner.temp }}
+        run: |
+          curl -fsSLO https://github.com/tlaplus/tlaplus/releases/download/v1.8.0/tla2tools.jar
+          curl -fsSLO https://github.com/tlaplus/CommunityModules/releases/latest/download/CommunityModules-deps.jar
+      - run: .ci/run "$TIER" "$SHARD"
         env:
+          TIER: ${{ env.QUORATE_THOROUGH && 'full' || 'commit' }}
           SHARD: ${{ matrix.shard }}
-          QUORATE_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
-          # All seeds and cases: each night, by hand, and for a release.
-          QUORATE_THOROUGH: >-
-            ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')
-            && '1' || '' }}
+          TLA2TOOLS: ${{ runner.temp }}/tla2tools.jar
+          COMMUNITY_MODULES: ${{ runner.temp }}/CommunityModules-deps.jar
 
   zookeeper:
     name: A live run of ZooKeeper

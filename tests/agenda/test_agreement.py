@@ -61,7 +61,6 @@ def exit_code(verdict):
 
 @pytest.mark.compiler
 @pytest.mark.parametrize("name", CASES)
-@pytest.mark.every_commit
 def test_a_case_has_its_exit_code_and_leaves_nothing_unchecked(name):
     verdict = quorate.loads(CASES[name]).check()
     assert CASES[name].startswith(f"# exit {exit_code(verdict)}:")
@@ -103,6 +102,7 @@ def answers(text, directory):
     return exit_code(spec.check(threads=1)), {p.name: p.status for p in results if p.name != "Added"}
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("name", TEXTS)
@@ -142,6 +142,7 @@ def failures_in(report):
     return found
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.optimised

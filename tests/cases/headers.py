@@ -12,7 +12,7 @@
 A `status` or an `assurance` can start with `not`. Each violation needs a `status`, or an `expect` line in the instance.
 In messages and in names of obligations, write the text of a line in backquotes instead of `line 7`.
 
-`engines: native, bmc` names engines that get the case in each rotation, and may not refuse it. Native code never may.
+`engines: native, bmc` names engines that get the case in each commit, and may not refuse it. Native code never may.
 If the line names it, it must also show the same runs and messages as the interpreter.
 """
 

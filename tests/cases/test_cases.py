@@ -22,8 +22,6 @@ from quorate.verdict.check import ERROR_NAMES
 from tests.cases.headers import CASES, OF_PROPERTY, OF_VERDICT, SEARCHES, Expected, Line, read_header
 from tests.search.exploring import engine_named, first
 
-pytestmark = pytest.mark.every_commit
-
 FILES = {path.relative_to(CASES).with_suffix("").as_posix(): path for path in sorted(CASES.rglob("*.spec"))}
 
 MOST_STATES = 2_000
@@ -190,7 +188,7 @@ def runs() -> Iterator[object]:
             if name in ("native", "evaluator", "reduced"):
                 marks.append(pytest.mark.compiler)
                 if not any(name in each.engines for each in answers.values()):
-                    marks.append(pytest.mark.every_commit(per=lambda case, name: (name, list(FILES).index(case) // 6)))
+                    marks.append(pytest.mark.costly(per_commit=50))
             yield pytest.param(case, name, id=f"{case}-{name}", marks=marks)
 
 

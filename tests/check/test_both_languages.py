@@ -13,7 +13,7 @@ from quorate.report.formats.json import verdict_to_json
 
 from tests.entry_points import run_through, write_project
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 SPEC = """spec {name}
 state n: 0..3 = 0

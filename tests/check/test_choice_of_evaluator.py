@@ -15,7 +15,7 @@ from quorate.verdict import Outcome
 from tests.entry_points import WAYS, exit_code, run_through
 from tests.tla.importing import written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 COUNTER = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1\nLow == x < 4\n-- INVARIANT Low\n"
 FAIR = COUNTER + "Fair == WF_x(Next)\nSpec == Init /\\ [][Next]_x /\\ Fair\n-- SPECIFICATION Spec\n"
@@ -138,7 +138,6 @@ def write_module(directory, text, config):
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_long_false_assumption_fails_each_search_of_a_loaded_module(tmp_path):
     assumption = r"ASSUME \A a, b \in 0..512 : b * 512 + a < 262144"
     module = write_module(tmp_path, f"VARIABLE x\n{assumption}\nInit == x = 0\nNext == x' = x", "")

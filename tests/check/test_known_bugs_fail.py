@@ -7,7 +7,7 @@ from tests.edits import replaced
 from tests.entry_points import WAYS, exit_code, run_through, write_project
 from tests.search.test_suspected_runs import backoff
 
-pytestmark = [pytest.mark.every_commit, pytest.mark.slow]
+pytestmark = pytest.mark.slow
 
 RING = """spec Ring
 order Node

@@ -112,7 +112,6 @@ def test_changed_covers_extended_renamed_and_ignored_files(project: Project, suf
 COUNTER = replaced(BASE, ("x < 3", "x < 9"), ("x <= 3", "x != 2"))
 
 
-@pytest.mark.every_commit
 def test_a_known_violation_does_not_hide_others(project: Project) -> None:
     """The search used to end with the known violation, so a second one in the same instance was not found."""
     project.write("a.spec", COUNTER + "invariant Later\n    x != 4\ninstance i\n")
@@ -124,7 +123,6 @@ def test_a_known_violation_does_not_hide_others(project: Project) -> None:
     assert result("a.spec", cache, "a.spec:i").outcome is Outcome.KNOWN
 
 
-@pytest.mark.every_commit
 def test_an_expected_violation_does_not_hide_others(project: Project) -> None:
     """The search also used to end with the expected violation."""
     text = COUNTER + "invariant Later\n    x != 4\ninstance i\n    expect violated Small after 2 steps\n"
@@ -132,7 +130,6 @@ def test_an_expected_violation_does_not_hide_others(project: Project) -> None:
     assert [p.name for p in _failures(result("a.spec", VerdictCache(None)))] == ["Later"]
 
 
-@pytest.mark.every_commit
 def test_a_known_undefined_operation_is_inconclusive(project: Project) -> None:
     """The states after an undefined operation are unknown, so a baseline cannot excuse it."""
     project.write("a.spec", replaced(BASE, ("x < 3", "x < 99")) + "instance i\n")
@@ -141,7 +138,6 @@ def test_a_known_undefined_operation_is_inconclusive(project: Project) -> None:
     assert found.message.startswith("`baseline` cannot excuse an error in a step or formula")
 
 
-@pytest.mark.every_commit
 def test_a_known_error_is_inconclusive_also_if_no_property_is_open(project: Project) -> None:
     text = "spec A\nstate x: 0..3 = 0\naction up\n    x := x + 1\nreachable One\n    x == 1\ninstance i\n"
     project.write("a.spec", text + "    allow deadlock\n")

@@ -8,8 +8,6 @@ from quorate.cli import run
 
 from tests.ci.projects import unlisted
 
-pytestmark = pytest.mark.every_commit
-
 CUP = """---- MODULE Cup ----
 EXTENDS Integers
 CONSTANT Pours

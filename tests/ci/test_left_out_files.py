@@ -9,7 +9,7 @@ from quorate.cli import run
 
 from tests.ci.projects import Project, good, unlisted
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture(autouse=True)

@@ -247,7 +247,6 @@ def test_a_baseline_excuses_liveness_that_may_be_violated() -> None:
     assert_is_excused(job_result(settings, job, JobVerdict(doubted)))
 
 
-@pytest.mark.every_commit
 def test_excused_liveness_hides_no_other_failure() -> None:
     assert judge(replaced(UNDECIDED, ("x <= 9", "x <= 1")), "one")("Ends").outcome is Outcome.VIOLATED
     result = judge(UNDECIDED + "    expect states 99\n", "one")("*")
@@ -262,7 +261,6 @@ def test_a_baseline_excuses_a_missing_proof() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_baseline_excuses_only_the_failed_proofs_that_it_lists() -> None:
     text = replaced(RETRY, ("sent Ping => Client.asked", "true"))
     result = judge(text, "proof")

@@ -13,7 +13,7 @@ from tests.ci.projects import good, unlisted
 from tests.tla.importing import force_translation
 
 pytest_plugins = ["pytester"]
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 TANK = r"""---- MODULE Tank ----
 EXTENDS Naturals, Limits

@@ -60,7 +60,6 @@ def ci_uses_proof(*options: str, code: int = 0) -> bool:
     return NOTE in Path("out.json").read_text()
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "verdict",
     [
@@ -92,7 +91,6 @@ def test_a_proved_property_needs_no_attempt_beyond_the_bounds(monkeypatch: pytes
     assert NOTE in verdict.notes and not any(p.only_within_bounds for p in verdict.properties)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "text", [replaced(FOLLOWER, ("    fair\n", "")), FOLLOWER + "    constraint written <= zero.next\n"]
 )
@@ -111,6 +109,7 @@ def test_ci_uses_a_proof_only_in_a_build_that_has_it() -> None:
     assert not ci_uses_proof(code=4)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("selection", "jobs"), [("", "proof:\nthree:CatchesUp\n"), ("three", "three:\n")])
 def test_pytest_runs_a_proof_first_if_it_is_selected(selection: str, jobs: str) -> None:
@@ -161,7 +160,6 @@ instance three
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_property_without_a_ranking_still_makes_an_order_endless() -> None:
     Path("a.spec").write_text(RESERVATIONS)
     assert run(["ci"]) == 0

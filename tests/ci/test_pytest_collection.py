@@ -11,7 +11,7 @@ from tests.ci.projects import Project
 from tests.ci.test_several_projects import BUG, DIAL, SAFE, WRONG
 from tests.entry_points import write_project
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 PASSING = {"test_a.py": "def test_a(): pass\n"}
 TWO_MODELS = {

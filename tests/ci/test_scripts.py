@@ -78,7 +78,6 @@ def pairs(scripts: dict[str, str], configs: tuple[str, ...] = ("small",)) -> set
     return {f"{Path(x['path']).stem} {Path(x.get('configs', [x['path']])[0]).stem}" for x in listed()}
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "scripts",
     [
@@ -130,7 +129,6 @@ def test_a_script_that_ties_a_configuration_to_a_module_adds_no_other_pair(scrip
     assert pairs({"check.sh": script}, ("Gate", "Door")) == expected
 
 
-@pytest.mark.every_commit
 def test_a_scripted_module_that_cannot_be_read_is_listed_beside_one_that_fits() -> None:
     script = f"for m in Gate Door Hatch; do {TLC} -config small.cfg $m; done"
     others = {"Door.tla": "---- MODULE Door ----\nInit == (\n====\n", "Hatch.tla": "---- MODULE Hatch ----\n====\n"}

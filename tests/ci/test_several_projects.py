@@ -11,7 +11,7 @@ from quorate.cli import run
 from tests.ci.projects import PROVED, Project, good, unlisted
 from tests.entry_points import exit_code, run_through, write_project
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 DIAL = """---- MODULE Dial ----
 EXTENDS Naturals

@@ -11,7 +11,7 @@ from quorate.cli import run
 from tests.ci.projects import Project
 from tests.entry_points import WAYS, run_through, write_project
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 FOLDER = "Dial.toolbox/Model_1"
 MODEL = f"{FOLDER}/MC.tla"

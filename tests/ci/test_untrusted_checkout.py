@@ -23,7 +23,6 @@ pytestmark = pytest.mark.slow
 both_ways = pytest.mark.parametrize("way", ["ci", "pytest"])
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("link", "target"),
     [
@@ -53,6 +52,7 @@ def test_settings_cannot_name_another_kind_of_file(tmp_path: Path) -> None:
     assert ran.code == 2 and "Q0726" in ran.err and SECRET not in ran.out + ran.err
 
 
+@pytest.mark.costly(per_commit=1)
 @both_ways
 def test_a_link_within_the_project_or_to_an_allowed_directory_is_read(way: str, tmp_path: Path) -> None:
     write_project(tmp_path / "outside", {"lamp.spec": SPEC})
@@ -62,7 +62,6 @@ def test_a_link_within_the_project_or_to_an_allowed_directory_is_read(way: str, 
     assert run_through(way, root, QUORATE_ALLOW=f"{tmp_path}/outside/").code == 0
 
 
-@pytest.mark.every_commit
 @both_ways
 def test_a_module_reads_only_an_allowed_variable(way: str, tmp_path: Path) -> None:
     base = "---- MODULE Base ----\nEXTENDS Json, IOUtils\nASSUME JsonDeserialize(IOEnv.KEY) # <<>>\n====\n"

@@ -38,6 +38,7 @@ def test_a_wrong_network_is_one_error(output) -> None:
     assert text.count("error[") == 1 and "`fifo, breaking`" in text
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_an_endless_queue_gets_the_advice_of_a_limit(output) -> None:
     assert "--set messages=3" in output(METER, "check", "--engine", "interpreter", "--time-limit", "2")

@@ -247,7 +247,6 @@ AFTER_A_STOP = (("n.primary", "n.primary or forall m in Node: not m.stopped"),)
 
 
 @pytest.mark.parametrize("edits", [(), OTHER_ROLE, AFTER_A_STOP], ids=["alone", "another role", "after a stop"])
-@pytest.mark.every_commit
 def test_the_look_raises_the_restarts_beside_nodes_that_stop(edits, command):
     code, printed = command(replaced(COPIES, *edits), "check a.spec")
     assert code == 1 and f"with crashes={3 if edits == AFTER_A_STOP else 2})" in " ".join(printed.split())
@@ -338,7 +337,6 @@ NO_NEWS = {
 }
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("case", NO_NEWS)
 def test_a_run_that_is_due_to_the_settings_or_is_known_is_not_shown(monkeypatch, no_open_runs, case):
     monkeypatch.setattr(search, "has_compiler", lambda: False)
@@ -372,7 +370,6 @@ def test_only_grow_lengthens_an_order_whose_end_a_step_sees_and_it_names_the_way
     assert "`assume size(Epoch) == 2`" in " ".join(quorate.loads(text).check(grow=600).look.run.notes)
 
 
-@pytest.mark.every_commit
 def test_an_expected_violation_hides_no_run_of_another_property():
     text = replaced(BOOTS, ("instance", "invariant NoBoot\n    Server.boots < 1\ninstance"))
     verdict = quorate.loads(text + "    expect violated NoBoot\n").check(look=True)
@@ -380,7 +377,6 @@ def test_an_expected_violation_hides_no_run_of_another_property():
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_known_violation_hides_no_run_of_another_property(command):
     Path("quorate.toml").write_text('baseline = ["a.spec:small:NoBoot"]\n')
     code, printed = command(replaced(BOOTS, ("instance", "invariant NoBoot\n    Server.boots < 1\ninstance")), "ci")

@@ -53,7 +53,6 @@ def test_options_that_ask_for_other_work_get_it():
     assert code_and_cached() == (0, True)
 
 
-@pytest.mark.every_commit
 def test_an_edit_of_a_base_is_noticed_and_a_failure_is_not_reused():
     Path("base.spec").write_text(replaced(BASE, ("    require low\n", "")))
     assert code_and_cached() == code_and_cached() == (1, False)

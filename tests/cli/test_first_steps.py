@@ -46,7 +46,6 @@ def test_the_workflow_is_the_recipe_of_the_manual(quorate, tmp_path, system, fil
     assert f"```yaml\n{written}```\n" in (ROOT / "docs" / "ci.md").read_text(encoding="utf-8")
 
 
-@pytest.mark.every_commit
 def test_init_changes_no_file_and_hides_no_settings(quorate, tmp_path):
     (tmp_path / "lock.spec").write_text("mine")
     (tmp_path / "pyproject.toml").write_text("[tool.quorate]\ntimeout = 5\n")

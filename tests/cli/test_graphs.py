@@ -22,6 +22,7 @@ def test_states_are_merged_by_variables(tmp_path: Path) -> None:
     assert "42 states, 70 steps; 15 nodes by level, phase" in dot.read_text(encoding="utf-8")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_too_many_states_are_reported_with_their_number(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     page = tmp_path / "big.html"

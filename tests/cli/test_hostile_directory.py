@@ -89,6 +89,7 @@ def assert_safe(hostile: Path, ran: subprocess.CompletedProcess[str]) -> None:
     assert ran.returncode == 0, ran.stdout + ran.stderr
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "arguments",
@@ -107,7 +108,6 @@ def test_modules_in_the_working_directory_are_not_imported(hostile: Path, argume
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.every_commit
 @pytest.mark.parametrize("way", WAYS)
 def test_a_library_of_z3_in_the_working_directory_is_not_loaded(way: str, tmp_path: Path) -> None:
     marker = f'__attribute__((constructor)) void mark(void) {{ creat("{tmp_path}/ran", 0600); }}'

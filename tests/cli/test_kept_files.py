@@ -56,7 +56,6 @@ def assert_refused(line: str, capsys: pytest.CaptureFixture[str], code: int = 2)
     assert "Q0725" in errors or "Q0714" in errors or "symbolic link" in errors
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "line",
     [
@@ -97,6 +96,7 @@ def test_a_saved_run_is_kept_under_another_name(link, capsys: pytest.CaptureFixt
     assert_refused("check dark.spec --from saved.json --json=./alias.json", capsys)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("line", "code"),
     [
@@ -124,7 +124,6 @@ def test_explore_saves_only_over_a_run(monkeypatch: pytest.MonkeyPatch, capsys: 
     assert all(Path(name).read_text() == text for name, text in FILES.items())
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("name", ["Lamp.tla", "Lamp_two.cfg"])
 def test_an_export_replaces_no_other_file(name: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert run(["export", "lamp.spec"]) == 0
@@ -132,7 +131,6 @@ def test_an_export_replaces_no_other_file(name: str, capsys: pytest.CaptureFixtu
     assert_refused("export lamp.spec", capsys)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("name", ["Lamp.tla", "Lamp_two.cfg"])
 @pytest.mark.parametrize(
     "edit", [(r"\Z", "Mine\n"), (r"\.\n", ". Mine\n"), ("TypeOK", "Mine"), (r"\A", "\\\\* mine\n")]
@@ -151,7 +149,6 @@ def test_an_export_with_other_line_ends_is_replaced() -> None:
     assert run(["export", "lamp.spec"]) == 0 and "Single" in Path("Lamp_two.cfg").read_text()
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("mark", ["", ", written by `quorate export`.", ", written by `quorate export --tla`."])
 def test_an_export_without_a_checksum_is_replaced_only_by_the_same_text(
     mark: str, capsys: pytest.CaptureFixture[str]

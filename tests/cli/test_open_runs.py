@@ -25,6 +25,7 @@ def quorate(capsys, monkeypatch, tmp_path):
     return lambda line: (run(shlex.split(line)), " ".join(" ".join(capsys.readouterr()).split()))
 
 
+@pytest.mark.costly
 def test_each_report_has_the_open_run(quorate):
     code, printed = quorate("check late.spec --watch delay+7 --json=a.json --html a.html --sarif a.sarif")
     assert code == 4 and "L may be violated" in printed and "delay: 1 → 2" in printed
@@ -45,7 +46,6 @@ def test_the_command_of_an_open_run_decides_it(quorate):
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_an_open_run_fails_a_build_unless_the_baseline_lists_it(quorate):
     text = backoff("delay := delay + 1", "done := delay / 100 > 30", more="reachable Done\n    done")
     Path("late.spec").write_text(f"spec Late{text}")

@@ -64,6 +64,7 @@ def output(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) 
     return check
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.optimised
 @pytest.mark.parametrize("path", sorted((ROOT / "specs" / "naive").glob("*.spec")), ids=lambda p: p.stem)
 def test_naive_specs(path: Path, output: Output, golden: Golden, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -72,6 +73,7 @@ def test_naive_specs(path: Path, output: Output, golden: Golden, monkeypatch: py
     golden(f"naive_{path.stem}", output(str(path.relative_to(ROOT)), engine))
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("spec", "instance"), EXPECTED_VIOLATIONS, ids=["_".join(one) for one in EXPECTED_VIOLATIONS])
 @pytest.mark.optimised
@@ -83,6 +85,7 @@ def test_expected_violations(
     golden(f"violation_{spec}_{instance}", output(f"specs/{spec}.spec", engine, instance))
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", MUTANTS)
 def test_mutants(name: str, output: Output, golden: Golden, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     mutant = load_mutant(ROOT / "tests" / "mutants" / f"{name}.mutant")

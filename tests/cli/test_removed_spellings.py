@@ -31,7 +31,6 @@ def test_the_api_lists_the_engines_for_an_unknown_one():
     assert "`plain`" in raised.value.diagnostics[0].hint
 
 
-@pytest.mark.every_commit
 def test_a_stored_spec_can_call_the_plain_engine_native():
     (instance,) = quorate.loads(SPEC + "    engine native\n").typed.instances
     assert instance.engine == "plain"

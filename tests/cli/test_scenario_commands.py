@@ -95,7 +95,6 @@ def test_an_extension_runs_its_own_scenarios_on_the_inherited_steps(door, capsys
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_ci_sees_an_edited_scenario_and_a_baseline_can_list_it(door):
     door.write_text(DOOR + SCENARIO)
     assert run(["ci"]) == 0
@@ -106,7 +105,6 @@ def test_ci_sees_an_edited_scenario_and_a_baseline_can_list_it(door):
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_scenario_in_the_baseline_does_not_end_the_look(door, capsys):
     door.write_text(replaced(DOOR + SCENARIO, BUG, ("timeouts <= 2", "timeouts <= 1")))
     Path("quorate.toml").write_text('baseline = ["door.spec:one:OnlyOnce"]\n')

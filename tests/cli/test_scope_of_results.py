@@ -41,7 +41,6 @@ def test_the_debugger_names_the_bound_that_disables_steps(quorate):
     assert code == 0 and "bounds of the instance disable more steps: end of Time" in printed
 
 
-@pytest.mark.every_commit
 def test_a_check_from_a_run_of_the_debugger_is_inconclusive(quorate):
     assert quorate("explore clock.spec", "tick\nsave run.json\n")[0] == 0
     code, printed = quorate("check clock.spec --from run.json")

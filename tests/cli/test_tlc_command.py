@@ -119,7 +119,6 @@ def test_errors_before_the_search_have_their_codes(tlc: Tlc) -> None:
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("words", "config", "code"),
     [
@@ -164,6 +163,7 @@ def test_an_editor_can_evaluate_an_expression(tlc: Tlc, start: str, config: str)
     assert tlc("Eval.tla -config Stairs.cfg", config, top=0)[0] == 10
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.compiler
 @pytest.mark.slow
 @pytest.mark.parametrize(
@@ -179,7 +179,6 @@ def test_the_time_limit_is_the_end_of_a_simulation_without_a_number(tlc: Tlc, cl
     assert found == code and SUCCESS not in output, output
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("end", "taken", "is_sample"), [(End.TIME, 1, True), (End.TIME, 0, False), (End.MEMORY, 1, False)]
 )
@@ -213,7 +212,6 @@ def test_the_jar_of_apalache_can_stand_for_the_tools(tlc: Tlc) -> None:
     assert tlc("-cp apalache.jar tlc2.TLC Stairs")[0] == 0
 
 
-@pytest.mark.every_commit
 def test_only_a_complete_search_is_a_success() -> None:
     holds = PropertyResult("Safe", "invariant", Status.HOLDS)
     whole = Verdict("M", "model", "native", Assurance.EXHAUSTIVE, (holds,))
@@ -230,7 +228,6 @@ def test_only_a_complete_search_is_a_success() -> None:
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_neither_settings_nor_a_depth_hide_a_violation(tlc: Tlc) -> None:
     Path("quorate.toml").write_text('[[module]]\npath = "Stairs.tla"\nexpect-violated = ["Low"]\n')
     assert tlc("-depth 1 Stairs", "SPECIFICATION Spec INVARIANT Low")[0] == 12
@@ -558,6 +555,7 @@ def test_the_search_for_a_graph_ends_at_the_time_limit(tlc: Tlc) -> None:
     assert code == 255 and "Q0721" not in output and not Path("graph.dot").exists(), output
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("invariant", "code"), [("Inside", 0), ("Low", 12)])
 def test_a_small_model_needs_no_compiler(tlc: Tlc, invariant: str, code: int) -> None:

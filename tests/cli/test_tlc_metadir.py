@@ -94,7 +94,6 @@ def test_a_search_that_ends_before_its_first_checkpoint_leaves_no_files(invarian
     assert not [*Path("states").iterdir()]
 
 
-@pytest.mark.every_commit
 def test_a_search_with_full_memory_uses_the_metadir(tlc, little_memory):
     Path("meta").mkdir()
     Path("meta/notes").write_text("mine")
@@ -145,7 +144,6 @@ def test_a_search_that_cannot_use_the_disk_fails_when_memory_is_full(words, chec
     assert code == 255 and f"cannot move to disk with {obstacle}" in output and not Path("states").exists()
 
 
-@pytest.mark.every_commit
 def test_a_recovered_search_has_all_states_and_deletes_only_its_own_files(tlc, interrupt):
     directory = interrupt()
     assert directory.parent == Path("states")
@@ -156,7 +154,6 @@ def test_a_recovered_search_has_all_states_and_deletes_only_its_own_files(tlc, i
     assert files("states") == {str(directory / "notes"): b"mine"}
 
 
-@pytest.mark.every_commit
 def test_a_recovered_search_has_the_whole_run_to_a_violation(tlc, interrupt):
     directory = interrupt(checks="INVARIANT NotLast")
     for _ in range(2):
@@ -164,7 +161,6 @@ def test_a_recovered_search_has_the_whole_run_to_a_violation(tlc, interrupt):
         assert code == 12 and "State 13:" in output and "State 14:" not in output and "--resume" not in output
 
 
-@pytest.mark.every_commit
 def test_another_search_is_not_recovered(tlc, interrupt):
     directory = interrupt()
     saved = files(directory)
@@ -184,7 +180,6 @@ def test_another_search_is_not_recovered(tlc, interrupt):
     assert "Q0762" in refusal()
 
 
-@pytest.mark.every_commit
 def test_a_check_without_a_search_on_disk_keeps_the_checkpoint(tlc, interrupt, monkeypatch):
     directory = interrupt()
     saved = files(directory)

@@ -127,7 +127,6 @@ def test_an_option_for_what_happens_anyway_is_accepted(java: Java, option: str) 
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 @pytest.mark.parametrize("words", ["Tank", "-tool Tank"])
 @pytest.mark.parametrize(
     "edit",
@@ -148,7 +147,6 @@ def test_the_text_of_a_module_is_never_a_success_or_a_marker(java: Java, words: 
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_an_interrupt_prints_neither_an_error_nor_a_sign_of_completion(
     java: Java, monkeypatch: pytest.MonkeyPatch
 ) -> None:

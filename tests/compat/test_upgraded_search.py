@@ -15,7 +15,7 @@ from quorate.native.disk.checkpoint import decode, digest, encode
 from tests.compat.record import INPUTS, RELEASES, SEARCHES
 from tests.edits import replaced
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 STORED = sorted(path.parent for path in RELEASES.rglob("quorate.checkpoint") if path.parent.name in SEARCHES)
 UNIDENTIFIED, IDENTIFIED = RELEASES / "ce5a28a" / "bags", RELEASES / "b7a3196f" / "earlier" / "bags"

@@ -177,7 +177,6 @@ def test_a_receipt_without_a_recorded_sender_may_be_early(tmp_path: Path) -> Non
     assert answer.answer is Conforms.NO
 
 
-@pytest.mark.every_commit
 def test_too_large_a_gap_is_inconclusive(tmp_path: Path) -> None:
     """Steps may fit into the gap, but the search did not try all of them."""
     gap = '{"node": "s0", "action": "become_leader", "seq": 1000000000}\n'
@@ -186,7 +185,6 @@ def test_too_large_a_gap_is_inconclusive(tmp_path: Path) -> None:
     assert answer.answer is Conforms.UNKNOWN and "30 alternative states" in answer.reason
 
 
-@pytest.mark.every_commit
 def test_an_empty_trace_is_not_a_success(tmp_path: Path) -> None:
     from quorate.report.text.conform import answer_sentence
 
@@ -210,6 +208,7 @@ def put(value: Any, path: tuple[Any, ...], new: Any) -> None:
     value[path[-1]] = new
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("batch", range(4))
 def test_invalid_input_gives_a_verdict_or_diagnostics(batch: int, tmp_path: Path) -> None:

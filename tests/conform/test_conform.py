@@ -75,7 +75,6 @@ def test_the_trace_of_the_documentation_conforms(follow: Callable[..., Conforman
 
 
 @pytest.mark.parametrize("seed", range(12))
-@pytest.mark.every_commit
 def test_a_wrong_value_is_located(follow: Callable[..., Conformance], seed: int) -> None:
     """If an event has a wrong term, ballot or index, that event is reported."""
     rng = random.Random(seed)
@@ -229,7 +228,6 @@ def test_a_message_cannot_be_received_before_it_is_sent(follow: Callable[..., Co
     assert "was not sent before" in answer.fault.obstacles[0].differences[0]
 
 
-@pytest.mark.every_commit
 def test_an_untried_order_is_inconclusive(follow: Callable[..., Conformance]) -> None:
     events = lines("paxos")
     head = {k: v for k, v in events[0].items() if k not in ("ordered", "complete")}
@@ -240,7 +238,6 @@ def test_an_untried_order_is_inconclusive(follow: Callable[..., Conformance]) ->
     assert answer.answer is Conforms.UNKNOWN and "order" in answer.reason
 
 
-@pytest.mark.every_commit
 def test_too_many_possible_states_are_inconclusive(follow: Callable[..., Conformance]) -> None:
     head = {"trace": 1, "nodes": {"Acceptor": ["a0", "a1", "a2"]}, "ordered": True}
     values = [{"action": "prepare", "args": {"b": 30}}, *({"action": "prepare"} for _ in range(4))]
@@ -430,6 +427,7 @@ LONG = {
 """The spec, and the protocol, features and number of operations of the run, by name."""
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "apart"), [("raft", True), *((name, False) for name in LONG)])
 def test_each_of_ten_thousand_events_is_tried_once(

@@ -33,6 +33,7 @@ def growth(spec: Spec, lines: Iterable[str], path: Path, first: int, last: int, 
     return sizes[last] - sizes[first]
 
 
+@pytest.mark.costly
 def test_memory_does_not_grow_after_100_000_events(tmp_path: Path) -> None:
     """To save time, the spec is small, and most events change nothing once the window is full of entries."""
     last = 1_000_000 if THOROUGH else 300_000

@@ -7,8 +7,6 @@ from quorate.cli import run
 
 from tests.entry_points import write_project
 
-pytestmark = pytest.mark.every_commit
-
 FILES = {
     "Door.spec": """spec Door
 state is_open: Bool = false

@@ -153,14 +153,12 @@ def test_the_published_example_conforms(example: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS)
-@pytest.mark.every_commit
 def test_a_fault_in_the_published_example_is_reported(fault: Fault, example: Path, tmp_path: Path) -> None:
     assert_reported(fault, [json.loads(line)["event"] for line in example.read_text().splitlines()], tmp_path)
 
 
 @pytest.mark.parametrize("fault", [*FAULTS, forgets_its_vote_in_a_restart, changes_its_log_between_steps])
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_fault_in_the_recorded_trace_is_reported(fault: Fault, tmp_path: Path) -> None:
     assert_reported(fault, recorded(), tmp_path)
 
@@ -215,6 +213,7 @@ def test_options_that_do_not_fit_the_format_are_refused(options: dict[str, Any])
     assert [d.code for d in error.value.diagnostics] == ["Q1032"]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("version", "events"), [("11c1991", 1000), ("1dbfdc5", 1900)])
 def test_a_public_log_that_begins_after_the_bootstrap_conforms(version, events, example) -> None:
     answer = check(example.with_name(f"etcd-raft-{version}.ndjson.xz"))

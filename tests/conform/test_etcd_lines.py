@@ -63,7 +63,6 @@ RESTART = [line(name, "Follower 2 1 1 1") for name in ("InitState", "BecomeFollo
         (voted("2"), 7),
     ],
 )
-@pytest.mark.every_commit
 def test_a_line_with_an_impossible_state_is_rejected(events: Events, number: int, tmp_path: Path) -> None:
     found = check(saved(tmp_path / "trace", events))
     assert found.answer is Conforms.NO and found.fault is not None and found.fault.line == number
@@ -121,7 +120,6 @@ def translated(events: Events) -> object:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_change_to_the_state_in_any_kind_of_line_reaches_the_check() -> None:
     events = recorded()[:120]
     kinds = {(e["name"], e["state"]["term"] == 0, e.get("msg", {}).get("to") == e["nid"]): e for e in events[::-1]}

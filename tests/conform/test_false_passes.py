@@ -12,8 +12,6 @@ from quorate.verdict import Conforms
 from tests.conform.checking import check, spec_of
 from tests.edits import replaced
 
-pytestmark = pytest.mark.every_commit
-
 ACKS = """spec Acks
 order Node
 message Ok(about: Node) from Node to Node

@@ -12,8 +12,6 @@ from quorate.tla.values.forms import Function, ModelValue
 
 from tests.tla.evaluating import write_module
 
-pytestmark = pytest.mark.every_commit
-
 CONFORMS, DEVIATES, INVALID, UNKNOWN = 0, 1, 2, 4
 
 TILL = r"""CONSTANTS Client, Nil, Most

@@ -136,7 +136,6 @@ def test_a_message_is_compared_until_it_leaves_the_window(network: str, in_piece
         assert check(tmp_path, journal("", network), events, window=10).answer is expected
 
 
-@pytest.mark.every_commit
 def test_a_choice_in_an_earlier_piece_is_not_a_deviation(in_pieces: None, tmp_path: Path) -> None:
     head, unnamed = {**HEAD, "complete": []}, {"node": "a", "action": "write"}
     assert check(tmp_path, journal(), [head, unnamed, share(1)], window=20).answer is YES
@@ -164,12 +163,14 @@ def compared(seeds: Iterable[int], directory: Path) -> Counter[Conforms]:
     return answers
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_traces_in_pieces(in_pieces: None, tmp_path: Path) -> None:
     answers = compared(range(150), tmp_path)
     assert answers[YES] >= 50 and answers[NO] >= 3
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("features", [Features(snapshots=True), Features(membership=True)], ids=str)
 def test_simulated_runs_conform_in_pieces(features: Features, in_pieces: None, tmp_path: Path) -> None:

@@ -71,7 +71,6 @@ TRACES = {
 
 @pytest.mark.parametrize("network", ["fifo", "reordering"])
 @pytest.mark.parametrize("name", TRACES)
-@pytest.mark.every_commit
 def test_each_member_is_compared(name, network, tmp_path):
     expected, *lines = TRACES[name]
     assert check(tmp_path, spec_of(PINGS.format(network)), lines).answer is expected
@@ -216,7 +215,6 @@ def test_a_start_that_comes_too_late_causes_no_rejection(overlaps, tmp_path):
     assert found.answer is Conforms.UNKNOWN and "`start`" in found.reason
 
 
-@pytest.mark.every_commit
 def test_a_later_state_hides_no_fault(tmp_path):
     assert check(tmp_path, spec_of(PINGS.format("fifo")), [starting(a=1), BY_A, starting(a=0), BY_A]).answer is NO
 

@@ -16,7 +16,7 @@ from tests.catalogue import THOROUGH
 from tests.tla.direct.random_modules import random_module
 from tests.tla.importing import written
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 _ACTIONS = [(f"A{number}", p) for number in range(3) for p in range(2)]
 _RELATIONS = [

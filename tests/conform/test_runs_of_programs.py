@@ -469,6 +469,7 @@ def compared(chosen: range, **options: Any) -> Counter[Conforms]:
     return answers
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", seeds(range(0, 3000, 100), 1))
 def test_random_runs_have_the_answer_of_the_oracle(first: int) -> None:
@@ -476,6 +477,7 @@ def test_random_runs_have_the_answer_of_the_oracle(first: int) -> None:
     assert answers[YES] >= 50 and answers[NO] >= 15
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_runs_with_several_networks_in_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(TraceFiles, "is_longer", lambda *_: True)
@@ -638,7 +640,6 @@ def test_the_first_copy_of_each_broadcast_can_give_its_fields(head):
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_three_copies_for_each_peer_are_not_four_whole_broadcasts():
     text = PINGER.replace("count: 0..3", "count: 0..4").replace("count < 3", "count < 4")
     text = text.replace("send Ping(count)", "send Ping(if count <= 2 then 1 else 2)")

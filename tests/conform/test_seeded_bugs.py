@@ -50,9 +50,9 @@ NAMED = {
 BY_NAME = {bug.name: bug for bug in BUGS}
 
 
+@pytest.mark.costly(per_commit=9)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", NAMED)
-@pytest.mark.every_commit
 def test_conformance_names_the_cause(name: str, tmp_path: Path) -> None:
     bug = BY_NAME[name]
     for plan in bug.plans:
@@ -71,7 +71,6 @@ def history(run: Run, path: Path, level: str = "linearizable") -> Consistency:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("bug", [b for b in BUGS if b.shows_in == "history"], ids=lambda b: b.name)
-@pytest.mark.every_commit
 def test_histories_name_the_cause(bug, tmp_path: Path) -> None:  # type: ignore[no-untyped-def]
     for plan in bug.plans:
         healthy = history(simulate(plan, PROTOCOLS[plan.protocol], record=True, continue_after_failure=True), tmp_path)

@@ -66,7 +66,6 @@ def test_a_trace_that_conforms_with_other_sizes_is_not_rejected(name, tmp_path):
     assert check(tmp_path, spec, events).answer is not NO
 
 
-@pytest.mark.every_commit
 def test_an_assumption_about_sizes_does_not_hide_a_deviation(tmp_path):
     spec = spec_of(KEYS.format("require exists k in Key: done[k]", "assume size(Key) == 1"))
     assert check(tmp_path, spec, [*TEST, MORE[0], MORE[0]]).answer is NO

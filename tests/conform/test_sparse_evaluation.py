@@ -35,6 +35,7 @@ def answer(interpreter: Interpreter, clause: Expr, state: State) -> bool | str:
         return fault.message
 
 
+@pytest.mark.costly(per_commit=12)
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec
@@ -53,6 +54,7 @@ def test_steps_equal_those_of_the_interpreter(path: Path) -> None:
         assert sorted(taken, key=repr) == sorted(expected.steps, key=repr)
 
 
+@pytest.mark.costly(per_commit=28)
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_values_equal_those_of_the_interpreter(path: Path) -> None:
     spec = loaded(path).spec

@@ -98,7 +98,6 @@ def test_a_broken_byte_in_a_value_is_an_error() -> None:
         check({"a.log": b"voted in 1\xff2\n"}, replaced(MAP, ("$", "")))
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("old", "new", "line"), [("voted", "voté", "voté in 1\n"), (r"\d+)$", r"\w+)", "voted in 1é\n")]
 )
@@ -119,7 +118,6 @@ def test_matches_are_counted_and_a_pattern_without_any_is_a_warning() -> None:
 
 
 @pytest.mark.parametrize("logs", [{"b.log": b""}, {"b.log": b"text\n"}, {"a.log": b"voted in 1\n", "b.log": b"text\n"}])
-@pytest.mark.every_commit
 def test_a_log_without_events_is_not_a_success(logs: dict[str, bytes]) -> None:
     found = check(logs)
     assert (found.answer, found.reason) == (Conforms.UNKNOWN, "no pattern matches a line of b.log")

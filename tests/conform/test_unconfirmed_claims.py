@@ -10,8 +10,6 @@ from quorate.verdict import Conforms
 
 from tests.conform.checking import check, spec_of
 
-pytestmark = pytest.mark.every_commit
-
 HEAD = {"trace": 1, "nodes": {"Node": ["a", "b", "c"]}, "ordered": True}
 ALL = {**HEAD, "messages": True}
 CRASH, RESTART = ({"node": "a", "action": name} for name in ("crash", "restart"))

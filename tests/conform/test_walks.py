@@ -41,6 +41,7 @@ def follow(tmp_path: Path) -> Callable[..., Conformance]:
     return check
 
 
+@pytest.mark.costly(per_commit=9)
 @every_spec
 def test_runs_conform(path: Path, follow: Callable[..., Conformance]) -> None:
     writer = writer_for(path)
@@ -50,6 +51,7 @@ def test_runs_conform(path: Path, follow: Callable[..., Conformance]) -> None:
         assert answer.answer is Conforms.YES and answer.accepted == len(events) - 1, answer.fault
 
 
+@pytest.mark.costly(per_commit=11)
 @every_spec
 def test_a_changed_field_is_located(path: Path, follow: Callable[..., Conformance]) -> None:
     """The trace has complete information."""
@@ -73,6 +75,7 @@ def test_a_changed_field_is_located(path: Path, follow: Callable[..., Conformanc
         assert any(place.split(".")[-1] in d for o in answer.fault.obstacles for d in o.differences)
 
 
+@pytest.mark.costly(per_commit=8)
 @every_spec
 def test_a_missing_cause_is_detected(path: Path, follow: Callable[..., Conformance]) -> None:
     """A message is not received before it is sent, or without being sent, even if there are similar messages."""
@@ -93,6 +96,7 @@ def test_a_missing_cause_is_detected(path: Path, follow: Callable[..., Conforman
             assert answer.fault.line <= receipt
 
 
+@pytest.mark.costly(per_commit=7)
 @every_spec
 def test_a_log_for_each_node(path: Path, follow: Callable[..., Conformance]) -> None:
     """If the order follows from the messages only, a run conforms. Conditions on other state may need another order."""
@@ -127,6 +131,7 @@ def test_ends_of_rounds_are_inferred(name: str, follow: Callable[..., Conformanc
         assert answer.answer is Conforms.YES or "stop" in str(events), answer.reason
 
 
+@pytest.mark.costly(per_commit=18)
 @every_spec
 def test_a_map_translates_all_names(path: Path, follow: Callable[..., Conformance]) -> None:
     """The system uses its own names for everything."""
@@ -220,6 +225,7 @@ def damaged(events: list[Json], rng: random.Random) -> list[Json]:
             return [*events[:a], {**events[a], "set": {**events[a].get("set", {}), **fields}}, *events[a + 1 :]]
 
 
+@pytest.mark.costly(per_commit=3)
 @every_spec
 def test_missing_information_is_inferred_exactly(path: Path, follow: Callable[..., Conformance]) -> None:
     writer, compared = writer_for(path), 0
@@ -238,6 +244,7 @@ def test_missing_information_is_inferred_exactly(path: Path, follow: Callable[..
     assert compared >= 2
 
 
+@pytest.mark.costly(per_commit=5)
 @every_spec
 def test_logs_without_a_known_order_never_get_a_wrong_answer(path: Path, follow: Callable[..., Conformance]) -> None:
     """The answer may be inconclusive, but it is never wrong."""
@@ -277,6 +284,7 @@ def test_random_traces_of_small_specs(tmp_path: Path) -> None:
     assert compared(range(60), tmp_path) >= 50
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", seeds(range(1000, 6000, 500), 3))
 def test_many_random_traces_of_small_specs(first: int, tmp_path: Path) -> None:

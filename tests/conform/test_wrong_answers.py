@@ -13,8 +13,6 @@ from quorate.verdict import Conformance, Conforms
 
 from tests.catalogue import loaded
 
-pytestmark = pytest.mark.every_commit
-
 Json = dict[str, Any]
 YES, NO = Conforms.YES, Conforms.NO
 

@@ -73,7 +73,6 @@ def test_the_advice_binds_no_name_of_the_spec():
     assert "assume forall y in K, z in K: y == z" in note
 
 
-@pytest.mark.every_commit
 def test_an_instance_that_the_assumptions_exclude_is_not_hunted_in():
     assert hunted(TICKETS + ONE).outcome is Outcome.UNKNOWN
 
@@ -82,7 +81,6 @@ def test_a_spec_without_instances_is_hunted_in():
     assert hunted(TICKETS.partition("instance")[0]).outcome is Outcome.VIOLATED
 
 
-@pytest.mark.every_commit
 def test_a_hunt_without_time_is_reported_as_cut_short():
     assert hunted(TICKETS, Budget(0.0)).outcome is Outcome.BUDGET
 
@@ -96,7 +94,6 @@ def test_a_successful_proof_does_not_hunt(monkeypatch):
 ONE_TICKET = "lemma OneTicket\n    forall c in Client, k in Counter: held[c] == zero or held[c] == last[k]\n"
 
 
-@pytest.mark.every_commit
 def test_a_false_lemma_does_not_hide_the_violation_of_a_property():
     verdict = quorate.loads(TICKETS + ONE_TICKET).prove(jobs=1)
     false = [(p.name, p.trace and len(p.trace.steps)) for p in verdict.violations]
@@ -143,6 +140,7 @@ def test_a_false_lemma_is_shown_if_the_properties_survive():
     assert [(p.name, len(p.trace.steps)) for p in verdict.violations] == [("OneTicket", 2)]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.optimised
 def test_figure_8_of_raft_is_found_beyond_the_declared_instances():
@@ -182,6 +180,7 @@ invariant""",
 )
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("verb", ["prove", "infer"])
 def test_the_commands_show_a_deep_run_in_a_larger_instance(command, verb):  # noqa: F811
@@ -189,6 +188,7 @@ def test_the_commands_show_a_deep_run_in_a_larger_instance(command, verb):  # no
     assert code == 1 and "Different is violated after 27 steps" in out and ONE in out
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_hunt_can_be_turned_off(command, monkeypatch):  # noqa: F811
     monkeypatch.setattr(suspects, "find_refutation", None)
@@ -200,6 +200,7 @@ CORRECT = UNEXPECTED + "    check Bounded\n"
 SAMPLED = 'hunt = 2\nassurance = "sampled"'
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "settings", "code", "said"),

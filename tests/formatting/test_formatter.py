@@ -20,6 +20,7 @@ def fmt(text: str) -> str:
     return format_source(Source("test.spec", text))
 
 
+@pytest.mark.costly(per_commit=7)
 @pytest.mark.parametrize("path", [EVERYTHING, *by_spec(SPECS)])
 def test_disturbed_spacing_is_restored(path: Path) -> None:
     source = read_source(path)

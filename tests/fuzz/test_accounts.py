@@ -8,7 +8,7 @@ from random import Random
 import pytest
 from quorate.source import SpecError
 
-from tests.catalogue import THOROUGH, seeds
+from tests.catalogue import seeds
 from tests.edits import replaced
 from tests.fuzz.accounts import Engine, Excused, Pair, Skipped, named
 from tests.fuzz.aiming import CHECKS, aimed, check_of, required_gaps
@@ -32,17 +32,13 @@ def text(*features: F) -> str:
     return text_with(set(features), Random(0))
 
 
-APART = (Engine.REDUCED, Engine.HUNT, Engine.PROVER, Engine.DISK, Engine.BOUNDED)
-TURNS = [[each for each in Engine if each not in APART], *([each] for each in APART)]
-"""The engines of each rotation. A thorough run takes all at once, so that they share specs."""
-
-
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.parametrize("engines", [[*Engine]] if THOROUGH else TURNS, ids=", ".join)
 @pytest.mark.parametrize("seed", seeds(range(3), 1))
-def test_each_engine_decides_each_pair(seed: int, engines: list[Engine]) -> None:
+def test_each_engine_decides_each_pair(seed: int) -> None:
     campaign = Campaign(seed)
+    engines = [*Engine]
     for spec, checks in aimed(campaign.accounts, seed, engines):
         found = campaign.compare_text(spec, checks)
         assert found is None, f"{found[0].said}\nin:\n{spec}"
@@ -61,6 +57,7 @@ def test_the_language_refuses_the_listed_pairs(pair: Pair) -> None:
 REFUSED = [(engine, pair) for engine in CHECKS for pair in ENGINES[engine] if not pair & {F.VIEW, *ONLY_IN_CAMPAIGNS}]
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize(("engine", "pair"), REFUSED, ids=[f"{engine}: {named(pair)}" for engine, pair in REFUSED])

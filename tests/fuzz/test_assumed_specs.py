@@ -25,13 +25,13 @@ def wrong(seed, number):
             yield text
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.parametrize("number", range(2 * len(FAMILIES)))
 @pytest.mark.parametrize("seed", seeds(range(6), 1))
 def test_a_spec_is_proved_exactly_if_its_assumptions_can_be_true(seed, number):
     assert list(wrong(seed, number)) == []
 
 
-@pytest.mark.every_commit
 def test_a_proposal_that_is_believed_is_found(monkeypatch):
     monkeypatch.setattr(InitialStateSearch, "has_witness", lambda *_, **__: True)
     assert any(text for number in range(len(FAMILIES)) for text in wrong(0, number))

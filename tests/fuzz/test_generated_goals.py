@@ -52,6 +52,7 @@ def compare(text):
     return True
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_complete_search_covers_exactly_the_reachable_goals():
     assert sum(compare(KINDS[family][0](1, number)) for family in FAMILIES for number in range(3)) >= 8

@@ -20,13 +20,13 @@ def findings(seed: int) -> Iterator[str]:
             yield f"spec {number}: {finding.said}"
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", seeds(range(2, 8), 1))
 def test_hints_prove_nothing_false(seed: int) -> None:
     with solving_here():
         assert list(findings(seed)) == []
 
 
-@pytest.mark.every_commit
 def test_an_induction_that_assumes_its_goal_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         proof_hints.HintApplier, "_induction_hypothesis", lambda self, goal, *_: self.e.truth(goal.formula, goal.env)

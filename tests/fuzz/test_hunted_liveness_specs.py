@@ -13,6 +13,7 @@ CHECK = "hunted_runs_are_fair"
 pytestmark = [pytest.mark.slow, pytest.mark.compiler]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("seed", seeds(range(3, 11), 1))
 def test_the_exhaustive_check_clears_nothing_that_a_hunt_reports(seed):
     campaign = Campaign(seed)
@@ -21,7 +22,6 @@ def test_the_exhaustive_check_clears_nothing_that_a_hunt_reports(seed):
     assert not any(MISSED in line for line in campaign.accounts.omissions())
 
 
-@pytest.mark.every_commit
 def test_the_comparison_notices_a_hunt_with_another_fairness(monkeypatch):
     monkeypatch.setattr(fair_walker.fair_runs, "observed_bits", lambda *_: b"")  # no step counts as enabled
     assert Campaign(2).examine(hunted_text(2, 1), CHECK).what == "NotARun"

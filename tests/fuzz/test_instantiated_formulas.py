@@ -80,7 +80,6 @@ def test_formulas_with_a_model_are_not_refuted(seed):
     "fault",
     [("new(v.sort, f.free)", "new(v.sort)"), ("next(numbers)", "next(numbers) if free else int(sort == t.BOOL) - 1")],
 )
-@pytest.mark.every_commit
 def test_a_fault_in_the_normal_form_is_found(fault, monkeypatch):
     monkeypatch.setattr(to_skolem_clauses, "__code__", Edit(to_skolem_clauses, *fault).code())
     assert refuted(0) is not None

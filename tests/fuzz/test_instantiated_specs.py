@@ -24,6 +24,7 @@ def outcomes(kind, seed, count=8):
     return found
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("seed", seeds(range(6), 1))
 @pytest.mark.parametrize("kind", ["safety", "quantifiers", "extremes"])
 def test_instances_prove_most_true_obligations_and_no_false_one(kind, seed):

@@ -9,8 +9,6 @@ from tests.fuzz.campaign import Campaign
 from tests.fuzz.planted import FAULTS, planted
 from tests.fuzz.solvers import solving_here
 
-pytestmark = pytest.mark.every_commit
-
 FOUND = Path(__file__).parent / "found"
 
 
@@ -30,6 +28,7 @@ def test_fault_is_found_in_its_spec(name: str) -> None:
     assert found and found.what not in ("NameError", "AttributeError"), "the planted text may have an old name"
 
 
+@pytest.mark.costly(per_commit=12)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FAULTS)
 def test_fault_is_found_in_a_random_spec(name: str) -> None:

@@ -34,12 +34,12 @@ def compare(seed: int, specs: int, kind: str = "safety", first: int = 0) -> Camp
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_engines_agree() -> None:
     campaign = compare(seed=0, specs=5)
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(1, 9), 2))
 @pytest.mark.parametrize("first", [0, 10, 20])
@@ -47,6 +47,7 @@ def test_engines_agree_on_many_specs(seed: int, first: int) -> None:
     compare(seed, specs=10, first=first)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_proved_rankings_hold() -> None:
     campaign = Campaign(1, ["rankings_hold", "export_agrees"])
@@ -55,6 +56,7 @@ def test_proved_rankings_hold() -> None:
     assert all(campaign.outcomes[outcome] for outcome in OUTCOMES)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("first", [0, 3], ids=["by kind", "slow"])
 def test_proved_rankings_hold_with_changing_messages_and_slow_steps(first: int) -> None:
@@ -62,18 +64,21 @@ def test_proved_rankings_hold_with_changing_messages_and_slow_steps(first: int) 
     assert campaign.outcomes["proved"] and not campaign.refused
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_proved_rankings_hold_on_each_network() -> None:
     campaign = compare(seed=0, specs=5, kind="requests")
     assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.refused
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_engines_agree_on_fair_lossy_links() -> None:
     campaign = compare(seed=1, specs=12, kind="links")
     assert campaign.outcomes["violated"] and not campaign.refused and not campaign.unsupported.total()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_unbounded_types_agree_with_wide_ranges() -> None:
     campaign = compare(seed=1, specs=6, kind="unbounded", first=1)
@@ -81,7 +86,6 @@ def test_unbounded_types_agree_with_wide_ranges() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_engines_agree_on_computed_bounds_of_ranges() -> None:
     campaign = compare(seed=1, specs=8, kind="ranges")
     assert campaign.checked["induction_agrees"] and not campaign.refused and not campaign.unsupported.total()
@@ -94,12 +98,14 @@ def test_engines_agree_on_the_order_of_queues() -> None:
     assert all(campaign.accounts.decided[each][Pair({Feature.QUEUE_ORDER})] for each in (Engine.NATIVE, Engine.EXPORT))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_names_change_no_proof() -> None:
     campaign = compare(seed=1, specs=40, kind="quantifiers")
     assert campaign.checked["names_for_solvers"] - campaign.unsupported["names_for_solvers"] > 30
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["counting", "counters", "sums"])
 def test_proofs_about_sizes_hold(kind: str) -> None:
@@ -107,6 +113,7 @@ def test_proofs_about_sizes_hold(kind: str) -> None:
     assert campaign.outcomes["proved"] and campaign.outcomes["violated"] and not campaign.unsupported.total()
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "numbers"), [("extremes", (5, 11, 13)), ("arguments", (2, 12, 19, 30)), ("mappings", (1, 24, 44))]
@@ -118,6 +125,7 @@ def test_proofs_with_partial_operations_and_mappings_hold(kind: str, numbers: tu
     assert campaign.outcomes["proved"] and not campaign.refused and not campaign.unsupported.total()
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_exported_formulas_agree() -> None:
     campaign = compare(seed=1, specs=30, kind="formulas")
@@ -126,7 +134,6 @@ def test_exported_formulas_agree() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", FOUND, ids=lambda path: path.stem)
-@pytest.mark.every_commit
 def test_engines_agree_where_they_did_not(path: Path) -> None:
     case, campaign = Case(path.read_text(encoding="utf-8")), Campaign(0)
     checks = [check.__name__ for check, period in (LIVENESS if case.spec.liveness else SAFETY).items() if period == 1]
@@ -168,6 +175,7 @@ def test_a_failing_spec_is_made_small() -> None:
     assert "instance i" in small and len(small.splitlines()) < 5
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2])
 def test_engines_agree_on_liveness(seed: int) -> None:
@@ -176,6 +184,7 @@ def test_engines_agree_on_liveness(seed: int) -> None:
     assert all(campaign.checked[name] > campaign.unsupported[name] for name in campaign.checked)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_engines_agree_on_disks() -> None:
     campaign = Campaign(1, ["steps_agree", "proofs_hold", "compiled_code_agrees"])

@@ -23,6 +23,7 @@ def compare(seed: int, numbers: range, *checks: str) -> None:
     assert all(campaign.checked[check] - campaign.unsupported[check] >= 2 for check in checks)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("check", "specs"), [(temporal_forms_agree, 8), (fair_runs_agree, 1)])
 def test_formulas_about_steps_have_their_direct_definitions(check: Callable[[Case], object], specs: int) -> None:
@@ -31,21 +32,25 @@ def test_formulas_about_steps_have_their_direct_definitions(check: Callable[[Cas
         assert case.whole is not None and check(case) is None, number
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_initial_states_and_fair_runs_have_their_direct_definitions() -> None:
     compare(1, range(0, 30, 2), "initial_states_agree", "temporal_forms_agree")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_compiled_code_finds_the_same_fair_runs() -> None:
     compare(2, range(0, 10, 2), "fair_runs_agree", "export_agrees")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_engines_agree_on_the_messages_in_transit() -> None:
     compare(2, range(1, 9, 2), "compiled_code_agrees", "export_agrees")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_proofs_and_bounds_agree_on_eventually_always() -> None:
     campaign = Campaign(5)

@@ -15,7 +15,6 @@ def test_views_change_no_result() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_an_analysis_that_clears_every_view_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(views, "influential_variables", lambda *_: frozenset())
     campaign = Campaign(0, ["cleared_views_hide_nothing"])

@@ -72,14 +72,15 @@ def test_good_logs_of_five_nodes_conform(tmp_path: Path, system: str) -> None:
     assert check(system, five_logs(tmp_path, system)).answer is Conforms.YES
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize(("system", "old", "new", "guard"), FAULTS)
-@pytest.mark.every_commit
 def test_a_fault_among_five_nodes_is_rejected(tmp_path: Path, system: str, old: str, new: str, guard: str) -> None:
     found = check(system, five_logs(tmp_path, system, (old, new)), gaps=False)
     assert found.answer is Conforms.NO and guard in found.deviations[0].cause
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("system", "name", "events", "lines"),
@@ -269,6 +270,7 @@ ZOOKEEPER = {
 }
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("name", ZOOKEEPER)
 def test_a_situation_of_zookeeper_has_its_answer(tmp_path: Path, name: str) -> None:
     one, other, expected = ZOOKEEPER[name]
@@ -385,6 +387,7 @@ ETCD = {
 }
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("name", ETCD)
 def test_a_situation_of_etcd_has_its_answer(tmp_path: Path, name: str) -> None:
     lines, expected = ETCD[name]
@@ -410,6 +413,7 @@ VOTERS = {
 }
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("order", ["".join(each) for each in permutations("xyz")])
 @pytest.mark.parametrize("name", VOTERS)

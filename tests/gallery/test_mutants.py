@@ -24,16 +24,16 @@ from quorate.search.liveness.check import check_liveness
 from quorate.search.options import Options
 from quorate.verdict import Status
 
-from tests.catalogue import PROTOCOLS, THOROUGH, by_spec, is_quick, loaded
+from tests.catalogue import PROTOCOLS, THOROUGH, by_spec, loaded
 from tests.edits import replaced
 from tests.mutants import MUTANTS, load_mutant
 
 SHORT = {"paxos_ignores_votes", "ticket_lock", "two_phase_commit"}
 
 
+@pytest.mark.costly(per_commit=50)
 @pytest.mark.optimised  # some of these searches are long
 @pytest.mark.parametrize("path", by_spec(MUTANTS, quick=SHORT))
-@pytest.mark.every_commit(per=lambda path: path if is_quick(path, SHORT) else load_mutant(path).base)
 def test_mutant_is_killed(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances
@@ -50,6 +50,7 @@ DEEPEST = {load_mutant(path).base: path for path in sorted(MUTANTS, key=depth)}
 HUNTED = MUTANTS if THOROUGH else sorted(DEEPEST.values())
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("path", HUNTED, ids=lambda path: path.stem)
 def test_mutant_is_found_by_a_hunt(path: Path) -> None:
@@ -228,6 +229,7 @@ GUARDS_WITHOUT_MUTANT = {
 # --- fairness
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("path", by_spec(LIVE, quick={"spin_lock", "ticket_lock_liveness"}))
 def test_every_fair_step_is_needed(path: Path) -> None:
     """Each one prevents a violation in some instance, and each strongly fair one would not if it were weakly fair."""

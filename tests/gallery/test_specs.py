@@ -64,7 +64,6 @@ def _explore(path: Path, name: str) -> Verdict:
 
 @pytest.mark.parametrize(("path", "name"), INSTANCES, ids=[f"{_name(p)}-{n}" for p, n in INSTANCES])
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) -> None:
     """The reduced search has no count. Its instances show by a `reachable` property that their steps are enabled."""
     spec = loaded(path).spec
@@ -76,6 +75,7 @@ def test_every_instance_expects_a_count_or_a_violation(path: Path, name: str) ->
         assert kinds & {ir.ExpectStates, ir.ExpectViolated} or (_name(path), name) in UNCOUNTED
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("name", ["paxos", "raft", "zab"])
 @pytest.mark.slow
 def test_cvc5_confirms_all_obligations_of_the_solver(name: str) -> None:
@@ -89,6 +89,7 @@ def test_cvc5_confirms_all_obligations_of_the_solver(name: str) -> None:
     assert results and notes == (f"cvc5 agrees on {len(results)} of {len(results)} obligations",)
 
 
+@pytest.mark.costly(per_commit=34)
 @pytest.mark.parametrize("path", by_spec(FILES))
 def test_every_spec_has_a_reachable_and_no_warnings(path: Path) -> None:
     found = loaded(path)
@@ -98,7 +99,6 @@ def test_every_spec_has_a_reachable_and_no_warnings(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", by_spec(FILES))
-@pytest.mark.every_commit
 def test_every_reachable_of_a_proved_spec_is_reached_in_some_instance(path: Path) -> None:
     """A proof ignores `reachable` properties. An instance of a base counts if the extension changes no step."""
     spec = loaded(path).spec
@@ -140,7 +140,6 @@ partitions."""
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", PROTOCOLS, ids=lambda path: path.stem)
-@pytest.mark.every_commit
 def test_every_action_is_taken_and_no_implication_is_vacuous(path: Path) -> None:
     verdict = _explore(path, loaded(path).spec.instances[0].name)
     assert verdict.assurance is Assurance.EXHAUSTIVE
@@ -150,7 +149,6 @@ def test_every_action_is_taken_and_no_implication_is_vacuous(path: Path) -> None
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TAKEN_LATER)
-@pytest.mark.every_commit
 def test_steps_missing_in_the_first_instance_occur_in_another(name: str) -> None:
     instance, _ = TAKEN_LATER[name]
     verdict = _explore(SPECS / f"{name}.spec", instance)
@@ -224,7 +222,6 @@ BY_HAND: list[tuple[str, str, Model]] = [
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("spec", "name", "model"), BY_HAND, ids=[f"{s}-{n}" for s, n, _ in BY_HAND])
-@pytest.mark.every_commit
 def test_count_equals_that_of_the_independent_model(spec: str, name: str, model: Model) -> None:
     decl = instance(loaded(SPECS / f"{spec}.spec").spec, name)
     assert [e.count for e in decl.expected if isinstance(e, ir.ExpectStates)] == [count(model)]
@@ -232,7 +229,6 @@ def test_count_equals_that_of_the_independent_model(spec: str, name: str, model:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("acceptors", "ballots"), [(4, 2), (3, 3)])
-@pytest.mark.every_commit
 def test_larger_paxos_equals_the_independent_model(acceptors: int, ballots: int) -> None:
     spec = loaded(SPECS / "paxos.spec").spec
     sizes = (("Acceptor", acceptors), ("Ballot", ballots), ("Value", 2))

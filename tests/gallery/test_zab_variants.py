@@ -116,6 +116,7 @@ def checked(text):
     return quorate.loads(text, str(ROOT / "specs" / "in_order.spec")).check(engine="plain", threads=1)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.compiler
 @pytest.mark.optimised
 @pytest.mark.parametrize(

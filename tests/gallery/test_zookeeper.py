@@ -84,7 +84,6 @@ PLANTED = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fault", PLANTED)
-@pytest.mark.every_commit
 def test_a_planted_fault_is_rejected(run: Path, fault: str) -> None:
     files, pattern, new, action = PLANTED[fault]
     edit(run, files, pattern, new)

@@ -71,6 +71,7 @@ def test_the_history_shows_what_the_spec_does_not_have(command):
     assert run(["history", "quorate-failure/history.ndjson"]) == 1
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("options", "bug", "reason"),
     [
@@ -129,6 +130,7 @@ def test_a_pass_names_the_requests_that_never_succeed(command):
     assert "never succeeded, so that any error fits: `cas`" in text
 
 
+@pytest.mark.costly
 def test_the_api_finds_the_same_failure_with_any_number_of_workers():
     spec, options = quorate.load("highest.spec"), {"calls": ["bump"], "seconds": 6, "operations": 4, "shrink": 6}
     one, two = (spec.test([*NODE, "overwrites"], jobs=jobs, **options) for jobs in (1, 2))
@@ -138,6 +140,7 @@ def test_the_api_finds_the_same_failure_with_any_number_of_workers():
     assert not Path("quorate-failure").exists()
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux lets a process adopt orphans")
 @pytest.mark.parametrize("ending", [None, signal.SIGTERM, signal.SIGKILL])
 def test_no_process_outlives_the_command(ending):

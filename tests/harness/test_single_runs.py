@@ -38,6 +38,7 @@ def failure_of(command, **options):
     return simulation.simulate(campaign.subject.spec, campaign.subject.program, next(campaign.plans())).failure
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("network", "faults"),

@@ -24,6 +24,7 @@ AMBIGUOUS = {"any", "leads", "on"}
 """Words that are highlighted wrongly in some places of the gallery."""
 
 
+@pytest.mark.costly(per_commit=13)
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_keywords_are_those_of_the_parser(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     source = read_source(path)

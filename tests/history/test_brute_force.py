@@ -153,6 +153,7 @@ KINDS: list[tuple[str, Hashable, Hashable]] = [
 ]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_all_histories_of_three_operations() -> None:
     """On one register, with three clients that have one operation each, or with two clients."""
@@ -176,6 +177,7 @@ def test_linearizable_registers(operations: list[Operation]) -> None:
     assert is_linearizable(operations, REGISTER) == explained(operations, REGISTER, in_time)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(registers(once=True, keys=("x",), most=6))
 @settings(max_examples=300)
@@ -307,6 +309,7 @@ def random_run(rng: random.Random, model: str, size: int) -> list[Operation]:
 RUNS = [80, pytest.param(2000, marks=pytest.mark.slow)]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("runs", RUNS)
 @pytest.mark.parametrize("model", ["mutex", "list", "kv-list", "kv-string"])
 def test_locks_lists_and_strings_agree_with_all_orders(model: str, runs: int) -> None:
@@ -412,6 +415,7 @@ def forward(session: Sequence[Operation], order: list[Hashable]) -> bool:
     return all(order.index(a) <= order.index(b) for a, b in combinations(reads, 2))
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("level", "kept"), [("read-your-writes", own), ("monotonic-reads", forward)])
 def test_orders_of_versions(level: str, kept: Callable[[Sequence[Operation], list[Hashable]], bool]) -> None:
@@ -617,7 +621,6 @@ def test_strong_implies_weak(operations: list[Operation]) -> None:
         assert "inconsistent" not in answers.values()
 
 
-@pytest.mark.every_commit
 def test_values_that_are_written_twice_are_inconclusive() -> None:
     twice = [Operation(0, "write", "x", 1, 1, 0, 1), Operation(0, "write", "x", 1, 1, 2, 3)]
     with pytest.raises(UndecidableHistory, match="written twice"):

@@ -153,7 +153,6 @@ def steps(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[Operation]]:
     yield done
 
 
-@pytest.mark.every_commit
 def test_a_timeout_is_inconclusive(steps: list[Operation]) -> None:
     """The search checks the time often enough."""
     operations = scarce(4)

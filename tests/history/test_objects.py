@@ -133,6 +133,7 @@ def object_of(model, start):
 RUNS = [150, pytest.param(2500, marks=pytest.mark.slow)]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("runs", RUNS)
 @pytest.mark.parametrize("model", STARTS)
 def test_answers_agree_with_all_executions(model, runs):
@@ -155,6 +156,7 @@ def test_answers_agree_with_all_executions(model, runs):
     assert len(answers) == 4 and answers["linearizable", False] > runs / 20
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("runs", RUNS)
 def test_a_bank_without_a_start_value_may_have_any(runs):

@@ -334,6 +334,7 @@ def test_answers_agree_with_all_executions() -> None:
     assert 600 < seen["holds"] < 2200 and seen["assumed"]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_answers_agree_with_all_executions_for_each_anomaly() -> None:
     assert compare(range(300, 6000)).keys() >= MEANINGS.keys()
@@ -371,6 +372,7 @@ def of_formula(clauses: Sequence[Sequence[int]]) -> list[Transaction]:
     return [Transaction(i, "ok", tuple(some), 2 * i, 2 * i + 1) for i, some in enumerate(accesses.values())]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("seeds", [range(12), pytest.param(range(12, 150), marks=pytest.mark.slow)], ids=str)
 def test_the_search_reverses_wrong_decisions(seeds: range) -> None:
     answers = set()
@@ -424,6 +426,7 @@ def database(
     return history
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("size", [300, pytest.param(3000, marks=pytest.mark.slow)])
 @pytest.mark.parametrize("serial", [False, True])
 @pytest.mark.parametrize("lists", [False, True])

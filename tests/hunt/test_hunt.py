@@ -141,7 +141,6 @@ def test_a_seed_takes_the_same_steps_with_optimised_code(monkeypatch):
         ({"budget": Budget(memory=memory_used() // 2)}, "memory"),
     ],
 )
-@pytest.mark.every_commit
 def test_finding_nothing_is_inconclusive(limits, cut):
     verdict = hunted(**limits)
     assert (verdict.assurance, verdict.outcome, verdict.cut) == (Assurance.INCONCLUSIVE, Outcome.BUDGET, cut)
@@ -172,7 +171,6 @@ def test_a_witness_that_was_asked_for_ends_the_hunt():
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_witnesses_alone_pass_unless_liveness_is_left_open():
     text = replaced(LOCK, ("instance i", "liveness Opens\n    eventually depth == 0\ninstance i"))
     assert hunted(text, "check Halfway").outcome is Outcome.PASSED

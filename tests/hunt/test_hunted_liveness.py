@@ -68,7 +68,6 @@ def test_a_lost_message_is_found_among_more_states_than_a_search_can_store():
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_finding_no_fair_run_proves_nothing():
     verdict = hunted(GOSSIP.format(repair="informed := informed or m.informed", nodes=4))
     assert (verdict.outcome, result(verdict, "Spreads").status) == (Outcome.BUDGET, Status.UNKNOWN)
@@ -254,7 +253,6 @@ FAST = ("weak fairness", "behind the end of an order")
 
 
 @pytest.mark.parametrize("case", [c if c in FAST else pytest.param(c, marks=pytest.mark.slow) for c in CASES])
-@pytest.mark.every_commit
 def test_a_hunt_has_the_violations_of_the_exhaustive_check(case):
     text, expected = CASES[case]
     spec = spec_of(text)

@@ -57,6 +57,7 @@ def loaded(text: str):
     return load_source(Source("test.spec", text)).spec
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("text", "clause"),
     [
@@ -77,6 +78,5 @@ def test_a_counter_is_proved_without_lemmas_or_instances(text: str) -> None:
     assert repair(loaded(text), OPTIONS).proved
 
 
-@pytest.mark.every_commit
 def test_counting_an_element_twice_is_not_proved() -> None:
     assert not repair(loaded(replaced(QUEUE, ("    require c not in accepted\n", ""))), OPTIONS).proved

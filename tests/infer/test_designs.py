@@ -54,6 +54,7 @@ lemma MonthsInOrder
 WRITTEN_LEMMAS = {"subscription_renewal": PRODUCTS}
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("name", TEXTS)
 def test_a_design_has_its_states_and_each_mutant_has_a_violation(name):
     assert "expect states" in TEXTS[name] and quorate.loads(TEXTS[name]).check("small").outcome is Outcome.PASSED
@@ -62,6 +63,7 @@ def test_a_design_has_its_states_and_each_mutant_has_a_violation(name):
         assert any(found.trace for found in mutant.check("small").violations), edit
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("name", TEXTS)
 def test_the_lemmas_of_a_design_prove_none_of_its_mutants(name):
     text = TEXTS[name] + WRITTEN_LEMMAS.get(name, "")
@@ -86,6 +88,7 @@ def fails_an_obligation(text, path=SPECS / "test.spec"):
     return bool(open_)
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     ("name", "edit"),
     [

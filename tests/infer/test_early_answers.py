@@ -82,7 +82,6 @@ def holding(verdict):
     return {p.name for p in verdict.properties if p.status is Status.HOLDS}
 
 
-@pytest.mark.every_commit
 def test_the_inductive_part_has_no_property_that_needs_a_failed_one():
     assert holding(prove(spec(CHAIN), replace(OPTIONS, effort=EXPLAINING))) == {"C"}
 
@@ -103,6 +102,7 @@ def test_a_needless_premise_is_given_up():
     assert {r.obligation.about: bool(r.used) for r in final} == {"A": True, "B": True, "C": False}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_a_failed_search_saves_its_lemmas_and_names_the_blocker(folder, capsys):
@@ -116,6 +116,7 @@ def test_a_failed_search_saves_its_lemmas_and_names_the_blocker(folder, capsys):
     assert holding(saved) == {"Safe", "Asked", *(lemma["name"] for lemma in found["lemmas"])}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_an_interrupt_saves_what_was_shown_and_a_killed_run_is_resumed(
@@ -145,7 +146,6 @@ def test_an_interrupt_saves_what_was_shown_and_a_killed_run_is_resumed(
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_no_checkpoint_proves_a_property_that_a_long_run_violates(checkpoints_at_once):
     reported = []
     wrong = replaced(MIXED, ("area != 50", "area != 2500"))
@@ -208,7 +208,6 @@ NotFifty == area # 50
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_partial_answer_states_its_limits(folder, capsys):
     Path("beyond.spec").write_text(BEYOND)
     assert run(["infer", "beyond.spec", "--jobs=1", "--no-hunt", "-q", "--json=out.json"]) == 4
@@ -219,7 +218,6 @@ def test_a_partial_answer_states_its_limits(folder, capsys):
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_late_violation_replaces_the_partial_proof(monkeypatch, checkpoints_at_once):
     text = replaced(FALSE_LEMMA, ("    Car = 2\n", "    Car = 2\n    check NobodyAsks, Safe\n"))
     look = Verifier.look_for_violations
@@ -229,6 +227,7 @@ def test_a_late_violation_replaces_the_partial_proof(monkeypatch, checkpoints_at
     assert found.repaired is None and [p.name for p in found.verdict.violations] == ["NobodyAsks"]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_an_unfinished_proof_of_a_module_is_shown_and_saved_but_replaces_none(folder, capsys, checkpoints_at_once):
@@ -245,7 +244,6 @@ def test_an_unfinished_proof_of_a_module_is_shown_and_saved_but_replaces_none(fo
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_violation_in_a_module_clears_no_other_invariant(folder):
     text = """CONSTANT Most
 VARIABLES x, y
@@ -260,7 +258,6 @@ Late == x < 120
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_an_algorithm_with_a_stale_translation_has_no_early_answer(folder, capsys, checkpoints_at_once):
     text = replaced(STALE, ("await x <= N; z := COPY;", "await x < N; z := z + 1;"), ("z' = x /", "z' = z + 2 /"))
     Path("Stale.tla").write_text(text)

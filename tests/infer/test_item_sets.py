@@ -70,6 +70,7 @@ def test_a_derived_fact_that_is_true_in_each_case_of_a_record_names_no_case():
     ]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("text", "record"), [(ORDERS, "Order"), (SHELVES, "Box")], ids=["one key", "two keys"])
 def test_an_atom_about_items_is_true_where_the_interpreter_finds_its_clause_false(text, record):
     circuit, chance = circuit_of(text), random.Random(0)

@@ -197,6 +197,7 @@ def test_a_proof_that_fails_with_another_seed_has_a_note(monkeypatch):
     assert proved_text(found) and sum("not repeated" in note for note in found.verdict.notes) == 1
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_search_that_stalls_starts_again(monkeypatch):
     monkeypatch.setattr(attempts, "ATTEMPTS", (AttemptLimits(0, 1, 0), *attempts.ATTEMPTS))
@@ -204,6 +205,7 @@ def test_a_search_that_stalls_starts_again(monkeypatch):
     assert "lemma" in proved_text(repaired((PROTOCOLS / "sharded_kv.spec").read_text()))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.optimised
 @pytest.mark.parametrize("name", ["flexible_paxos", "learning_switch_quad"])
@@ -211,12 +213,14 @@ def test_two_kinds_of_quorums_and_four_variables_of_a_sort_get_their_lemmas(name
     assert "lemma" in proved_text(repaired((PROTOCOLS / f"{name}.spec").read_text()))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.optimised
 def test_election_safety_of_raft_is_proved_from_nothing():
     assert "exists q in Majority" in proved_text(repaired(raft_part("election").text))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_solver_finds_the_constants_that_refute_a_candidate():
     found = repaired((PROTOCOLS / "database_chain.spec").read_text())
@@ -253,7 +257,6 @@ def test_a_new_field_and_step_get_their_lemmas() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_wrong_protocol_without_an_instance_is_not_repaired() -> None:
     found = repaired(replaced(LOCK, ("    require free\n", "")).partition("instance")[0])
     assert found.patch is None
@@ -263,6 +266,7 @@ def test_a_wrong_protocol_without_an_instance_is_not_repaired() -> None:
 SMALL = ("election_", "lock_epochs_", "ticket_lock_", "two_phase_commit_")
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("path", sample(4, one_in(24, (path for path in MUTANTS if path.name.startswith(SMALL)))))
 def test_a_mutant_gets_a_run_and_no_lemma(path: Path) -> None:
@@ -274,6 +278,7 @@ def test_a_mutant_gets_a_run_and_no_lemma(path: Path) -> None:
     assert any(p.kind != "lemma" and p.trace is not None for p in found.verdict.violations)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_lemmas_do_not_depend_on_the_cache_or_the_number_of_solvers() -> None:
     text, cached = without_proof("ticket_lock").text, RepairOptions(ProofOptions(jobs=2))

@@ -312,6 +312,7 @@ def test_a_variable_is_not_named_like_a_declaration() -> None:
     assert clause_text(spec, formula) == "forall q, r in Node: q in n => r in n"
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("name", sample(6, one_in(40, [str(path.relative_to(ROOT)) for path in PROTOCOLS])))
 def test_the_properties_of_the_gallery_are_read_back_unchanged(name: str) -> None:
     spec = load(ROOT / name).spec

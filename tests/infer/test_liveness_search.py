@@ -74,6 +74,7 @@ def proposal(path: Path) -> Proposal | None:
     return ProofProposer(of, of.liveness[0], of.liveness[0].clauses[0], lambda: None).propose()
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("design", "part"),

@@ -53,6 +53,7 @@ def proof_spec(directory, text):
     return spec_for_every_size(Import(request).loaded.spec)[0]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", MODULES)
 def test_the_lemmas_of_a_module_are_found(name, tmp_path):
     found = infer(tmp_path, MODULES[name].text)
@@ -60,6 +61,7 @@ def test_the_lemmas_of_a_module_are_found(name, tmp_path):
     assert re.search(MODULES[name].result, found.lemmas[0].text)
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("name", MODULES)
 def test_a_mutant_of_a_module_is_not_repaired(name, tmp_path):
     text, old, new = re.fullmatch(r"(?s)(.*)\n!! (.*) ==> ?(.*?)\s*", MODULES[name].text).groups()
@@ -99,6 +101,7 @@ invariant Allowed
     assert not repair(spec(replaced(text, ("    require c in granted\n", ""))), OPTIONS).proved
 
 
+@pytest.mark.costly
 @pytest.mark.optimised
 def test_paxos_is_repaired_with_assumed_quorums():
     text = next(each for each in SPECS if each.name == "paxos.spec").read_text().partition("\nlemma ")[0]

@@ -39,6 +39,7 @@ instance small
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("text", "mutation"), [(SETS, ("files union {f}", "{f}")), (LOGS, ("append(log, e)", "[e]"))], ids=["sets", "logs"]
 )

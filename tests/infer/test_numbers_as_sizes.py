@@ -87,6 +87,7 @@ def test_the_first_scope_has_all_integers_up_to_the_least_size(assumed, last):
     assert set(range(last + 1)) <= set(integers) and last + 2 not in integers
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("item", ["Set[Key]", "Map[Key, Bool]", "Seq[0..1, Key]", "Bunch"])
 def test_a_size_that_proofs_do_not_support_is_not_used_as_a_lemma(item: str) -> None:

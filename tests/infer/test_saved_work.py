@@ -75,6 +75,7 @@ def obligations(text, **options):
     return {o.name: o for o in prove(spec(text), replace(PLAIN, **options)).obligations}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 def test_turns_on_a_link_need_no_spurious_run(monkeypatch):

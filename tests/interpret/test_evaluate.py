@@ -148,6 +148,7 @@ def test_formulas_agree_with_python(formula: Formula, names: dict[str, Any]) -> 
     assert value_of(formula[0], names) is bool(formula[1](names))
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @given(formulas("int"), formulas("set"), states)
 @settings(max_examples=60)

@@ -113,7 +113,6 @@ ONE = "send Wake(1) from first to first"
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_initial_messages_keep_their_order_beyond_the_first_room_of_a_queue() -> None:
     sends = "\n    ".join(f"send Wake({i}) from first to first" for i in range(1, 21))
     step = "step InOrder\n    forall n in Node: n.level - old(n.level) in {0, 1}"
@@ -136,7 +135,6 @@ def test_initial_messages_are_in_transit_on_fair_lossy_links() -> None:
 
 
 @pytest.mark.parametrize(("receiver", "proved"), [("first", True), ("each n in Node", False)])
-@pytest.mark.every_commit
 def test_a_proof_starts_with_the_initial_messages(receiver: str, proved: bool) -> None:
     found = proof_of("spec T" + RELAY.format(network="reordering", sends=f"send Wake(1) from first to {receiver}"))
     assert (result(found, "OnlyFirst").status is Status.HOLDS) is proved
@@ -179,7 +177,6 @@ def test_different_values_are_counted_before_a_map_is_complete(formula: str, cou
 
 
 @pytest.mark.parametrize("sign", ["==", "<", "<=", ">", ">=", "!=", "subset"])
-@pytest.mark.every_commit
 def test_early_tests_lose_no_initial_state(sign: str) -> None:
     image, start = "{x[i] for i in 1..3}", "state x: Map[1..3, 1..3] = any\ninitially "
     for sides in ((image, f"(1..{n})") if sign == "subset" else (f"size({image})", str(n)) for n in range(4)):

@@ -131,7 +131,6 @@ def error_of(text: str, **others: str) -> Diagnostic:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_component_that_is_used_twice_has_the_states_and_verdicts_of_the_spec_written_out() -> None:
     states, results = explore(load(TWICE))
     plain = {re.sub(r"(\w)::(\w+)", lambda name: name[2] + name[1].upper(), key): each for key, each in results.items()}

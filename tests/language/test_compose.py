@@ -455,7 +455,6 @@ def test_a_base_with_errors_cannot_be_extended() -> None:
     assert problems("spec Main extends base\n", base="sort Node\n") != []
 
 
-@pytest.mark.every_commit
 def test_an_invalid_part_of_a_replacement_does_not_hide_other_errors() -> None:
     text = """spec Main extends base
 

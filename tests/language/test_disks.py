@@ -109,7 +109,6 @@ def states(network: str) -> int:
         *(pytest.param(network, "plain", marks=pytest.mark.slow) for network in (SET, "fifo, breaking")),
     ],
 )
-@pytest.mark.every_commit
 def test_the_states_are_those_of_an_independent_model(network: str, name: str) -> None:
     verdict = explored(mirror(network), name)
     assert verdict.assurance is Assurance.EXHAUSTIVE and not verdict.violations
@@ -146,7 +145,6 @@ def test_a_protocol_with_a_disk_is_proved() -> None:
     ],
     ids=["the message does not wait", "only a crash within the step violates it"],
 )
-@pytest.mark.every_commit
 def test_a_false_property_is_found_and_not_proved(old: str, new: str, false: str) -> None:
     text = replaced(MIRROR, (old, new))
     assert false in unproved(text)

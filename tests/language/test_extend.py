@@ -189,7 +189,6 @@ def test_the_language_server_knows_the_step(tmp_path) -> None:
     ],
 )
 @pytest.mark.parametrize("rest", ["x := to", "skip", ""])
-@pytest.mark.every_commit
 def test_the_guards_of_an_earlier_extension_stay_first(layers: list[str], lines: str, rest: str) -> None:
     def block(text: str) -> str:
         return "".join(f"    {line}\n" for line in text.split("; ") if line)

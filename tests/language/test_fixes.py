@@ -372,6 +372,7 @@ def calls_that_make_fixes() -> set[tuple[str, int | None, int | None]]:
     }
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_examples_apply_every_fix_that_the_source_can_make(monkeypatch: pytest.MonkeyPatch) -> None:
     origins: dict[Edit, set[object]] = {}

@@ -36,7 +36,6 @@ step Answers
 """
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("written_out", "short"),
     [

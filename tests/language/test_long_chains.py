@@ -11,7 +11,6 @@ FACTS = {
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 @pytest.mark.parametrize("name", FACTS)
 def test_a_long_chain_keeps_its_value_in_each_state(name, tmp_path):
     head = f"spec Chain\nstate x: 0..{LENGTH} = 0\naction tick\n    x := (x + 1) % {LENGTH + 1}\n"

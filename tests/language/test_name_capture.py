@@ -9,8 +9,6 @@ from quorate.language.elaborate.formulas.collections import OVERRIDABLE_FUNCTION
 from tests.edits import replaced
 from tests.language.test_compose import loaded
 
-pytestmark = pytest.mark.every_commit
-
 CHANGES = """spec Changes
 sort N
 state s: Seq[0..2, 0..2] = [0, 1]

@@ -292,7 +292,6 @@ instance two
 @pytest.mark.parametrize("name", ["interpreter", "plain"])
 @pytest.mark.parametrize(("flags", "steps"), [("fifo", 5), ("fifo, breaking", 4)])
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_crash_loses_messages_in_transit(name: Literal["interpreter", "plain"], flags: str, steps: int) -> None:
     """Without `breaking`, the listener must first receive the first word and then crash itself."""
     of = spec(replaced(CRASH, ("{network}", flags)))

@@ -233,7 +233,6 @@ def relay_successors(s):
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 @pytest.mark.parametrize("crashes", [1, 2])
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_the_sender_can_crash_while_a_handler_waits(crashes, name):
     seen, todo = {Relay(crashes)}, [Relay(crashes)]
     while todo:

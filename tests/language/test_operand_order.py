@@ -2,7 +2,6 @@
 
 from itertools import combinations, permutations
 
-import pytest
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import EnabledStep, FailedStep, Interpreter
 
@@ -79,7 +78,6 @@ def outcomes(statements):
     return {statement: found.get(f"go{i}", "disabled") for i, statement in enumerate(statements)}
 
 
-@pytest.mark.every_commit
 def test_the_first_operand_that_fails_decides():
     expected = dict(attempt for form in STATEMENTS for attempt in attempts(form))
     assert outcomes(list(expected)) == expected

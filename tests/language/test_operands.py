@@ -94,7 +94,6 @@ def failures(form, evaluated):
 @pytest.mark.parametrize(("network", "seen"), NETWORKS)
 @pytest.mark.parametrize(("form", "evaluated", "messages"), SENDS)
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_the_first_operand_that_fails_decides(form, evaluated, messages, network, seen):
     for failing in ({}, *failures(form, evaluated)):
         operands = dict.fromkeys("PDWFSR", "first") | {operand: FAILING[how] for operand, how in failing.items()}

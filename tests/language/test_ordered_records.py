@@ -54,14 +54,12 @@ def rank(value):
     return () if value is None else tuple(map(rank, value)) if isinstance(value, tuple) else (value,)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(("type_", "sign"), [*product(VALUES, SIGNS)])
 def test_the_first_field_that_differs_decides(type_, sign):
     expected = {(a, b) for a, b in product(VALUES[type_], repeat=2) if SIGNS[sign](rank(a), rank(b))}
     assert solutions(f"a {sign} b", f"a, b in {type_}") == expected
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("sign", SIGNS)
 def test_a_record_is_compared_with_an_option(sign):
     for left, right in (("Stamp", "Stamp?"), ("Stamp?", "Stamp")):
@@ -75,7 +73,6 @@ def test_max_and_min_of_two_records(function):
     assert solutions(f"c == {function.__name__}(a, b)", "a, b, c in Stamp?") == expected
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("formula", "outcome"),
     [
@@ -128,7 +125,6 @@ instance small
 """
 
 
-@pytest.mark.every_commit
 def test_proofs_compare_records():
     assert verdict(REGISTER.format(value="max(latest, s)")).assurance is Assurance.PROVED
     by_version = "if latest == none or s.version > latest.version then s else latest"

@@ -472,6 +472,7 @@ def test_the_example_has_every_kind_of_tree() -> None:
     }
 
 
+@pytest.mark.costly(per_commit=15)
 @pytest.mark.parametrize("path", by_spec(SPECS, quick={"everything", *QUICK}))
 def test_the_position_of_each_node_covers_its_text(path: Path) -> None:
     """The text at the position of an expression, type, statement or declaration gives the same tree when it is parsed
@@ -501,6 +502,7 @@ EXPRESSIONS = (
 )  # fmt: skip
 
 
+@pytest.mark.costly(per_commit=55)
 @pytest.mark.parametrize("path", by_spec(SPECS, quick={"everything", *QUICK}))
 def test_positions_are_nested_and_ordered(path: Path) -> None:
     for node in nodes(parsed(path.read_text(encoding="utf-8"))):
@@ -625,6 +627,7 @@ def run_with_cache(cache: Path) -> bool:
     return done.stdout == "1\n"
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_tables_are_cached_and_a_damaged_cache_is_replaced(tmp_path: Path) -> None:
     assert run_with_cache(tmp_path)

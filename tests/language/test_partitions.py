@@ -153,7 +153,6 @@ instance two
         ("synchronous", {"OnlyTheSecond", "OnlyTheSecondAfterAPartition", "HeardAfterIt"}),
     ],
 )
-@pytest.mark.every_commit
 def test_delivery_during_partitions(name: Literal["interpreter", "plain"], flags: str, reached: set[str]) -> None:
     """A queue waits, unless it breaks. In a synchronous network, a message that does not arrive in its round is
     lost."""

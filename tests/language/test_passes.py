@@ -90,7 +90,6 @@ def test_each_pass_leaves_a_well_formed_spec(path, passes_run):
     assert "without_history" in passes_run
 
 
-@pytest.mark.every_commit
 def test_a_pass_that_drops_a_declaration_or_a_binder_is_noticed():
     spec = load(LITTLE[0]).spec
     assert any(each.endswith("is not declared") for each in faults(replace(spec, variables=())))

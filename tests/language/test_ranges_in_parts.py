@@ -7,8 +7,6 @@ from quorate.source import SpecError
 from tests.catalogue import ROOT, loaded
 from tests.edits import replaced
 
-pytestmark = pytest.mark.every_commit
-
 
 @pytest.mark.parametrize(
     ("values", "inside", "outside"),

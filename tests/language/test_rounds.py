@@ -144,7 +144,6 @@ def column(network: str, claims: str, more: str = "skip") -> str:
     return replaced(COLUMN, ("{network}", network), ("{claims}", claims), ("{more}", more))
 
 
-@pytest.mark.every_commit
 def test_a_proof_knows_which_messages_are_in_transit_but_not_how_many() -> None:
     of = spec(column("synchronous", IN_STEP), "set")
     assert show(variable(of, "flying Step").type) == "Set[Step]"
@@ -161,7 +160,6 @@ def test_a_proof_knows_which_messages_are_in_transit_but_not_how_many() -> None:
 ONCE = "invariant Claim\n    forall w in Walker: w.count <= 1"
 
 
-@pytest.mark.every_commit
 def test_properties_that_depend_on_the_network_are_undecided() -> None:
     """Proofs use a more general network, so their counterexample may be impossible in the declared one."""
     text = replaced(column("synchronous", ONCE, "count := min(count + 1, 9)"), ("steps < 2", "steps < 1"))

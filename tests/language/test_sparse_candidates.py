@@ -9,8 +9,6 @@ from quorate.language.load import load_source, make_expression_reader
 from quorate.search.options import Options
 from quorate.source import Source, SpecError
 
-pytestmark = pytest.mark.every_commit
-
 UNREACHED = """spec E
 order T from zero
 enum K = at(t: T)

@@ -124,7 +124,6 @@ def test_a_late_guard_reads_the_new_value_and_undoes_the_step(late: str, states:
     assert checked(counter(f"x := x + 1; {late}")).census.states == states
 
 
-@pytest.mark.every_commit
 def test_a_late_guard_hides_no_error() -> None:
     assert failures(checked(counter("x := x + 1; require x <= 3"))) == [("Q0609", 3)]
 
@@ -197,7 +196,6 @@ WATCHED = "define ok = x < 3\nghost g: 0..3 = 0\nafter up; g := x\nafter any; le
         (" ok", "after up\n    assert x > 0"),
     ],
 )
-@pytest.mark.every_commit
 def test_a_private_proof_cannot_change_the_assertions(tmp_path: Path, head: str, claim: str, change: str) -> None:
     with pytest.raises(quorate.SpecError) as error:
         extension(tmp_path, counter(more=WATCHED.format(claim)), f"spec M extends base{head}\nprivate proof\n{change}")
@@ -234,7 +232,6 @@ def test_the_ghosts_of_an_assertion_are_stored() -> None:
         (UP, "action back; x := 0\nlemma L; x >= 0\nafter any; assert A: x > 0\nproof A from L", False),
     ],
 )
-@pytest.mark.every_commit
 def test_only_true_assertions_are_proved(body: str, more: str, proved: bool) -> None:
     text = counter(body, more).partition("instance")[0]
     assert (quorate.loads(text).prove(jobs=1).assurance is quorate.Assurance.PROVED) is proved

@@ -266,7 +266,6 @@ sort A
     ]  # fmt: skip
 
 
-@pytest.mark.every_commit
 def test_an_open_bracket_does_not_hide_later_errors() -> None:
     text = "spec A\naction a\n    x := (1 +\n    require b c\nsort B\nstate y: Set[Int = 0\nsort C D\n"
     assert [line.split(" ")[0] for line in reported(text)] == ["3:10", "4:15", "6:13", "7:8"]
@@ -346,6 +345,7 @@ HOSTILE: dict[str, tuple[Callable[[], str], str | None]] = {
 }
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HOSTILE)
 def test_work_on_hostile_texts_is_limited_by_their_length(name: str) -> None:

@@ -25,6 +25,7 @@ def open_saved(editor: Editor, path: Path, text: str) -> list[dict]:
     return editor.open(path.as_uri(), text)
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 def test_a_saved_module_is_linted_checked_and_proved(tmp_path: Path) -> None:
     module = tmp_path / "Dial.tla"

@@ -61,6 +61,7 @@ def index(request: pytest.FixtureRequest) -> Index:
     return Workspace().index(str(request.param))
 
 
+@pytest.mark.costly(per_commit=12)
 def test_each_identifier_has_a_declaration(index: Index) -> None:
     assert identifiers(index)
     for span in identifiers(index):
@@ -73,6 +74,7 @@ def test_each_identifier_has_a_declaration(index: Index) -> None:
             assert is_same or (span.text == "m" and found[1].binder), span.place
 
 
+@pytest.mark.costly(per_commit=8)
 @pytest.mark.parametrize("index", WITHOUT_COMPONENTS, indirect=True)
 def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index) -> None:
     """All names change at once. A use that is missed, or assigned to another declaration, changes the result.
@@ -90,6 +92,7 @@ def test_a_different_name_for_each_declaration_keeps_the_typed_form(index: Index
     assert typed_form(apply_edits(Workspace(), edits).index(index.source.name)) == typed_form(index)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("file", ["ticket_lock", "components/lease_service", "components/fenced_store"])
 def test_renaming_each_name_in_turn_keeps_the_typed_form_of_all_extensions(file: str) -> None:

@@ -287,6 +287,7 @@ def quick_fixes(editor: Editor) -> list[Any]:
     return editor.ask("codeAction", range=MARKED, context={"diagnostics": [], "only": ["quickfix"]})
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_failed_proof_is_repaired_by_a_quick_fix(editor: Editor) -> None:
     editor.change(WEAK)

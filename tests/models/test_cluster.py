@@ -43,6 +43,7 @@ def demonstrated(cluster: Cluster, clients: int, operations: int) -> tuple[list[
 SPECS = {("raft", False): "raft_membership", ("raft", True): "raft_complete", ("zab", False): "zab_election"}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "size", "snapshots"),

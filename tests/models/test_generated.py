@@ -208,6 +208,7 @@ CASES = (
 )
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(
     "case",
     [

@@ -36,6 +36,7 @@ def run(protocol, bug=None, **options):
     return load(f"specs/{spec}.spec").test(command, **settings | defaults | options)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("protocol", SETTINGS)
 def test_a_model_passes(protocol):
     verdict = run(protocol, operations=40)
@@ -43,6 +44,7 @@ def test_a_model_passes(protocol):
     assert verdict.events > 5 and not verdict.warnings
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("protocol", "bug", "step"),
     [

@@ -10,6 +10,7 @@ from models.protocols import zab as zab_protocol
 from tests.models.bugs import SkipsSynchronisation
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "options",

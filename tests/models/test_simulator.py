@@ -21,6 +21,7 @@ EXTENDED = Features(snapshots=True, membership=True)
 SEEDS = [range(20), *(pytest.param(range(n, n + 20), marks=pytest.mark.slow) for n in range(20, 300, 20))]
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("seeds", SEEDS)
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_runs_have_no_failures(protocol: str, seeds: range) -> None:
@@ -30,12 +31,12 @@ def test_runs_have_no_failures(protocol: str, seeds: range) -> None:
 
 
 @pytest.mark.parametrize("seed", [5504, 5556])
-@pytest.mark.every_commit
 def test_a_zab_follower_of_an_earlier_epoch_notices_its_end(seed: int) -> None:
     """Otherwise heartbeats keep the follower and its leader in their state, and the others cannot form a quorum."""
     assert simulate(planned("zab", seed), PROTOCOLS["zab"]).failure is None
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("seeds", SEEDS)
 def test_runs_with_snapshots_and_membership_changes_have_no_failures(seeds: range) -> None:
     for seed in seeds:
@@ -68,6 +69,7 @@ def actions(protocol: str, features: Features | None = None, runs: int = 40) -> 
     )
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "least"),

@@ -108,6 +108,7 @@ def test_a_search_that_fits_into_memory_writes_no_states(tmp_path: Path) -> None
     assert set(contents(tmp_path)) == {LOCK, CHECKPOINT}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [path for path in SPECS if is_quick(path)], ids=lambda path: path.stem)
 def test_two_shards_have_the_answer_of_one_process(path: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -193,6 +194,7 @@ def test_a_checkpoint_that_does_not_fit_leaves_the_one_before(unfinished: Path) 
     assert plain(on_disk(commit(), unfinished, resume=True)) == in_memory(commit())
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_searches_that_are_killed_at_50_random_moments_end_with_the_same_answer(tmp_path: Path) -> None:
     scenario("kills", tmp_path)
@@ -213,12 +215,14 @@ def for_ray(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[st
     assert not list(home.iterdir())
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["ray_stays_local", "ray_searches_a_module", "ray_survives_losses"])
 def test_with_ray(name: str, tmp_path: Path, for_ray: list[str]) -> None:
     scenario(name, tmp_path, *for_ray)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.skipif(shutil.which("ip") is None, reason="`ip` of iproute2 is not installed")
 def test_three_hosts_count_exactly_also_if_two_are_killed(tmp_path: Path, for_ray: list[str]) -> None:
@@ -252,7 +256,6 @@ def test_each_shard_looks_up_all_sampled_states_at_once(tmp_path: Path, monkeypa
     assert len(calls) == 2 and calls[0] == calls[1] > 20
 
 
-@pytest.mark.every_commit
 def test_a_sampled_state_that_no_shard_has_is_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     find_stored = shard.Shard.find_stored
     without_ray(monkeypatch, ["a", "b"])

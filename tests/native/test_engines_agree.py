@@ -85,6 +85,7 @@ def agree(spec: Spec, name: str, **options: object) -> None:
     assert_symmetry_changes_nothing(question, deep, native if deep == trial else explore(question, deep))
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("source", "name"), instances(map(read_source, LITTLE), quick=lambda number, _: number == 0))
 @pytest.mark.slow
 def test_little_specs(source: Source, name: str) -> None:
@@ -92,6 +93,7 @@ def test_little_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name, depth=3)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("source", "name"),
     [
@@ -104,6 +106,7 @@ def test_branches_and_calls_that_are_not_expanded(source: Source, name: str) -> 
         agree(spec_of(source), name, stop_at_first=False)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("source", "name"),
     sample(2, instances(map(read_source, COMPARED), quick=lambda _, source: Path(source.name).stem == "paxos")),
@@ -112,6 +115,7 @@ def test_specs(source: Source, name: str) -> None:
     agree(spec_of(source), name)
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(
     ("source", "name"),
     instances((block.source for block in BLOCKS if block.kind == "good"), quick=lambda number, _: number % 20 == 0),
@@ -120,6 +124,7 @@ def test_examples_of_the_documentation(source: Source, name: str) -> None:
     agree(spec_of(source, read), name)
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.parametrize(
     ("source", "name"),
     instances((read_source(path) for path in LITTLE if path.stem not in ENDLESS), quick=lambda number, _: number == 0)[

@@ -60,6 +60,7 @@ def test_random_invariants_have_footprints() -> None:
     assert "FOOTPRINTS" in generate(question_of(spec, first(spec), Options()), FIRST_CAPACITY, False).text
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("seed", one_in(6, range(6)))
 def test_each_violation_is_found_at_the_same_depth(seed: int) -> None:
     spec = spec_of(SYSTEM + random_invariants(Random(seed)))

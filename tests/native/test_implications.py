@@ -8,8 +8,6 @@ from quorate.search.options import Options
 from tests.native.agreeing import both, question_of
 from tests.search.exploring import first, spec_of
 
-pytestmark = pytest.mark.every_commit
-
 SYSTEM = """
 sort Node
 record Note(level: 0..3)

@@ -84,6 +84,7 @@ def size(of: Spec, **kind: bool) -> int:
     return len(generate(question_of(of, of.instances[0], Options()), 8, False, **kind).text)
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.parametrize("kind", [{}, {"walks": True, "fairness": True}], ids=["search", "fair walks"])
 @pytest.mark.parametrize("form", FORMS)
 def test_ten_times_the_text_is_at_most_ten_times_the_code(form: Callable[[int], str], kind: dict[str, bool]) -> None:
@@ -97,6 +98,7 @@ def test_a_constraint_does_not_copy_an_action(walks: bool) -> None:
     assert size(constrained, walks=walks) < 1.2 * size(growth(ifs(30)), walks=walks)
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("form", FORMS)
@@ -135,6 +137,7 @@ def test_engines_that_expand_refuse_them(form: Callable[[int], str]) -> None:
         reduced(question_of(large, large.instances[0], Options()), Options())
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("value", ["v", "v + v + v + v"], ids=["paths", "statements"])
 def test_a_step_that_would_overflow_the_stack_is_refused(value: str) -> None:

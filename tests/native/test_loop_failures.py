@@ -13,8 +13,6 @@ from tests.catalogue import THOROUGH
 from tests.edits import replaced
 from tests.search.exploring import interpreter_of, verdict_of
 
-pytestmark = pytest.mark.every_commit
-
 SPEC = """
 sort Node
 order Round from zero

@@ -240,11 +240,13 @@ def condition_cases() -> list[object]:
     return cases
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(("place", "condition"), sample(3, condition_cases()))
 def test_conditions(place: str, condition: str) -> None:
     agree(place.format(condition) + INSTANCE + "    allow deadlock\n")
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("condition", one_in(7, CONDITIONS[::3]))
 def test_conditions_of_final_states(condition: str) -> None:
     agree(f"\nterminal\n    {condition}\n" + INSTANCE)
@@ -252,7 +254,6 @@ def test_conditions_of_final_states(condition: str) -> None:
 
 @pytest.mark.parametrize("guard", ["false", "opt != none"])
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_guard_does_not_hide_an_undefined_domain(guard: str) -> None:
     agree(f"\naction go(a in Node, b in {{the opt}})\n    require {guard}\n" + INSTANCE + "    allow deadlock\n")
 
@@ -266,6 +267,7 @@ def effect_cases() -> list[object]:
     return cases
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(("body", "effect"), effect_cases())
 def test_effects(body: str, effect: str) -> None:
     statements = indent(effect.replace(" / ", "\n"), "    ")

@@ -44,6 +44,7 @@ def program_with(file, monkeypatch):
     return f'{model}\n#include "{file}"\n'
 
 
+@pytest.mark.costly(per_commit=9)
 @pytest.mark.skipif(shutil.which("clang") is None, reason="clang is not installed")
 @pytest.mark.parametrize("file", sorted(PACKAGE.rglob("*.c")), ids=lambda file: file.name)
 def test_clang_compiles_each_kernel_without_warnings(file, tmp_path, monkeypatch):
@@ -78,6 +79,7 @@ instance one
 """
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("command", ["check --engine plain", "check --disk states", "hunt"])
 def test_a_state_can_be_larger_than_the_default_stack_of_a_thread(command, tmp_path):
     (tmp_path / "disk.spec").write_text(LARGE_STATES)

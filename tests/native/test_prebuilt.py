@@ -32,7 +32,6 @@ def test_a_prebuilt_library_serves_each_level_without_a_compiler(monkeypatch):
     assert build.build(replace(COUNTER, level="-O3")).count() == 1
 
 
-@pytest.mark.every_commit
 def test_a_library_is_not_used_for_other_sources(tmp_path, monkeypatch):
     build.prebuild(COUNTER)
     remove_compiler(monkeypatch)
@@ -45,7 +44,6 @@ def test_a_library_is_not_used_for_other_sources(tmp_path, monkeypatch):
         build.build(COUNTER)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("is_prebuilt", [True, False])
 def test_users_at_the_same_time_share_no_variables(is_prebuilt, monkeypatch):
     if is_prebuilt:

@@ -44,6 +44,7 @@ def cached(interpreter: Interpreter, p: Property, states: list[State]) -> list[b
     return found
 
 
+@pytest.mark.costly(per_commit=8)
 @pytest.mark.parametrize("path", by_spec(SPECS))
 def test_cached_values_of_clauses_are_correct(path: Path) -> None:
     spec = loaded(path).spec

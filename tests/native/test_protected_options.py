@@ -7,8 +7,6 @@ from quorate.language.analyses.guarded_definedness import GuardedDefinedness
 from tests.native.agreeing import both
 from tests.search.exploring import first, spec_of
 
-pytestmark = pytest.mark.every_commit
-
 SYSTEM = """
 sort Node
 state peer: Map[Node, Node?] = [n in Node -> none]

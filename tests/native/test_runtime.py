@@ -111,6 +111,7 @@ def without_memory(answer: dict[str, Any]) -> dict[str, Any]:
     return {key: value for key, value in answer.items() if key != "bytes"}
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("threads", [1, 2, 4])
 @pytest.mark.parametrize("slots", [1024, 1 << 20])
 @pytest.mark.parametrize("flags", [(), ("-DHASH_COMPACT",), (COMPRESSED,)])
@@ -136,6 +137,7 @@ def test_many_initial_states_are_level_zero(toy: Toy) -> None:
     assert sum(answer["discovered"]) == ALL - 2**K
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("flags", [("-DLARGE_AT=20", *more) for more in ((), ("-DHASH_COMPACT",), (COMPRESSED,))])
 def test_violation_is_the_same_for_any_number_of_threads(toy: Toy, flags: tuple[str, ...]) -> None:
@@ -169,7 +171,6 @@ def test_search_continues_after_findings_that_do_not_stop_it(toy: Toy) -> None:
     assert answer["findings"][LARGE_SUM]["depth"] == 20
 
 
-@pytest.mark.every_commit
 def test_step_property_is_found_in_its_step(toy: Toy) -> None:
     finding = toy(Run(2))["findings"][LAST_STEP]
     assert (finding["depth"], finding["action"], finding["is_step"]) == (K * TOP - 1, 2, 1)
@@ -186,7 +187,6 @@ def test_deadlock_unless_all_steps_are_cut_off(toy: Toy) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 4])
-@pytest.mark.every_commit
 def test_undefined_operation_is_found_with_its_action(toy: Toy, threads: int) -> None:
     answer = toy(Run(threads, stop_on=1 << BROKEN), "-DBROKEN_AT=9")
     assert answer["outcome"] == FOUND
@@ -225,6 +225,7 @@ def test_state_that_does_not_fit_ends_the_search(toy: Toy) -> None:
     assert toy(Run(2), "-DOVERFLOW_AT=6")["outcome"] == CAPACITY
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("group", [1, 3])  # a key with ties, and a key that is always equal
 @pytest.mark.parametrize("flags", [(), ("-DHASH_COMPACT",)])

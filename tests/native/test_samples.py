@@ -32,7 +32,7 @@ from tests.native import on_disk
 from tests.native.agreeing import question_of
 from tests.search.exploring import first, interpreter_of, spec_of
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 OPTIONS = Options(threads=2)
 CLIMB = """

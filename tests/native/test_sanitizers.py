@@ -97,6 +97,7 @@ def usable(tmp_path_factory: pytest.TempPathFactory) -> None:
         pytest.skip("no gcc with sanitizers")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("part", range(2))
 def test_generated_programs_use_only_their_own_memory(tmp_path: Path, part: int) -> None:
@@ -104,6 +105,7 @@ def test_generated_programs_use_only_their_own_memory(tmp_path: Path, part: int)
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_evaluator_uses_only_its_own_memory(tmp_path: Path) -> None:
     with_liveness = HERE.parents[1] / "specs" / "paxos_liveness.spec"
@@ -111,6 +113,7 @@ def test_the_evaluator_uses_only_its_own_memory(tmp_path: Path) -> None:
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_walks_use_only_their_own_memory(tmp_path: Path) -> None:
     done = sanitized(tmp_path, WALK, str(HERE.parents[1] / "specs" / "election.spec"))

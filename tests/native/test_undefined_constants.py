@@ -8,8 +8,6 @@ from quorate.native.compiler.optimise.hoisting import hoist
 from tests.native.agreeing import both
 from tests.search.exploring import first, spec_of
 
-pytestmark = pytest.mark.every_commit
-
 SYSTEM = """
 sort Node
 order Term from zero

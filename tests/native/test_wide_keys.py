@@ -6,8 +6,6 @@ from quorate.search.answer import ERROR
 from tests.native.agreeing import both
 from tests.search.exploring import first, spec_of
 
-pytestmark = pytest.mark.every_commit
-
 SYSTEM = """
 enum Letter = Card(a: 0..9999999, b: 0..9999999), Parcel(n: 1..3, log: Seq[0..2, 0..2], c: 0..9999999), Ping(d: 0..5)
 state post: Map[Letter, 0..3] = [m in {Parcel(1, [0], 7654321)} -> 1]

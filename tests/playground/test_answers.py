@@ -62,7 +62,6 @@ def test_an_expected_violation_has_the_colour_of_its_trace() -> None:
     assert answer["line"].startswith("violated as expected") and answer["tone"] == "bad"
 
 
-@pytest.mark.every_commit
 def test_a_bug_just_beyond_the_instance_is_a_violation() -> None:
     answer = ask("check", CHARGE)
     assert answer["line"].startswith("violated: AtMostTwoCharges after 5 steps (beyond this instance, with crashes=2)")

@@ -7,8 +7,7 @@ from collections.abc import Callable, Generator
 import pytest
 
 from tests.loopback import namespace_command
-from tests.plugins.durations import measured
-from tests.plugins.tiers import BUDGET
+from tests.plugins.cpu_times import measured
 
 IS_STRICT = bool(os.environ.get("QUORATE_STRICT_TESTS"))
 
@@ -22,8 +21,8 @@ ALLOWED_SKIPS: dict[str, Callable[[], bool]] = {
 }
 """The reasons for a skip, each with a test of whether it is true of this machine."""
 
-LIMIT = 4 * BUDGET
-"""The measured CPU seconds of the quick tier. A machine may be slower than the one that recorded the durations."""
+MAX_QUICK_SECONDS = 220
+"""The CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
 
 
 def _fail_unexpected_skip[Report: (pytest.TestReport, pytest.CollectReport)](report: Report) -> Report:
@@ -49,9 +48,9 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
     config = session.config
     if IS_STRICT and config.option.tier == "quick":
         seconds = sum(report.cpu_seconds for report in measured(config))
-        if seconds > LIMIT:
+        if seconds > MAX_QUICK_SECONDS:
             session.exitstatus = pytest.ExitCode.TESTS_FAILED
             config.get_terminal_writer().line(
-                f"\nFAILED: the quick tier took {seconds:.0f} CPU seconds, and its limit is {LIMIT}. "
-                "Update the durations with `pytest --record-durations`."
+                f"\nFAILED: the quick tier took {seconds:.0f} CPU seconds, and its limit is {MAX_QUICK_SECONDS}. "
+                "`pytest --cpu-times` lists the tests to mark as `slow`."
             )

@@ -1,22 +1,15 @@
-"""Decides which tests run: the quick tier, which `tests/quick.txt` lists, or the long tier, which is all the rest.
+"""Decides which tests run, from the files of the tests alone.
 
-The long tier can be split into shards for several machines, and `rotations.py` spreads parts of it over commits.
-`changes.py` adds the tests of changed files to a rotation.
+The quick tier has the modules of `tests/quick.txt`, without their `slow` tests. The commit tier has the other tests,
+without those marked `costly` or `tlc`. The full tier has all tests. Shards split a tier among machines.
 """
 
 import re
 import zlib
+from collections import defaultdict
 from pathlib import Path
 
 import pytest
-from xdist.workermanage import WorkerController
-
-from tests.plugins.changes import EXTRA_SECONDS, Changes, changed_tests, choose_tests, describe_choice, find_changes
-from tests.plugins.durations import module_of, recorded, row_of
-from tests.plugins.rotations import ROTATIONS, rotation, schedule
-
-BUDGET = 55
-"""The recorded CPU seconds of the quick tier. With its installation, it must end within two minutes on two cores."""
 
 QUICK_LIST = "tests/quick.txt"
 
@@ -24,12 +17,18 @@ WITH_GALLERY = "tests/gallery/test_specs.py"
 """This module reads the cached verdicts of `quorate ci`. Together they are the first shard."""
 
 _QUICK = pytest.StashKey[set[str]]()
-_CHANGES = pytest.StashKey[Changes]()
-_LEFT_OUT = pytest.StashKey[dict[str, int]]()
 
 
 def quick_modules(root: Path) -> set[str]:
     return {line for line in (root / QUICK_LIST).read_text(encoding="utf-8").splitlines() if line.endswith(".py")}
+
+
+def module_of(nodeid: str) -> str:
+    return nodeid.partition("::")[0]
+
+
+def function_of(nodeid: str) -> str:
+    return nodeid.partition("[")[0]
 
 
 def shard(text: str) -> tuple[int, int]:
@@ -40,12 +39,9 @@ def shard(text: str) -> tuple[int, int]:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--tier", choices=["quick", "long"], help="default: quick, unless a path, -k or -m selects tests")
+    tiers = ["quick", "commit", "full"]
+    parser.addoption("--tier", choices=tiers, help="default: quick, unless a path, -k or -m selects tests")
     parser.addoption("--shard", type=shard, default="1/1", metavar="K/N", help="run the part for machine K of N")
-    parser.addoption("--rotation", type=rotation, metavar="HEX", help="run only the tests of this rotation")
-    parser.addoption(
-        "--changed-since", metavar="COMMIT", help="add the tests of changes to a rotation; if empty, of the last day"
-    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -54,24 +50,6 @@ def pytest_configure(config: pytest.Config) -> None:
     if not (option.tier or has_paths or option.keyword or option.markexpr or config.getoption("lf", False)):
         option.tier = "quick"
     config.stash[_QUICK] = quick_modules(config.rootpath)
-    if hasattr(config, "workerinput"):
-        if changes := config.workerinput.get("changes"):
-            config.stash[_CHANGES] = Changes(*changes)
-    elif option.changed_since is not None:
-        config.stash[_CHANGES] = find_changes(config.rootpath, option.changed_since)
-
-
-@pytest.hookimpl(optionalhook=True)
-def pytest_configure_node(node: WorkerController) -> None:
-    """All workers of xdist must choose the same tests, even if a file changes while they start."""
-    node.workerinput["changes"] = tuple(node.config.stash.get(_CHANGES, ()))
-
-
-@pytest.hookimpl(optionalhook=True)
-def pytest_testnodedown(node: WorkerController) -> None:
-    """Only the workers of xdist collect tests. One that has crashed has no output."""
-    if (left_out := getattr(node, "workeroutput", {}).get("left_out")) is not None:
-        node.config.stash[_LEFT_OUT] = left_out
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -80,59 +58,49 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return None
 
 
-@pytest.hookimpl(tryfirst=True)  # `-k` must not change which cases a rotation has
+@pytest.hookimpl(tryfirst=True)  # `-k` must not change which cases a sample has
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    option = config.option
-    number, count = option.shard
-    with_tlc = "tlc" in re.findall(r"\w+", option.markexpr)
-    postponed = set()
-    if option.rotation is not None:
-        rotations = schedule([item for item in items if _tier_of(item) == "long"], recorded(config.rootpath))
-        postponed = {item for item in rotations if option.rotation not in rotations[item]}
-        if _CHANGES in config.stash:
-            postponed -= _choose_changed(config, [item for item in items if item in postponed])
-
-    def runs(item: pytest.Item) -> bool:
-        if item.get_closest_marker("tlc") and not (with_tlc or item.session.isinitpath(item.path)):
-            return False
-        return option.tier in (None, _tier_of(item)) and _shard_of(item, count) == number and item not in postponed
-
-    config.hook.pytest_deselected(items=[item for item in items if not runs(item)])
-    items[:] = filter(runs, items)
+    number, count = config.option.shard
+    chosen = {item for item in _select_tier(config, items) if _shard_of(item, count) == number}
+    config.hook.pytest_deselected(items=[item for item in items if item not in chosen])
+    items[:] = [item for item in items if item in chosen]
 
 
-def _choose_changed(config: pytest.Config, postponed: list[pytest.Item]) -> set[pytest.Item]:
-    """Return the postponed tests that run because of the changes, and keep the counts of those that do not fit."""
-    table, (_, shards) = recorded(config.rootpath), config.option.shard
-    chosen, left_out = choose_tests(
-        changed_tests(config.rootpath, config.stash[_CHANGES].lines),
-        {item: (module_of(item.nodeid), table[row_of(item)].mean) for item in postponed},
-        EXTRA_SECONDS * max(1, shards - 1),  # the first shard has only the gallery
-    )
-    config.stash[_LEFT_OUT] = getattr(config, "workeroutput", {})["left_out"] = left_out
+def _select_tier(config: pytest.Config, items: list[pytest.Item]) -> list[pytest.Item]:
+    if config.option.tier == "full" or "tlc" in re.findall(r"\w+", config.option.markexpr):
+        runnable = items
+    else:
+        runnable = [item for item in items if not item.get_closest_marker("tlc")]
+    if config.option.tier == "quick":
+        return [item for item in runnable if _is_quick(item)]
+    if config.option.tier == "commit":
+        return _sample_costly([item for item in runnable if not _is_quick(item)])
+    return runnable
+
+
+def _is_quick(item: pytest.Item) -> bool:
+    return module_of(item.nodeid) in item.config.stash[_QUICK] and not item.get_closest_marker("slow")
+
+
+def _sample_costly(items: list[pytest.Item]) -> list[pytest.Item]:
+    """Return the items, with only `per_commit` evenly spaced ones of the `costly` cases of each function."""
+    chosen, sweeps = [], defaultdict(list)
+    for item in items:
+        if marker := item.get_closest_marker("costly"):
+            sweeps[function_of(item.nodeid), marker.kwargs.get("per_commit", 0)].append(item)
+        else:
+            chosen.append(item)
+    for (_, size), cases in sweeps.items():
+        chosen += (cases[index * len(cases) // size] for index in range(size))
     return chosen
-
-
-def _tier_of(item: pytest.Item) -> str:
-    is_quick = module_of(item.nodeid) in item.config.stash[_QUICK] and not item.get_closest_marker("slow")
-    return "quick" if is_quick else "long"
 
 
 def _shard_of(item: pytest.Item, count: int) -> int:
     if count == 1 or module_of(item.nodeid) == WITH_GALLERY:
         return 1
-    return 2 + zlib.crc32(item.nodeid.partition("[")[0].encode()) % (count - 1)
+    return 2 + zlib.crc32(function_of(item.nodeid).encode()) % (count - 1)
 
 
-@pytest.hookimpl(trylast=True)  # after the long list of `--cpu-times`
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    if config.option.tier == "quick":
-        terminalreporter.line("This is the quick tier. CONTRIBUTING.md says how to run the other tests.")
-    if (current := config.option.rotation) is not None:
-        terminalreporter.line(
-            f"Costly tests are spread over {ROTATIONS} rotations, and only one has run. "
-            f"`pytest --tier long --rotation {current:x}` repeats it. Without `--rotation`, all of them run."
-        )
-    if _LEFT_OUT in config.stash:
-        for line in describe_choice(config.stash[_CHANGES].base, config.stash[_LEFT_OUT]):
-            terminalreporter.line(line)
+    if (tier := config.option.tier) in ("quick", "commit"):
+        terminalreporter.line(f"This is the {tier} tier. CONTRIBUTING.md says how to run the other tests.")

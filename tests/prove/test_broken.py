@@ -10,7 +10,7 @@ from quorate.prove.planning.selection import select_obligations
 from quorate.prove.prove import build_full_plan
 from quorate.prove.solver.budget import Budget
 
-from tests.catalogue import by_spec, is_quick, sample
+from tests.catalogue import by_spec, sample
 from tests.mutants import MUTANTS, is_proved, load_mutant
 from tests.prove.proving import changed, refutations
 
@@ -56,8 +56,8 @@ BROKEN_AT = {
 BROKEN = [path for path in MUTANTS if path.stem not in BROKEN_AT and is_proved(load_mutant(path).base)]
 
 
+@pytest.mark.costly(per_commit=6)
 @pytest.mark.parametrize("path", sample(3, by_spec(BROKEN)))
-@pytest.mark.every_commit(per=lambda path: path if is_quick(path) else None)
 def test_mutant_is_not_proved(path: Path) -> None:
     """Only the obligations that the mutation changes are tried. The others are proved for the original spec."""
     mutant = load_mutant(path)
@@ -67,7 +67,6 @@ def test_mutant_is_not_proved(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", sample(11, by_spec(next(p for p in MUTANTS if p.stem == n) for n in BROKEN_AT)))
-@pytest.mark.every_commit
 def test_proof_of_a_mutant_fails_at_the_mutated_step(path: Path) -> None:
     only = (BROKEN_AT[path.stem],)
     obligations = select_obligations(build_full_plan(load_source(load_mutant(path).source).spec, only=only), only)

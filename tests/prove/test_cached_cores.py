@@ -56,14 +56,12 @@ def test_a_proof_survives_the_edit_of_a_lemma_that_it_has_not_used(tmp_path):
     [("a >= 0", "a >= -1"), ("    a >= 0\n", ""), ("b := a", "b := a - 1"), ("b >= 0", "b >= 0 and b != 5")],
     ids=["weaker lemma", "no lemma", "step", "goal"],
 )
-@pytest.mark.every_commit
 @pytest.mark.slow
 def test_a_core_proves_nothing_after_an_edit_of_its_formulas(edit, tmp_path):
     assert discharge(CHAIN, tmp_path)["Copied by copy_a"].status == "proved"
     assert discharge(replaced(CHAIN, edit), tmp_path)["Copied by copy_a"].status == "refuted"
 
 
-@pytest.mark.every_commit
 @pytest.mark.slow
 def test_a_core_does_not_survive_a_new_value_of_an_enum(tmp_path):
     text = """spec Colours
@@ -80,7 +78,6 @@ invariant Familiar
     )
 
 
-@pytest.mark.every_commit
 @pytest.mark.slow
 def test_a_known_core_rests_on_its_lemma(tmp_path):
     hints = HintCache(tmp_path)

@@ -62,7 +62,6 @@ def test_the_mentions_of_a_max_are_one_term_and_need_no_condition_about_ties():
         ("forall n in Node: (if marked[n] == {} then zero else (max j in marked[n])) != zero", False),
     ],
 )
-@pytest.mark.every_commit
 def test_claims_about_greatest_elements(claim, holds):
     assert (verdict(replaced(MARKS, ("CLAIM", claim))).assurance is Assurance.PROVED) is holds
 

@@ -60,7 +60,6 @@ def test_only_a_property_that_depends_on_the_bound_is_qualified():
         ("entered + 1", "entered + 2", "enter: line 10 is in range"),
     ],
 )
-@pytest.mark.every_commit
 def test_a_mistake_is_not_proved(old, new, obligation):
     assert failed(verdict(replaced(DOOR, (old, new)))) == [obligation]
 
@@ -111,7 +110,6 @@ def test_the_report_says_why_a_constraint_is_ignored():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(range(40), 6))
-@pytest.mark.every_commit
 def test_a_proved_property_holds_beyond_the_constraint(seed):
     random = Random(seed)
     tests = ("gone < entered", "gone <= 3", "entered <= most + 1", "entered > most", "entered != 5", "gone <= most")
@@ -167,6 +165,7 @@ CLASSICS = {  # the lemmas, and a mistake with the obligation that it breaks
 }
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CLASSICS)
 def test_a_classic_is_safe_but_its_mutant_is_not_proved(name):

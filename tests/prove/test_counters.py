@@ -74,7 +74,6 @@ def test_counting_an_element_twice_is_refuted() -> None:
     assert failed(found) == [o.name for o in found.obligations if o.failure] == ["Conserved by Server.take"]
 
 
-@pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law(monkeypatch: pytest.MonkeyPatch) -> None:
     law = differences._difference_law
 

@@ -43,6 +43,7 @@ def claiming(claim: str, assumed: str = "true") -> str:
     return f"{SETS}assume {assumed}\ninvariant P\n    forall x, y in Node: {claim}\n"
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize(
     ("claim", "assumed"),
     [
@@ -82,7 +83,6 @@ def test_true_claim_is_proved(claim: str, assumed: str) -> None:
         ("(sum i in 3..f: 1) == f - 2", "true"),
     ],
 )
-@pytest.mark.every_commit
 def test_false_claim_has_a_counterexample_that_counts(claim: str, assumed: str) -> None:
     found = verdict(claiming(claim, assumed))
     assert found.assurance is not Assurance.PROVED
@@ -90,7 +90,6 @@ def test_false_claim_has_a_counterexample_that_counts(claim: str, assumed: str) 
 
 
 @pytest.mark.parametrize("claim", ["size(rounds) <= f", "(sum r in rounds: 1) >= 0", "size({f for r in rounds}) <= f"])
-@pytest.mark.every_commit
 def test_an_endless_order_is_not_counted(claim: str) -> None:
     with pytest.raises(SpecError) as error:
         build_full_plan(spec(claiming(claim)), unbounded=True)
@@ -106,7 +105,6 @@ def test_an_endless_order_is_not_counted(claim: str) -> None:
         ("size(a) > f => a != {}", "true", "1"),
     ],
 )
-@pytest.mark.every_commit
 def test_wrong_threshold_has_a_counterexample_of_the_size_that_it_needs(claim: str, assumed: str, nodes: str) -> None:
     found = verdict(claiming(claim, assumed))
     assert [dict(o.failure.sizes)["Node"] for o in found.obligations if o.failure is not None] == [nodes]

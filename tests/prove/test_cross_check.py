@@ -12,8 +12,6 @@ from quorate.verdict import Assurance
 from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 
-pytestmark = pytest.mark.every_commit
-
 
 @pytest.fixture
 def unsound(monkeypatch):

@@ -14,8 +14,6 @@ from quorate.verdict import Assurance, Status
 from tests.edits import replaced
 from tests.prove.proving import spec
 
-pytestmark = pytest.mark.every_commit
-
 OPTIONS = ProofOptions(explore=0.0, jobs=1, budget=Budget(shrink=0.0))
 
 TWO_ORDERS = """spec TwoOrders

@@ -166,6 +166,7 @@ def distinct_constants(count: int) -> str:
     return "".join(f"constant {name}: Zone\n" for name in names) + f"assume Apart{unequal}"
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("declared", "sizes"),
@@ -184,7 +185,6 @@ def test_a_counterexample_has_as_many_elements_as_the_assumptions_need(declared,
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_scopes_without_a_state_are_no_evidence():
     failed, words = failure(
         replaced(GATE, ("DECLARED", distinct_constants(17))), timeout=0.1, only=("Closed by cross",)

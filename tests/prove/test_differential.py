@@ -57,7 +57,6 @@ def planned(request: pytest.FixtureRequest) -> ProofPlan:
     return plan_obligations(spec_with_proof_network(load(SPECS / request.param).spec))
 
 
-@pytest.mark.every_commit
 def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) -> None:
     check = FiniteCheck(uniform_scope(planned, 2), 10.0)
     compared = set()
@@ -81,7 +80,6 @@ def test_prover_and_interpreter_agree_in_arbitrary_states(planned: ProofPlan) ->
     assert compared == {(fact.name, truth) for fact in planned.invariants for truth in (True, False)}
 
 
-@pytest.mark.every_commit
 def test_prover_and_interpreter_agree_after_steps(planned: ProofPlan) -> None:
     check = FiniteCheck(uniform_scope(planned, 2), 10.0)
     compared = 0

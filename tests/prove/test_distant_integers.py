@@ -9,8 +9,6 @@ from quorate.verdict import Assurance
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import spec, verdict
 
-pytestmark = pytest.mark.every_commit
-
 VALVE = """
 spec Valve
 sort Tank

@@ -206,6 +206,7 @@ def rows(found: Verdict) -> dict[str, str]:
     return {p.name: "proved" if p.status is Status.HOLDS else p.message for p in found.properties}
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     "text",
     [

@@ -37,7 +37,6 @@ def test_a_true_claim_about_the_maximum_is_proved(field: tuple[str, str]) -> Non
 
 @pytest.mark.slow
 @pytest.mark.parametrize("field", FIELDS[::2], ids=str)
-@pytest.mark.every_commit
 def test_a_false_claim_about_the_minimum_is_refuted(field: tuple[str, str]) -> None:
     text = TEXT.format(*field, "min")
     assert failed(verdict(text)) == ["Latest by add"]

@@ -28,6 +28,7 @@ def lengths(verdict: Verdict) -> dict[str, int]:
     return {p.name: len(p.trace.steps) for p in verdict.properties if p.status in found and p.trace is not None}
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("path", BOUNDED, ids=lambda path: path.stem)
 @pytest.mark.slow
 def test_bounded_check_and_exploration_find_the_same_shortest_violation(path: Path) -> None:
@@ -115,7 +116,6 @@ def test_induction_reports_violation_in_the_base_case() -> None:
 
 
 @pytest.mark.parametrize("path", one_in(4, BOUNDED), ids=lambda path: path.stem)
-@pytest.mark.every_commit
 def test_mutant_is_not_inductive(path: Path) -> None:
     mutant = load_source(load_mutant(path).source).spec
     everything = replace(mutant.instances[0], only=None)

@@ -205,13 +205,14 @@ DESIGNS = {
 }
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("name", DESIGNS)
 def test_a_design_is_proved(name):
     assert verdict(DESIGNS[name][0]).assurance is Assurance.PROVED
 
 
+@pytest.mark.costly(per_commit=6)
 @pytest.mark.parametrize("name", DESIGNS)
-@pytest.mark.every_commit
 def test_no_encoding_proves_its_mutant(name):
     """A proof would stop at the counterexample of a finite scope, so the solver gets the facts directly."""
     text, label, *edit = DESIGNS[name]
@@ -250,6 +251,7 @@ invariant Some
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("seed", range(16))
 def test_the_laws_of_cells_hold_in_all_small_structures(seed):
     text = random_counts(Random(seed))
@@ -263,21 +265,18 @@ def test_the_laws_of_cells_hold_in_all_small_structures(seed):
     check.close()
 
 
-@pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_cells(monkeypatch):
     monkeypatch.setattr(cells, "_size_as_cell_sum_law", lambda whole, _: t.eq(whole.size, t.integer(0)))
     with pytest.raises(FalseProof, match="a law of sizes is false"):
         validate_plan(build_full_plan(spec(PIPELINE)))
 
 
-@pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_sequences(monkeypatch):
     monkeypatch.setattr(finite_sets, "sort_size_term", lambda *_: t.integer(1))
     with pytest.raises(FalseProof, match="the fact `length of line` is false"):
         validate_plan(build_full_plan(spec(WAITING)))
 
 
-@pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law_of_keys(monkeypatch):
     monkeypatch.setattr(finite_sets, "_extreme_key_facts_for_claim", lambda claim: [t.FALSE])
     with pytest.raises(FalseProof, match="the fact `extreme key 1` is false"):
@@ -359,7 +358,6 @@ instance small
 
 
 @pytest.mark.parametrize("seed", range(8))
-@pytest.mark.every_commit
 def test_a_filter_means_the_same_in_proofs_and_in_the_interpreter(seed):
     loaded = spec(random_filter(Random(seed)))
     holds = not check(loaded, loaded.instances[0]).violations

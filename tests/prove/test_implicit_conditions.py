@@ -18,8 +18,6 @@ from tests.edits import replaced
 from tests.refinement.pairs import checked, loaded, violated
 from tests.refinement.test_refinement_proofs import OPTIONS, proof, proved
 
-pytestmark = pytest.mark.every_commit
-
 BRIEF = replace(OPTIONS, timeout=0.05)
 FLIP = "    state b: Bool = false\n    action flip\n        b := not b\n"
 

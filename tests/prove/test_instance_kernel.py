@@ -109,7 +109,6 @@ def test_true_proof_is_accepted_and_validated_on_all_paths(k):
 
 
 @pytest.mark.parametrize("fault", PLANS)
-@pytest.mark.every_commit
 def test_kernel_refuses_a_planted_fault(fault, monkeypatch):
     text, change = PLANS[fault]
     assert proof(text).assurance is not Assurance.INDUCTIVE
@@ -120,7 +119,6 @@ def test_kernel_refuses_a_planted_fault(fault, monkeypatch):
 
 
 @pytest.mark.parametrize("fault", FORMULAS)
-@pytest.mark.every_commit
 def test_validation_refuses_a_planted_fault(fault, monkeypatch):
     text, change = FORMULAS[fault]
     assert proof(text).assurance is not Assurance.INDUCTIVE
@@ -130,7 +128,6 @@ def test_validation_refuses_a_planted_fault(fault, monkeypatch):
 
 
 @pytest.mark.parametrize("fault", ["wrong update", "dropped path", "true clauses"])
-@pytest.mark.every_commit
 def test_bounded_check_refuses_a_planted_fault(fault, monkeypatch):
     read = spec(FORMULAS[fault][0])
     monkeypatch.setattr(*FORMULAS[fault][1])

@@ -23,8 +23,6 @@ from quorate.verdict import Assurance, Status, Verdict
 
 from tests.prove.proving import failed, spec, verdict
 
-pytestmark = pytest.mark.every_commit
-
 Found = dict[str, int]
 """The number of steps to each violated or reached property."""
 

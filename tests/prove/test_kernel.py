@@ -25,8 +25,6 @@ from tests.fuzz.solvers import solving_here
 from tests.refinement.pairs import loaded
 from tests.refinement.test_refinement_proofs import OPTIONS, proof, proved
 
-pytestmark = pytest.mark.every_commit
-
 STORE = """
     sort Node
     order Version from zero

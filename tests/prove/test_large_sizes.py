@@ -19,6 +19,7 @@ step Grows
 assume """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "assumed",

@@ -222,6 +222,7 @@ def checked(text: str) -> Status:
     return goal_of(check(loaded, loaded.instances[0], Options(stop_at_first=False))).status
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize("text", PROVED.values(), ids=PROVED)
 def test_one_file_is_checked_and_proved(text: str) -> None:
@@ -230,7 +231,6 @@ def test_one_file_is_checked_and_proved(text: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 @pytest.mark.parametrize("text", BROKEN.values(), ids=BROKEN)
 def test_a_broken_twin_is_not_proved(text: str) -> None:
     assert checked(text) is Status.VIOLATED
@@ -264,6 +264,7 @@ def test_strong_fairness_of_a_handler_needs_its_message_in_transit() -> None:
     assert "`by strong` cannot use `Client.on Answer`" in find_proof_obstacle(plan, plan.spec.liveness[0])
 
 
+@pytest.mark.costly
 def test_a_failed_proof_shows_only_the_unstable_steps_that_it_needs() -> None:
     text = replaced(NEEDLESS, ("finish\n    fair\n", "finish\n    fair\n    require not open\n"))
     assert failed(verdict(text)) == [f"Goal: {step} stays helpful after toggle" for step in ("shortcut", "finish")]

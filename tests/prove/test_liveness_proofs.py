@@ -42,7 +42,6 @@ def why(text: str, name: str) -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("step", ["enter", "leave"])
-@pytest.mark.every_commit
 def test_proof_fails_without_fairness(step: str) -> None:
     """`quorate ci` proves the spec as it is."""
     found = verdict(replaced(TICKET_LOCK, (f"fair {step}\n", "")), timeout=2.0)
@@ -58,7 +57,6 @@ def test_liveness_alone_is_enough_for_a_proof() -> None:
     assert "GoesOn relies on fairness, for each choice of the parameters: turn_on" in found.notes
 
 
-@pytest.mark.every_commit
 def test_property_without_a_ranking_is_not_proved() -> None:
     assert "no `proof` with `decreases`" in why(LAMP + "liveness GoesOn\n    eventually on\n", "GoesOn")
 
@@ -183,6 +181,7 @@ def test_obligations_for_the_solver_grow_linearly_with_the_labels() -> None:
     assert most - more == more - few
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "step",
@@ -233,6 +232,7 @@ proof Arrives
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("edits", "reason"),
@@ -286,7 +286,6 @@ def test_lock_needs_strong_fairness() -> None:
         ),
     ],
 )
-@pytest.mark.every_commit
 def test_other_property_must_show_that_the_step_is_enabled(old: str, new: str, reason: str) -> None:
     assert reason in why(replaced(SPIN_LOCK, (old, new)), "EveryoneEnters")
 
@@ -335,6 +334,7 @@ def test_counterexample_shows_the_step_that_makes_the_ranking_larger() -> None:
 # --- comparison with a direct definition of fair runs
 
 
+@pytest.mark.costly(per_commit=5)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(136))
 def test_random_false_property_has_an_obligation_that_fails(seed: int) -> None:

@@ -165,7 +165,6 @@ FAULTS = {
 
 @pytest.mark.parametrize(("text", "fault"), FAULTS.values(), ids=FAULTS)
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_planted_fault_is_noticed(text, fault, monkeypatch) -> None:
     monkeypatch.setattr(*fault)
     with pytest.raises(FalseProof):
@@ -185,12 +184,14 @@ def proved_by_form(o):
     return replace(o, goal=t.TRUE, decided="form")
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("text", [WEAK, ONE_STEP, STABLE, STRONG, PARTIAL, COUNTED, QUEUES], ids=range(7))
 def test_the_real_formulas_agree_with_the_interpreter(text) -> None:
     assert validate_plan(build_full_plan(spec(text)), work=400_000).steps > 50
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_wrong_and_random_rankings_raise_no_alarm() -> None:
     wrong = [path.read_text(encoding="utf-8") for path in sorted((CASES / "false_rankings").iterdir())]

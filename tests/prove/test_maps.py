@@ -13,7 +13,7 @@ from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import spec, verdict
 
-pytestmark = [pytest.mark.every_commit, pytest.mark.slow]
+pytestmark = pytest.mark.slow
 
 SETS = """spec Sets
 sort Node

@@ -107,7 +107,6 @@ def test_assumptions_that_allow_larger_sizes_get_no_message(lines: str) -> None:
         ("assume size(Guest) == 3 * spare + 1", "size(Guest) <= 4"),
     ],
 )
-@pytest.mark.every_commit
 def test_the_answer_names_a_fixed_setting(lines: str, assumed: str) -> None:
     assert headline(lines) == f"proved, but it assumes {assumed}"
     assert all(
@@ -115,7 +114,6 @@ def test_the_answer_names_a_fixed_setting(lines: str, assumed: str) -> None:
     )
 
 
-@pytest.mark.every_commit
 def test_a_limit_that_is_not_proved_is_still_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(size_limits, "is_quickly_provable", lambda *_: False)
     assert headline(SLIP) == "proved, but no initial state was found with more than one element of Guest"
@@ -153,14 +151,12 @@ def test_remarks_end_at_their_limit_of_work_and_say_so(monkeypatch: pytest.Monke
     assert any("has ended at its limit of work" in note for note in verdict.notes)
 
 
-@pytest.mark.every_commit
 def test_the_answer_names_a_refinement_whose_image_was_not_tested(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.prove.reporting.proof_warnings._SECONDS", 0.0)
     found = headline("refinement Grows of growing\n    known = {}")
     assert found == f"{PROVED}; Grows: it was not decided whether any step changes its image"
 
 
-@pytest.mark.every_commit
 def test_a_proof_that_is_cut_short_in_its_remarks_keeps_its_limits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.prove.prove.add_vacuity_warnings", mock.Mock(side_effect=KeyboardInterrupt))
     Path("seats.spec").write_text(SEATS % f"{SLIP}\nrefinement Grows of growing\n    known = {{}}")

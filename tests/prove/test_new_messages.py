@@ -33,7 +33,6 @@ FORMS = {
 }  # fmt: skip
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("form", FORMS)
 def test_a_new_value_with_a_computed_set_is_a_witness(form):
     effect, claim = FORMS[form]
@@ -43,7 +42,6 @@ def test_a_new_value_with_a_computed_set_is_a_witness(form):
     assert failed(verdict(mutant, timeout=0.2)) == ["Recorded by retire"]
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(("sent", "failures"), [("round", []), ("zero", ["Recorded by retire"])])
 def test_a_message_in_a_bag_is_a_witness(sent, failures):
     claim = "forall h in crew: h.seen == round or exists m in flying List: m.to == h and m.round == round"
@@ -84,7 +82,6 @@ SENDS = {
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 @pytest.mark.parametrize("form", SENDS)
 def test_a_message_in_an_outbox_is_queued(form):
     text = replaced(LEDGER, ("SEND", SENDS[form]))

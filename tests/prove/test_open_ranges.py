@@ -47,7 +47,6 @@ def test_the_properties_are_proved_and_the_range_is_reported():
 
 
 @pytest.mark.parametrize("claim", ["length(entries) <= 3", "read <= 3", "read < 100 or entries == []"])
-@pytest.mark.every_commit
 def test_what_rests_on_the_failed_bound_is_not_proved(claim):
     found = verdict(f"{JOURNAL}invariant Short\n    {claim}\n")
     assert statuses(found)["Short"] is Status.UNKNOWN
@@ -62,7 +61,6 @@ def test_a_range_that_fails_at_both_ends():
     assert any("`type Count = ..`" in note for note in found.notes)
 
 
-@pytest.mark.every_commit
 def test_an_undefined_operation_beside_the_range_still_blocks():
     found = verdict(replaced(JOURNAL, ("append(entries, e)", "append(entries, entries[1])")))
     assert statuses(found) == {"Behind": Status.UNKNOWN}
@@ -103,6 +101,7 @@ invariant Some
 """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("lines", "assumption"),
     [
@@ -122,6 +121,7 @@ def test_the_advised_assumption_about_a_constant_completes_the_proof(lines, assu
     assert verdict(f"{text}{line}\n").assurance is Assurance.PROVED
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     "lines",
     [
@@ -160,21 +160,18 @@ proof Ends
     assert (statuses(found), found.open_ranges) == ({"Ends": Status.UNKNOWN}, ("range of ticks",))
 
 
-@pytest.mark.every_commit
 def test_a_sequence_that_is_too_long_in_another_statement_still_blocks():
     found = verdict(replaced(JOURNAL, ("light := 1 - light", "light := if [e, e] + [e, e] == entries then 0 else 1")))
     assert statuses(found) == {"Behind": Status.UNKNOWN}
 
 
 @pytest.mark.parametrize("statement", ["assert read <= 3", "assert size(Entry) < 50", "require 1 / (9 - read) >= 0"])
-@pytest.mark.every_commit
 def test_safety_is_not_claimed_while_an_error_is_possible_without_the_range(statement):
     assert verdict(JOURNAL).is_safe_without_ranges
     found = verdict(f"{JOURNAL}action look\n    {statement}\n")
     assert not found.is_safe_without_ranges and "the properties hold" not in found.reason
 
 
-@pytest.mark.every_commit
 def test_nothing_is_claimed_about_a_wider_type():
     """With `type Seat = 0..`, `board` violates the invariant."""
     found = verdict("""

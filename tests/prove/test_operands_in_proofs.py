@@ -5,8 +5,6 @@ from quorate.verdict import Assurance, Status
 
 from tests.prove.proving import verdict
 
-pytestmark = pytest.mark.every_commit
-
 LATE = """
 spec Late
 order N

@@ -59,7 +59,6 @@ def test_a_journal_is_proved():
         (("cache := recovered", "cache := disk"), "NothingIsLost by restart"),
     ],
 )
-@pytest.mark.every_commit
 def test_its_mutants_are_not(edit, label):
     assert failed(verdict(replaced(JOURNAL, edit))) == [label]
 
@@ -108,6 +107,7 @@ def update(chance, kind, place, depth):
     return f"({text})"
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("number", seeds(range(40), 6))
 def test_random_folds_agree_with_the_interpreter(number):

@@ -134,12 +134,14 @@ def is_proved(text: str) -> bool:
     return next(p for p in verdict(text).properties if p.name == "Goal").status is Status.HOLDS
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", DESIGNS)
 def test_a_design_holds_and_is_proved(name: str) -> None:
     assert [result.status for result in checked(DESIGNS[name])] == [Status.HOLDS]
     assert is_proved(DESIGNS[name])
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("name", TWINS)
 def test_a_broken_twin_is_violated_and_not_proved(name: str) -> None:
     text = replaced(*TWINS[name])

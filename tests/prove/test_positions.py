@@ -14,8 +14,6 @@ from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import spec, verdict
 
-pytestmark = pytest.mark.every_commit
-
 ANNOUNCE = """
 spec Announce
 sort Value

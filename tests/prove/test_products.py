@@ -63,7 +63,6 @@ def test_a_ring_buffer_is_proved(text):
 @pytest.mark.slow
 @pytest.mark.parametrize("text", [RING, BY_SEARCH], ids=["remainder", "greatest multiple"])
 @pytest.mark.parametrize("edit", [("taken < slots", "taken <= slots"), ("slot(written)", "slot(written + 1)")])
-@pytest.mark.every_commit
 def test_the_laws_do_not_prove_its_mutants(text, edit):
     assert {*answers(replaced(text, edit), "NothingIsOverwritten by put")} <= {"sat", "unknown"}
 

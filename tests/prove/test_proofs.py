@@ -52,6 +52,7 @@ QUESTIONS = 500
 """The most solver requests for one lemma. Most lemmas need fewer than 100, each of a few hundredths of a second."""
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "seed"),
@@ -61,6 +62,7 @@ def test_proof_succeeds_with_every_seed(name: str, seed: int) -> None:
     assert verdict(TEXTS[name], seed=seed).assurance is Assurance.PROVED
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "lemma"), sample(2, one_in(50, LEMMAS[::-1])))
 def test_missing_lemma_gives_a_small_counterexample(name: str, lemma: str, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -51,7 +51,6 @@ def test_ranges_are_obligations() -> None:
     assert broken.obligations[-1].failure is not None or any(o.failure for o in broken.obligations)
 
 
-@pytest.mark.every_commit
 def test_property_is_not_proved_if_a_used_lemma_is_not() -> None:
     found = verdict("""
 spec Chain
@@ -252,7 +251,6 @@ def test_proofs_at_the_same_time_keep_the_hints_of_each_other(tmp_path: Path) ->
     assert kept.get("only 0") and kept.get("only 1") and kept.get("both") == Hint(seed=1)
 
 
-@pytest.mark.every_commit
 def test_wrong_hint_in_the_cache_proves_nothing(tmp_path: Path) -> None:
     obligations = plan_obligations(spec(COUNTER.format(guard="N + 1")))
     cache = HintCache(tmp_path)
@@ -279,6 +277,7 @@ def test_missing_reachable_is_noted() -> None:
     assert any("no `reachable`" in note for note in found.notes)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_suggested_lemma_is_true_and_completes_the_proof() -> None:
     text = (SPECS / "paxos.spec").read_text(encoding="utf-8")

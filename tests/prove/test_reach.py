@@ -108,7 +108,6 @@ def test_a_design_is_proved(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", DESIGNS)
-@pytest.mark.every_commit
 def test_the_laws_do_not_prove_its_mutant(name):
     """A proof would stop at the counterexample of a finite scope, so the solver gets the facts directly."""
     text, label, *edit = DESIGNS[name]
@@ -143,7 +142,6 @@ def test_the_laws_hold_in_all_small_structures(number):
     check.close()
 
 
-@pytest.mark.every_commit
 def test_the_validation_finds_a_wrong_law(monkeypatch):
     def symmetric(graph: Graph):
         a, b, *_ = reach._element_variables(graph.sort)

@@ -62,6 +62,7 @@ def test_a_counterexample_is_recalled_while_its_lines_and_the_effort_are_the_sam
     assert not moved.recalled and moved.failure.clause.place.line == first.failure.clause.place.line + 1
 
 
+@pytest.mark.costly
 def test_an_undecided_obligation_is_tried_again_with_more_work_another_seed_or_other_formulas(failure):
     assert not failure(HARD, timeout=0.1, only=("Busy",)).recalled
     first = failure(HARD, timeout=0.1)
@@ -74,7 +75,6 @@ def test_an_undecided_obligation_is_tried_again_with_more_work_another_seed_or_o
 
 
 @pytest.mark.parametrize("cut", ["no portfolio", "interrupt", "lost solver"])
-@pytest.mark.every_commit
 def test_what_was_cut_short_is_not_kept(tmp_path, monkeypatch, cut):
     undecided = Discharger.diagnose_undecided
 

@@ -12,8 +12,6 @@ from quorate.verdict import Assurance
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import verdict
 
-pytestmark = pytest.mark.every_commit
-
 MODULUS = 3
 CONSTANTS = [t.app(Uninterpreted(SpecVariable(name)), (), t.INT) for name in "ab"]
 

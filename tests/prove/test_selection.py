@@ -58,7 +58,6 @@ def test_each_pattern_must_select_something(pattern, meant):
     assert error.code == "Q0904" and meant in error.hint
 
 
-@pytest.mark.every_commit
 def test_a_property_whose_premises_were_not_proved_does_not_hold():
     found = verdict(POKED, only=("Clean",))
     (clean,) = found.properties
@@ -66,7 +65,6 @@ def test_a_property_whose_premises_were_not_proved_does_not_hold():
     assert clean.message == "its selected obligations hold, assuming Calm"
 
 
-@pytest.mark.every_commit
 def test_a_part_and_the_whole_do_not_share_a_cached_verdict(tmp_path, capsys):
     def answer(text, *options):
         (tmp_path / "poked.spec").write_text(text)

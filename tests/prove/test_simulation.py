@@ -153,7 +153,6 @@ FAULTS = {
 
 
 @pytest.mark.parametrize("name", FALSE_PROOFS)
-@pytest.mark.every_commit
 def test_only_the_simulation_refuses_the_false_proof(name):
     planted = FALSE_PROOFS[name]
     with planted.planted(), solving_here():
@@ -172,7 +171,6 @@ def test_proof_of_an_instance_is_refused_too():
 
 @pytest.mark.parametrize("seed", seeds(range(5), 1))
 @pytest.mark.parametrize("name", FAULTS)
-@pytest.mark.every_commit
 def test_planted_fault_is_an_alarm(name, seed):
     alarm, planted = FAULTS[name]
     with planted.planted(), pytest.raises(FalseProof, match=alarm):

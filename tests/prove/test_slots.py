@@ -12,8 +12,6 @@ from quorate.verdict import Assurance, Status
 
 from tests.prove.proving import spec, verdict
 
-pytestmark = pytest.mark.every_commit
-
 NOTES = """
 spec Notes
 sort Node

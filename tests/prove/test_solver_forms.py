@@ -19,7 +19,7 @@ from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import verdict
 
-pytestmark = [pytest.mark.every_commit, pytest.mark.slow]
+pytestmark = pytest.mark.slow
 
 VALUES = range(3)
 VOCABULARY = Vocabulary({}, {}, frozenset(), frozenset())

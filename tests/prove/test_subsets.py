@@ -13,8 +13,6 @@ from tests.catalogue import THOROUGH
 from tests.edits import replaced
 from tests.prove.proving import spec, verdict
 
-pytestmark = pytest.mark.every_commit
-
 SETS = """spec Sets
 sort Node
 state a: Set[Node] = any

@@ -20,7 +20,7 @@ from tests.edits import replaced
 from tests.fuzz.solvers import solving_here
 from tests.prove.proving import spec, verdict
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture(autouse=True)

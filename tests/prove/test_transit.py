@@ -19,8 +19,6 @@ from tests.fuzz.solvers import solving_here
 from tests.prove.planted_formulas import Planted
 from tests.prove.proving import spec, verdict
 
-pytestmark = pytest.mark.every_commit
-
 
 @pytest.fixture(autouse=True)
 def solvers() -> Iterator[None]:

@@ -41,7 +41,6 @@ def validation_alone() -> Iterator[None]:
 
 
 @pytest.mark.parametrize("name", REVERTED)
-@pytest.mark.every_commit
 def test_false_proof_is_refused_if_its_repair_is_reverted(name):
     fault = REVERTED[name]
     with fault.planted():
@@ -54,7 +53,6 @@ def test_false_proof_is_refused_if_its_repair_is_reverted(name):
 @pytest.mark.parametrize("seed", seeds(range(3), 1))
 @pytest.mark.parametrize("name", FORMULAS)
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_planted_fault_is_an_alarm(name, seed):
     with FORMULAS[name].planted(), pytest.raises(FalseProof):
         validate_plan(build_full_plan(spec(FORMULAS[name].spec)), seed)
@@ -62,7 +60,6 @@ def test_planted_fault_is_an_alarm(name, seed):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TEXT)
-@pytest.mark.every_commit
 def test_planted_fault_in_the_solvers_text_is_an_alarm(name):
     plan = build_full_plan(spec(TEXT[name].spec))
     validate_plan(plan, work=WITH_TEXT, text=True)
@@ -202,6 +199,7 @@ PROOFS = [path for path in PROTOCOLS if "\nlemma " in path.read_text(encoding="u
 USUAL = ("paxos", "fast_paxos", "sharded_store", "ring_election", "multi_paxos_log")
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("path", [p for p in PROOFS if THOROUGH or p.stem in USUAL], ids=lambda path: path.stem)
 def test_gallery_is_validated_at_length(path):
@@ -210,6 +208,7 @@ def test_gallery_is_validated_at_length(path):
     assert 2 * len(found.untested) < found.paths and found.refuted
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["safety", "values", "formulas", "hints", "counting", "transit"])
 def test_random_specs_are_validated(kind):

@@ -54,7 +54,6 @@ def test_formulas_and_their_grounding_grow_linearly():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fields", [4, 8, 16])
-@pytest.mark.every_commit
 def test_a_wide_message_has_a_proof_and_its_mistake_a_counterexample(fields):
     found = verdict(notes(fields))
     assert found.assurance is Assurance.PROVED and found.validation.steps
@@ -106,7 +105,6 @@ invariant Either
     assert found.assurance is Assurance.PROVED
 
 
-@pytest.mark.every_commit
 def test_the_validation_finds_an_absent_option_with_another_row(monkeypatch):
     blank = values._blank_value
     monkeypatch.setattr(values, "_blank_value", lambda sort: t.TRUE if sort == t.BOOL else blank(sort))

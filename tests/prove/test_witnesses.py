@@ -43,7 +43,6 @@ def is_proved(text):
         ("sort Node\nconstant k: size(Node)..0", False),
     ],
 )
-@pytest.mark.every_commit
 def test_a_large_witness_needs_a_proof_that_it_exists(lines, possible):
     assert is_proved(f"{SAFE}{lines}\n") is possible
 
@@ -64,7 +63,6 @@ def test_the_cache_has_a_witness_that_is_confirmed_again(monkeypatch):
     assert prove(spec(ZONES), OPTIONS, hints=cache).assurance is Assurance.INCONCLUSIVE
 
 
-@pytest.mark.every_commit
 def test_an_undefined_assumption_has_no_witness():
     found = verdict(f"{SAFE}order T from zero\nconstant c: T\nassume c.next <= c\n")
     assert [p.vacuous for p in found.properties] == [True]
@@ -95,7 +93,6 @@ def test_the_scope_has_only_the_assumptions_of_the_user():
         ),
     ],
 )
-@pytest.mark.every_commit
 def test_the_scope_has_the_ranges_that_must_not_be_empty(lines, assumed):
     assert describe_proof_scope(spec(f"{SAFE}{lines}\n")).assumptions == assumed
 
@@ -119,7 +116,6 @@ COUNTER = "state n: 0..{0} = 0\naction count\n    require n < {0}\n    n := n + 
         pytest.param(COUNTER.format(10**6), "n == 999999 leads to done", True, marks=pytest.mark.slow),
     ],
 )
-@pytest.mark.every_commit
 def test_liveness_needs_a_run_with_its_premise_and_assumptions(lines, clause, possible):
     assert is_proved(f"{FLAG}{lines}liveness Done\n    {clause}\n{RANKING}    while true\n") is possible
 
@@ -182,6 +178,7 @@ def test_initially_does_not_make_a_constant_finite():
     assert OrderEndAnalysis(spec(f"{CLOCK}{lines}    done := true\n")).observed_orders
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_deep_premise_has_a_witness_under_a_uniform_assumption():
     lines = f"assume forall s, t in T: s <= t => wait[s] <= wait[t]\n{COUNTER.format(10**5)}"
@@ -202,7 +199,6 @@ def test_a_deep_premise_has_a_witness_under_a_uniform_assumption():
         ("exists s in T: forall t in T: t <= s", False),
     ],
 )
-@pytest.mark.every_commit
 def test_a_step_that_needs_ever_more_elements_helps_only_in_an_endless_order(assumed, is_endless):
     found = verdict(f"{CLOCK}assume {assumed}\n")
     assert (found.assurance is Assurance.PROVED) is is_endless
@@ -249,7 +245,6 @@ NOTICE = "action notice\n    fair\n    require x > top\n    late := true\n"
         (f"{JUMP}(t in T)\n    fair\n    require t > y and up\n    y := t\n", "y <= top", True),
     ],
 )
-@pytest.mark.every_commit
 def test_a_fair_run_stops_at_the_end_only_if_it_begins_with_room(lines, assumed, possible):
     assert is_proved(f"{TICKS}{lines}liveness Done\n    assuming {assumed}\n    eventually done\n{RANKING}") is possible
 

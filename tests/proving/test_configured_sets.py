@@ -91,7 +91,6 @@ def test_safety_is_proved_as_configured_beside_open_liveness(tmp_path):
     )
 
 
-@pytest.mark.every_commit
 @pytest.mark.slow
 @pytest.mark.parametrize(("claim", "is_proved"), [("<= 1", False), (">= 0", True)])
 def test_the_wider_verdict_stays_unless_the_configured_set_proves_more(claim, is_proved, tmp_path):
@@ -102,7 +101,6 @@ def test_the_wider_verdict_stays_unless_the_configured_set_proves_more(claim, is
     assert ASSUMED not in verdict.size_limit
 
 
-@pytest.mark.every_commit
 @pytest.mark.slow
 @pytest.mark.parametrize(("claim", "assurance"), [(">= 0", Assurance.PROVED), ("<= 2", Assurance.VIOLATED)])
 def test_the_wider_proof_leaves_time_for_the_configured_set_and_a_hunt(claim, assurance, tmp_path, monkeypatch):
@@ -118,7 +116,6 @@ def test_the_wider_proof_leaves_time_for_the_configured_set_and_a_hunt(claim, as
     assert verdict.assurance is assurance and is_final(verdict) == (assurance is Assurance.VIOLATED)
 
 
-@pytest.mark.every_commit
 def test_a_run_counts_even_if_the_wider_proof_is_then_cut(tmp_path, monkeypatch):
     def attempt(proof, *arguments):
         return replace(PROVE(proof, *arguments), cut="time" if proof.has_identifier_sorts else "")
@@ -127,8 +124,8 @@ def test_a_run_counts_even_if_the_wider_proof_is_then_cut(tmp_path, monkeypatch)
     assert prove_with_algorithm(ModuleTranslation(Request(written(tmp_path, COUNT))), OPTIONS).violations
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
-@pytest.mark.every_commit
 @pytest.mark.parametrize("command", ["prove", "infer"])
 @pytest.mark.parametrize(
     "text",
@@ -145,7 +142,6 @@ def test_a_run_with_more_elements_fails_until_its_assumption_is_pasted(text, com
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 @pytest.mark.parametrize("is_saved", [False, True])
 @pytest.mark.parametrize("way", WAYS)
 def test_a_run_with_more_elements_fails_each_way(way, is_saved, tmp_path):
@@ -170,6 +166,7 @@ def test_a_lemma_may_be_true_only_for_the_configured_set(tmp_path, capsys):
     assert run(["prove", path, "--lemma", "Cardinality(s) <= 2"]) == 0 and ASSUMED in capsys.readouterr().out
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("text", [BOUNDED, SWAPPING], ids=["assumption", "lemma"])
@@ -181,7 +178,6 @@ def test_a_repair_for_the_configured_set_is_saved_and_proved(text, tmp_path, cap
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 @pytest.mark.parametrize("command", ["prove", "infer"])
 @pytest.mark.parametrize("lemma", [[], ["--lemma", "Cardinality(W) <= 2"]])
 def test_an_assertion_that_fails_with_more_elements_is_a_violation(command, lemma, tmp_path, capsys):

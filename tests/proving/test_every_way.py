@@ -12,7 +12,7 @@ from quorate.report.formats.json import verdict_to_json
 
 from tests.entry_points import run_through, write_project
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 SPEC = """spec {name}
 sort Node

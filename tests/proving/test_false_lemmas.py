@@ -8,7 +8,7 @@ from quorate.cli import run
 from tests.edits import replaced
 from tests.proving.lease import CONFIG, LEASE, write_lease
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 TURNS = """
 spec Turns

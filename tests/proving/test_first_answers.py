@@ -145,7 +145,6 @@ def test_the_answer_does_not_depend_on_the_hashes_of_python(tmp_path):
 # --- the prover -------------------------------------------------------------------------------------
 
 
-@pytest.mark.every_commit
 def test_a_module_that_changes_before_its_translation_is_refused(tmp_path):
     prover = ModuleProver(Request(write_lease(tmp_path)), is_lazy=True)
     write_lease(tmp_path, replaced(LEASE, (r"\A m, n \in holder : m = n", "TRUE")))
@@ -224,14 +223,12 @@ def test_an_interrupt_ends_the_search(tmp_path):
 # --- the search -------------------------------------------------------------------------------------
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("name", PROVED)
 def test_nothing_is_found_in_a_module_that_the_solver_proves(name, tmp_path):
     found = search(tmp_path, PROVED[name])
     assert (found.false, found.open) == ((), ())
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "more",
     [
@@ -246,14 +243,12 @@ def test_nothing_is_found_that_a_premise_or_a_larger_number_excludes(more, tmp_p
     assert (found.false, found.open) == ((), ())
 
 
-@pytest.mark.every_commit
 def test_an_error_in_an_unused_value_is_not_a_failure(tmp_path):
     idle = "Idle == served' = {Head(<<>>)} /\\ FALSE /\\ UNCHANGED <<asked, billed>>\nNext == Idle \\/"
     found = search(tmp_path, replaced(SERVED, ("Next ==", idle)) + "-- INVARIANT Typed")
     assert (found.false, found.open) == ((), ())
 
 
-@pytest.mark.every_commit
 def test_a_failure_that_the_reference_does_not_confirm_is_dropped(tmp_path, monkeypatch):
     load = CountingStepper.__init__
 

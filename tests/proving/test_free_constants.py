@@ -18,7 +18,7 @@ from tests.edits import replaced
 from tests.tla.importing import direct_verdict_of, written
 from tests.tla.random_proofs import FREE_SETTINGS, random_module_with_free_constants
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 OPTIONS = ProofOptions(jobs=1, explore=0.0, cache=False)
 NUMBERS = r"""CONSTANT Node

@@ -20,7 +20,7 @@ from tests.edits import replaced
 from tests.tla.importing import written
 from tests.tla.random_proofs import random_module_to_prove
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 LEDGER = r"""CONSTANT Node
 VARIABLES low, high

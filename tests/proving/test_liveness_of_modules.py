@@ -136,6 +136,7 @@ TWINS = {
 }  # fmt: skip
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", TWINS)
 def test_a_ranking_proves_a_module_but_not_its_broken_twin(name, tmp_path):
     text, changes, fault = TWINS[name]
@@ -206,6 +207,7 @@ def test_infer_saves_one_ranking_and_fails_for_a_property_that_it_cannot_take(qu
     assert "LiveRanking(" in Path("MainProved.tla").read_text()
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize(("fairness", "code"), [("WF_n(Next)", 0), ("TRUE", 4)])
 def test_a_search_proves_the_liveness_of_a_module_without_constants(fairness, code, quorate):
     text = "VARIABLE n\nInit == n = 0\nNext == n' = (n + 5) % 12\nLive == []<>(n = 1)\n"
@@ -246,6 +248,7 @@ def random_module(seed):
     )
 
 
+@pytest.mark.costly
 def test_proved_liveness_holds_in_finite_instances(tmp_path):
     outcomes = set()
     for seed in range(200 if THOROUGH else 4):

@@ -107,7 +107,6 @@ def test_without_a_proof_the_brief_report_has_all_for_the_next_round(infer):
     assert repair["open_counterexamples"][0]["obligation"] == "Mutex is not preserved by Enter"
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("guesses", ["Idle\nSingle", "FALSE", "Mutex == TRUE\nNext == FALSE\nASSUME FALSE"])
 def test_no_guess_proves_a_false_invariant(tmp_path, guesses):
     path = write_lease(tmp_path, replaced(LEASE, ("Grant(n) == free /\\ ", "Grant(n) == ")))
@@ -115,7 +114,6 @@ def test_no_guess_proves_a_false_invariant(tmp_path, guesses):
     assert not found.proved and [each.name for each in found.verdict.violations] == ["Mutex"]
 
 
-@pytest.mark.every_commit
 def test_a_guess_that_holds_only_in_the_configuration_proves_nothing(tmp_path):
     text = replaced(LEASE, ("Small ==", "Low == epoch < 40\nSmall =="))
     path = write_lease(tmp_path, text, replaced(CONFIG, ("Mutex", "Low")))

@@ -94,7 +94,6 @@ def test_a_run_has_only_the_lies_that_it_needs() -> None:
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize(("value", "violated"), [(1, "Moves"), (2, "Range")])
-@pytest.mark.every_commit
 def test_a_step_that_changes_only_a_dead_field_is_still_checked(value: int, violated: str) -> None:
     spec = quorate.loads(f"""spec Late
 single role Node
@@ -116,7 +115,6 @@ instance one
 
 @pytest.mark.slow
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_the_sample_of_the_declared_instance_notices_a_wrong_reset(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(dead_fields._Step, "keeps_false", lambda *_: True)
     edits = [(MORE, RESUME), (GUARD, f"{GUARD} and not resumed"), ("is_open and", "is_open and voters != {} and")]
@@ -134,7 +132,6 @@ def test_random_protocols_with_certificates_agree() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_the_comparison_notices_a_gate_that_opens_again(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(dead_fields, "_makes_false", lambda *_: True)
     found = Campaign(0).compare(0, "certificates")

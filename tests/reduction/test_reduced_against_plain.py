@@ -39,6 +39,7 @@ pytestmark = [
 NUMBERS = sorted({fault.number for fault in REDUCTION_FAULTS.values() if fault.kind == "protocols"})
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("number", range(40) if THOROUGH else NUMBERS)
 def test_random_protocols_agree(number: int) -> None:
     campaign = Campaign(0)
@@ -77,6 +78,7 @@ WITHOUT = {
 }
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("reduction", WITHOUT)
 def test_random_guards_exercise_each_reduction(reduction: str) -> None:
     def saves_states(number: int) -> bool:
@@ -88,8 +90,8 @@ def test_random_guards_exercise_each_reduction(reduction: str) -> None:
     assert any(map(saves_states, range(40)))
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("name", REDUCTION_FAULTS)
-@pytest.mark.every_commit
 def test_a_planted_fault_is_found(name: str) -> None:
     fault = REDUCTION_FAULTS[name]
     with planted_reduction(name):
@@ -112,6 +114,7 @@ REFUSED = {
 }
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("path", few(SAFETY, {"election", "paxos", "paxos_proposers", "two_phase_commit"}))
 def test_the_gallery_agrees(path: Path) -> None:
     """Lemmas are left out, because they make most messages exact."""
@@ -134,7 +137,6 @@ SOME_MUTANTS = {"paxos_ignores_votes", "sharded_store_accepts_duplicates", "zab_
 
 
 @pytest.mark.parametrize("path", few(list(MUTANTS), SOME_MUTANTS))
-@pytest.mark.every_commit
 def test_a_mutant_is_caught(path: Path) -> None:
     spec = load_source(load_mutant(path).source).spec
     (decl,) = spec.instances

@@ -6,8 +6,6 @@ from quorate.verdict import Outcome
 
 from tests.search.exploring import verdict_of
 
-pytestmark = pytest.mark.every_commit
-
 UNREAD_GHOST = """
 sort Node
 message Ping from Node to Node

@@ -92,7 +92,6 @@ def test_a_counterexample_has_only_the_steps_that_matter() -> None:
 
 
 @pytest.mark.parametrize("line", ["expect states 5", "allow deadlock"])
-@pytest.mark.every_commit
 def test_a_count_and_liveness_stay_undecided(line: str) -> None:
     live = "liveness Starts\n    eventually exists a in Node: a.term != zero\n" * (line == "allow deadlock")
     verdict = quorate.loads(replaced(VOTING, ("instance", f"{live}instance")) + f"    {line}\n").check(engine="reduced")
@@ -100,7 +99,6 @@ def test_a_count_and_liveness_stay_undecided(line: str) -> None:
 
 
 @pytest.mark.parametrize("limit", [{"timeout": 1e-6}, {"memory": 1}])
-@pytest.mark.every_commit
 def test_a_search_that_is_cut_short_says_so(limit: dict[str, float]) -> None:
     verdict = quorate.loads(VOTING).check(engine="reduced", sizes={"Node": 4, "Term": 8}, **limit)
     assert verdict.outcome is Outcome.BUDGET and result(verdict, "VotersFollow").status is Status.UNKNOWN
@@ -117,7 +115,6 @@ def test_an_option_that_cannot_work_is_refused(option: str, reason: str, tmp_pat
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_violation_counts_only_within_the_limit_on_messages() -> None:
     spec = quorate.loads(WRONG)
     within, beyond = (spec.check(engine="reduced", sizes={"messages": most}, stop_at_first=False) for most in (4, 3))
@@ -151,7 +148,6 @@ instance one
 """
 
 
-@pytest.mark.every_commit
 def test_a_violation_counts_only_if_it_is_possible_with_queues(monkeypatch: pytest.MonkeyPatch) -> None:
     """The plain search, which would settle such a small instance, gives up here."""
     monkeypatch.setattr("quorate.reduction.engine.plain_search", lambda problem, *_: empty_answer(problem, End.STATES))
@@ -266,7 +262,6 @@ instance only
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["invariant", "lemma", "step"])
-@pytest.mark.every_commit
 def test_a_violation_in_the_last_state_does_not_hide_that_its_property_is_undefined_elsewhere(kind):
     verdict = quorate.loads(VOTERS.format(kind=kind)).check(engine="reduced", threads=1)
     assert any(p.is_error for p in verdict.properties) and verdict.error_free is None

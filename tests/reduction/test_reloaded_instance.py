@@ -5,8 +5,6 @@ import quorate
 
 from tests.edits import replaced
 
-pytestmark = pytest.mark.every_commit
-
 SPEC = """spec SparseReload
 sort Node
 enum Key = root, leaf(n: Bool)

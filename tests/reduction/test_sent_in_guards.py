@@ -111,7 +111,6 @@ def test_a_step_can_be_delayed_only_if_no_other_can_disable_or_see_it(body: str,
 
 @pytest.mark.compiler
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_run_can_send_a_dead_message_again() -> None:
     rest = """action repeat(a in Node)
     require a.round != zero and a.won
@@ -126,7 +125,6 @@ invariant Quiet
 
 @pytest.mark.compiler
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_the_test_of_a_complete_search_notices_a_message_that_dies_too_early() -> None:
     asked = problem_with("require not sent Done(r) and sent Vote(r)")
     parts = split(asked)

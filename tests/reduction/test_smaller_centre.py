@@ -102,7 +102,6 @@ MOVES = "step Moves\n    exists a in Node: a.count != old(a.count) or a.heard !=
         ("fault link where count == 0", "a.count < 3", "Node.mend Node"),
     ],
 )
-@pytest.mark.every_commit
 def test_a_fault_of_a_link_can_violate_a_step_property(fault: str, unless: str, last: str) -> None:
     verdict = reduced(text("crashes <= 0", fault=fault, more=MOVES.format(unless)))
     (violation,) = verdict.violations
@@ -110,7 +109,6 @@ def test_a_fault_of_a_link_can_violate_a_step_property(fault: str, unless: str, 
 
 
 @compiled
-@pytest.mark.every_commit
 def test_a_repair_that_cannot_happen_violates_nothing() -> None:
     source = text("crashes <= 0", fault="fault partition where count == 3", more=MOVES.format("a.count == 3"))
     verdict = reduced(source)
@@ -126,7 +124,6 @@ def test_limits_of_zero_are_reported_with_the_steps_that_they_forbid() -> None:
 
 
 @compiled
-@pytest.mark.every_commit
 def test_no_run_passes_a_constraint_that_is_undefined() -> None:
     cuts, undefined = "forall n in Node: n.heard == {}", "forall n in Node: 2 / (2 - n.count) > 0"
     low = "invariant Low\n    forall n in Node: n.count < 2"
@@ -135,7 +132,6 @@ def test_no_run_passes_a_constraint_that_is_undefined() -> None:
 
 
 @compiled
-@pytest.mark.every_commit
 def test_a_constraint_is_evaluated_after_a_partition_that_a_limit_forbids() -> None:
     constraint = "constraint forall a, b in Node: a.reaches(b) or 3 / (3 - a.count) > 0"
     assert (
@@ -162,7 +158,6 @@ def test_only_a_constraint_on_each_node_leaves_its_fields_local(constraint: str,
 
 
 @compiled
-@pytest.mark.every_commit
 def test_one_step_out_of_a_constraint_is_checked_but_not_two() -> None:
     more = "invariant None3\n    forall a in Node: a.count < 3\ninvariant Not2x3\n    exists a in Node: a.count < 3"
     verdict = reduced(text("constraint forall a in Node: a.count < 3", more=more), stop_at_first=False)
@@ -195,13 +190,11 @@ instance two
 
 @compiled
 @pytest.mark.parametrize("domain", ["live union {0}", "live union {3}", "if live == {} then live else {0}"])
-@pytest.mark.every_commit
 def test_a_constraint_does_not_apply_to_a_parameter_outside_of_its_range(domain) -> None:
     assert statuses(reduced(OUTSIDE.format(domain=domain))) == {"Spare": Status.VIOLATED}
 
 
 @compiled
-@pytest.mark.every_commit
 def test_the_sample_of_the_declared_instance_notices_a_constraint_that_is_too_strong(monkeypatch) -> None:
     monkeypatch.setattr("quorate.reduction.local_constraints.in_range_conditions", lambda *_: ())
     with pytest.raises(EnginesDiffer, match="`Spare` is violated"):
@@ -234,7 +227,6 @@ instance one
 
 
 @compiled
-@pytest.mark.every_commit
 def test_a_state_is_expanded_again_if_it_is_reached_with_a_lower_count() -> None:
     (violation,) = reduced(SHORT_CUT).violations
     assert [step.action for step in violation.trace.steps] == ["open", "open", "walk", "Node.jump"]
@@ -251,6 +243,7 @@ def test_crashes_that_lead_to_known_states_cost_none() -> None:
 NUMBERS = (3, 4, 13)
 
 
+@pytest.mark.costly(per_commit=1)
 @compiled
 @pytest.mark.parametrize("number", range(60) if THOROUGH else NUMBERS)
 def test_random_protocols_agree(number: int) -> None:
@@ -267,7 +260,6 @@ def test_each_transformation_applies_to_random_protocols(transformation) -> None
 
 
 @compiled
-@pytest.mark.every_commit
 def test_the_comparison_notices_links_that_are_removed_although_observed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.reduction.links._Links.occur_in", lambda *_: False)
     found = Campaign(0).compare(56, "bounded")

@@ -7,8 +7,6 @@ from tests.refinement.pairs import checked, violated
 from tests.refinement.test_refinement_checks import explanation
 from tests.refinement.test_refinement_proofs import proof, proved
 
-pytestmark = pytest.mark.every_commit
-
 STATE = """
 state x: 0..2 = 0
 state gift: 0..9? = {gift}

@@ -12,7 +12,7 @@ from quorate.report.formats.json import decode, encode, verdict_from_json, verdi
 
 from tests.entry_points import run_through, write_project
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 TICKETS = """spec Tickets
 order Ticket from zero

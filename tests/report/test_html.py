@@ -181,7 +181,6 @@ def test_a_verdict_without_a_run_has_a_page() -> None:
     assert "slider" not in read.values("id")
 
 
-@pytest.mark.every_commit
 def test_inconclusive_is_not_shown_as_success() -> None:
     open_ = PropertyResult("Agreement", "invariant", Status.UNKNOWN, message="not violated so far")
     verdict = Verdict("Paxos", "small", "interpreter", Assurance.INCONCLUSIVE, (open_,), reason="out of time")

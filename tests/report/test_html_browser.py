@@ -59,6 +59,7 @@ def changed_cells(reader: Reader) -> list[str]:
     return cells
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(("policy", "complaint"), [("'unsafe-inline'", "missing is not defined"), ("'none'", "Policy")])
 def test_the_tests_notice_a_failed_or_blocked_script(
     browser: Browser, tmp_path: Path, policy: str, complaint: str
@@ -71,6 +72,7 @@ def test_the_tests_notice_a_failed_or_blocked_script(
     assert reader.complaints() == []
 
 
+@pytest.mark.costly(per_commit=1)
 def test_keys_select_steps(browser: Browser, raft: Path) -> None:
     from selenium.webdriver.common.keys import Keys
 
@@ -94,6 +96,7 @@ def test_keys_select_steps(browser: Browser, raft: Path) -> None:
     assert reader.complaints() == []
 
 
+@pytest.mark.costly(per_commit=1)
 def test_clicks_and_links_select_a_step(browser: Browser, raft: Path) -> None:
     reader = Reader(browser, raft)
     reader.click("#r1-3 .event")
@@ -195,6 +198,7 @@ def test_variables_can_be_hidden_and_searched(browser: Browser, raft: Path) -> N
     assert "votes" in reader.text("#r1 table.state")
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("theme", ["light", "dark"])
 @pytest.mark.parametrize("size", [DESK, PHONE], ids=["desk", "phone"])
 def test_the_page_is_not_wider_than_the_window(browser: Browser, raft: Path, size: tuple[int, int], theme: str) -> None:
@@ -278,6 +282,7 @@ def test_no_text_is_cut_off_and_logs_wrap_between_entries(
     assert reader.complaints() == []
 
 
+@pytest.mark.costly(per_commit=1)
 def test_light_and_dark(browser: Browser, raft: Path) -> None:
     paper = "getComputedStyle(document.body).backgroundColor"
     light, dark = Reader(browser, raft).ask(paper), Reader(browser, raft, theme="dark").ask(paper)
@@ -485,6 +490,7 @@ SEARCHES = {
 }  # fmt: skip
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("name", ["modes.spec", "service.spec", pytest.param("Desk.tla", marks=pytest.mark.compiler)])
 def test_a_search_of_the_graph_has_the_right_count_or_is_not_understood(
     browser: Browser, tmp_path: Path, name: str

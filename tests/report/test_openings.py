@@ -42,7 +42,6 @@ def test_failures_come_first_and_link_to_their_runs() -> None:
     assert [link for link in page.values("href") if len(link) == 3] == ["#s2", "#r1", "#s1", "#r2", "#s0"]
 
 
-@pytest.mark.every_commit
 def test_an_unfinished_search_shows_its_candidates_as_not_proved() -> None:
     verdict = replace(holding(), cut="time")
     found = ProofRepair(verdict, "", candidates=("a <b> c",))

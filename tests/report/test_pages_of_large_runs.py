@@ -48,6 +48,7 @@ Next == \E n \in 1..2 : Hand(n)
 Inv == hops[1] < 2"""
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("first", ['[type |-> "baton"]', '[type |-> "baton", seen |-> {}]', "7"])
 def test_a_queue_that_begins_with_a_message_has_arrows(open_page, first):
     found = arrows(open_page(module(RELAY.replace("FIRST", first))))
@@ -93,6 +94,7 @@ instance one
 """
 
 
+@pytest.mark.costly(per_commit=1)
 def test_the_rounds_of_a_long_run_are_one_row(open_page):
     page = open_page({"leak.spec": LEAK})
     assert texts(page, ".steps .number") == ["0", "1", "2999", "3000"] and page.text("#count") == "3000 / 3000"

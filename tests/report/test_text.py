@@ -78,7 +78,6 @@ def test_a_search_that_ended_with_a_violation_never_says_holds() -> None:
     assert "holds" not in report(verdict, LOOK)
 
 
-@pytest.mark.every_commit
 def test_an_unmet_expectation_is_not_a_success() -> None:
     expectation = Expectation("states 3921", False, "3,920")
     verdict = replace(holding(), expectations=(expectation,))

@@ -14,6 +14,7 @@ from bench.breadth.__main__ import measure
 from bench.measure import Failed
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("tool", ["SPIN", "Quorate"])
@@ -26,6 +27,7 @@ def test_the_tools_agree_on_the_states_of_a_liveness_case(tool: str, tmp_path: P
             assert next(start(tmp_path)).states == case.states
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", proofs.MYPYVY_EXAMPLES)
 def test_the_specs_for_the_comparison_with_mypyvy_are_proved(name: str, tmp_path: Path) -> None:
@@ -59,6 +61,7 @@ def test_the_cause_of_a_reported_bug_is_a_key_step() -> None:
     assert causes.judge(causes.find_run(directory, label, 600), label) is causes.Answer.KEY_STEP
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["retry_attempts", "outbox_relay", "queue_deadletter", "election_rank"])
 def test_the_liveness_of_a_design_and_of_its_mutant_differ(name: str) -> None:

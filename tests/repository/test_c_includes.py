@@ -5,10 +5,7 @@ from collections import defaultdict
 from graphlib import TopologicalSorter
 from pathlib import Path
 
-import pytest
 from quorate.native.build import SOURCES
-
-pytestmark = pytest.mark.every_commit
 
 FILES = sorted(SOURCES.parents[1].rglob("*.[ch]"))
 

@@ -89,6 +89,7 @@ def test_the_gitlab_job_keeps_the_cache_where_no_merge_request_can_add_files(pro
     assert [verdict for each in kept for verdict in (project / each).glob("verdicts/*")]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_the_pre_commit_hook_keeps_a_broken_spec_out(project: Path) -> None:
     (project / ".pre-commit-config.yaml").write_text(FILES[".pre-commit-config.yaml"])

@@ -25,6 +25,7 @@ def test_the_reference_has_examples() -> None:
     assert FAULTY
 
 
+@pytest.mark.costly(per_commit=25)
 @pytest.mark.parametrize("block", GOOD, ids=str)
 def test_example_meets_its_expectations(block: Block) -> None:
     loaded = load_source(block.source, read=read)
@@ -59,10 +60,7 @@ def test_pages_show_outputs() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "page",
-    [pytest.param(page, id=page.stem, marks=pytest.mark.every_commit if page.stem == "README" else ()) for page in RUN],
-)
+@pytest.mark.parametrize("page", RUN, ids=lambda page: page.stem)
 def test_commands_print_what_the_page_shows(page: Path, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     """Runs the commands of a page in order, in a directory that has the files of a checkout."""
     for entry in ROOT.iterdir():

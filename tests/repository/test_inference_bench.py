@@ -69,6 +69,7 @@ def test_a_removal_lacks_one_to_three_clauses_and_depends_only_on_the_seed() -> 
     assert {clause_count(whole) - clause_count(case) for case in cases} == {1, 2, 3}
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_case_has_a_time_only_if_it_is_proved() -> None:
     (case,) = files(PROTOCOLS, ["toy_consensus_epr"])

@@ -50,6 +50,7 @@ def test_a_missing_or_changed_original_names_its_commit(lock: Protocol, tmp_path
         check_mutant(lock._replace(mutant=lock.mutant._replace(old="absent")), lock.find_original(tmp_path), _NO_LIMIT)
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_protocol_is_proved_and_its_mutant_is_not(lock: Protocol, tmp_path: Path) -> None:
     original = lock.find_original(tmp_path)
@@ -58,6 +59,7 @@ def test_a_protocol_is_proved_and_its_mutant_is_not(lock: Protocol, tmp_path: Pa
     assert (original / "Lock.tla").read_text() == _LOCK
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("new", "cap"), [("(free'", _NO_LIMIT), ("free /\\ free'", _NO_LIMIT), ("free'", -1)])
 def test_an_error_a_proof_or_a_time_out_refutes_no_mutant(lock: Protocol, tmp_path: Path, new: str, cap: int) -> None:

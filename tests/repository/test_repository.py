@@ -98,7 +98,6 @@ TOP_LEVEL = {
 }
 
 
-@pytest.mark.every_commit
 def test_the_top_level_has_only_the_listed_entries() -> None:
     """A scratch directory that is committed by accident can have other people's files."""
     assert {path.partition("/")[0] for path in git(ROOT, "ls-files").splitlines()} == TOP_LEVEL

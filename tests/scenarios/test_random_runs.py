@@ -81,6 +81,7 @@ def generated(tmp_path, path, *options, code=0):
     return json.loads(out.read_text()) if code != 2 else None
 
 
+@pytest.mark.costly
 @pytest.mark.compiler
 def test_the_scenarios_of_a_module_find_each_bug_of_a_cache(tmp_path):
     (instance,) = generated(tmp_path, written(tmp_path, CACHE), "--walks", "30")["instances"]
@@ -90,6 +91,7 @@ def test_the_scenarios_of_a_module_find_each_bug_of_a_cache(tmp_path):
     assert instance["nodes"] == {"Key": [*"abcd"]} and len(scenarios) == 33
 
 
+@pytest.mark.costly
 @pytest.mark.skipif(not shutil.which("node"), reason="needs Node.js")
 def test_the_scenarios_of_paxos_find_each_bug_but_a_missing_guard(tmp_path):
     options = "-i", "five_acceptors", "--walks", "50"
@@ -99,6 +101,7 @@ def test_the_scenarios_of_paxos_find_each_bug_but_a_missing_guard(tmp_path):
     assert [name for name in passes if passes[name]] == ["correct", "old_prepare_answered"]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("is_module", [False, pytest.param(True, marks=pytest.mark.compiler)])
 def test_the_options_choose_the_runs(is_module, tmp_path):
     path = written(tmp_path, CACHE) if is_module else ROOT / "specs/lease.spec"

@@ -6,8 +6,6 @@ from tests.edits import replaced
 from tests.search.exploring import spec_of
 from tests.search.test_abstraction import holds_abstractly
 
-pytestmark = pytest.mark.every_commit
-
 SPEC = """
 type Count = 0..
 state a: Count = 0

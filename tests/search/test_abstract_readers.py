@@ -131,7 +131,6 @@ def test_a_correct_design_holds(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FAILING)
-@pytest.mark.every_commit
 def test_a_broken_twin_does_not_hold(name):
     assert not holds_abstractly(spec_of(replaced(*FAILING[name])))
 
@@ -144,6 +143,7 @@ def test_each_engine_follows_a_reader_on_fair_links(engine):
     assert answer(replaced(LINK, RESTS), engine) == ALL
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_random_readers_that_hold_abstractly_are_not_violated():
     answers = Counter(compared(seed, reader_text) for seed in range(200 if THOROUGH else 5))

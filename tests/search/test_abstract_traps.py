@@ -5,8 +5,6 @@ import pytest
 from tests.search.exploring import spec_of
 from tests.search.test_abstraction import holds_abstractly
 
-pytestmark = pytest.mark.every_commit
-
 SPECS = {
     "late_receipt": """
 type Count = 0..

@@ -39,6 +39,7 @@ def test_random_specs_that_hold_abstractly_are_not_violated():
     assert answers[True] and answers[False]
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "design",
@@ -350,11 +351,11 @@ CASES = [
 
 
 @pytest.mark.parametrize(("text", "edits", "holds"), CASES, ids=map(str, range(len(CASES))))
-@pytest.mark.every_commit
 def test_an_abstraction_has_each_real_violation(text, edits, holds):
     assert holds_abstractly(spec_of(replaced(text, *edits))) == holds
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator", pytest.param("plain", marks=pytest.mark.compiler)])
 @pytest.mark.parametrize("text", [BACKLOG, CHASE, STAMPS, QUEUE], ids=["backlog", "chase", "stamps", "queue"])
 def test_each_engine_tries_the_abstraction(text, engine):
@@ -394,7 +395,6 @@ def late(use, *, as_order=False):
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_number_that_may_be_negative_beyond_the_bounds_prevents_the_claim():
     assert holds_abstractly(late("z := y")) and holds_abstractly(late("z := y", as_order=True))
     assert not any(holds_abstractly(late(use)) for use in ("z := y - 1", "z := y - x", "z := y + -1"))
@@ -402,7 +402,6 @@ def test_a_number_that_may_be_negative_beyond_the_bounds_prevents_the_claim():
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_guess_does_not_read_the_name_that_it_helps_to_pick():
     assert holds_abstractly(late("pick k in 0..1 where (x >= y + k) in {true}"))
     assert not holds_abstractly(late("pick k in 0..1 where (x < y + k) in {true}"))

@@ -11,8 +11,6 @@ from quorate.verdict import Status, show
 
 from tests.edits import replaced
 
-pytestmark = pytest.mark.every_commit
-
 CLIMB = """spec Climb
 constant Low: Set[0..1]
 record Mark(height: 0..1)

@@ -7,7 +7,6 @@ from tests.edits import replaced
 from tests.search.exploring import engine_named, result, verdict_of
 
 pytestmark = [
-    pytest.mark.every_commit,
     pytest.mark.parametrize("engine", ["interpreter", pytest.param("native", marks=pytest.mark.compiler)]),
 ]
 

@@ -96,7 +96,6 @@ def test_the_claims_have_their_answers_without_a_fault():
 
 
 @pytest.mark.parametrize("name", REDUCTIONS)
-@pytest.mark.every_commit
 def test_the_sample_notices_a_pass_that_loses_a_step(name, monkeypatch):
     plant(monkeypatch, name, lambda action: replace(action, body=()))
     with pytest.raises(EnginesDiffer, match="`Claim` is violated"):
@@ -104,14 +103,12 @@ def test_the_sample_notices_a_pass_that_loses_a_step(name, monkeypatch):
 
 
 @pytest.mark.parametrize("name", [*REDUCTIONS, *BOUNDS, *OF_FAIR_RUNS])
-@pytest.mark.every_commit
 def test_the_replay_notices_a_pass_that_adds_a_step(name, monkeypatch):
     plant(monkeypatch, name, without_guards)
     with pytest.raises(NotARun, match="the declared spec does not have step 1"):
         door(LIVE if name in OF_FAIR_RUNS else TRUE)
 
 
-@pytest.mark.every_commit
 def test_the_replay_notices_a_deadlock_that_a_pass_has_made(monkeypatch):
     plant(monkeypatch, "with_limits", lambda action: replace(action, body=(*action.body, *closed.body)))
     closed = spec(replaced(DOOR, ("CLAIM", ""), ("require unlocked", "require false"))).actions[1]
@@ -120,14 +117,12 @@ def test_the_replay_notices_a_deadlock_that_a_pass_has_made(monkeypatch):
         verdict(text)
 
 
-@pytest.mark.every_commit
 def test_the_sample_notices_lies_that_wait_although_they_are_counted(monkeypatch):
     monkeypatch.setattr(lies, "_can_delay_lies", lambda *_: True)
     with pytest.raises(EnginesDiffer, match="`Claim` is violated"):
         verdict(COPIES)
 
 
-@pytest.mark.every_commit
 def test_the_sample_notices_an_error_in_a_ghost_that_was_removed(monkeypatch):
     monkeypatch.setattr(history._HistoryDependencies, "needed_variables", lambda _: frozenset())
     with pytest.raises(EnginesDiffer, match="a step is undefined or out of range"):

@@ -107,7 +107,6 @@ ONE_MORE = {
 
 
 @pytest.mark.parametrize("formula", ONE_MORE.values(), ids=ONE_MORE)
-@pytest.mark.every_commit
 def test_a_goal_that_counts_rounds_by_membership_is_not_violated(formula: str) -> None:
     """The goal is reached in round 16."""
     definitions = (
@@ -196,7 +195,6 @@ instance three
 
 
 @pytest.mark.parametrize("stride", [1, 5])
-@pytest.mark.every_commit
 def test_a_livelock_can_depend_on_wide_gaps(stride: int) -> None:
     text = replaced(GAP, ("    a := a.next\n", "    a := a.next\n" * stride))
     assert result(verdict_of(text, stop_at_first=False), "L").trace.repeats is not None
@@ -213,14 +211,12 @@ HIDDEN = {
 
 
 @pytest.mark.parametrize("text", HIDDEN.values(), ids=HIDDEN)
-@pytest.mark.every_commit
 def test_a_livelock_is_found_although_the_first_search_does_not_show_it(text: str) -> None:
     found = result(verdict_of(text, stop_at_first=False), "L")
     assert found.status is Status.VIOLATED and found.trace.repeats.forever
 
 
 @pytest.mark.parametrize("text", [DUEL, BY_PICK, BY_TIMEOUTS, *HIDDEN.values()])
-@pytest.mark.every_commit
 def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(find.UnboundedRunSearch, "find", lambda *_: None)
     monkeypatch.setattr(find.UnboundedRunSearch, "replay_approximate_runs", lambda *_: None)
@@ -229,7 +225,6 @@ def test_a_search_that_finds_nothing_does_not_clear_a_property(text: str, monkey
 
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
 @pytest.mark.parametrize("most", [0, 1])
-@pytest.mark.every_commit
 def test_a_limit_does_not_enable_a_step_that_changes_nothing(name: str, most: int) -> None:
     text = f"""
         state asked: Bool = {"false" if most else "true"}
@@ -286,7 +281,6 @@ def test_a_property_without_a_fair_run_is_unknown() -> None:
     assert answer(verdict_of(VACUOUS))[0].startswith("unknown: L is not decided: no fair run satisfies")
 
 
-@pytest.mark.every_commit
 def test_a_vacuous_property_is_not_proved() -> None:
     found = proving.verdict(f"spec Vacuous{VACUOUS}")
     assert answer(found)[0] == "unknown: not proved: no proof of L"
@@ -342,7 +336,6 @@ LATE_FORMS = {
 
 
 @pytest.mark.parametrize("text", LATE_FORMS.values(), ids=LATE_FORMS)
-@pytest.mark.every_commit
 def test_a_livelock_can_begin_after_more_rounds_than_the_order_has(text: str) -> None:
     found = result(verdict_of(text), "L")
     assert found.status is Status.VIOLATED and found.trace.repeats.forever
@@ -468,7 +461,6 @@ def test_a_livelock_can_broadcast_a_growing_number() -> None:
 
 
 @pytest.mark.parametrize(("is_last", "status"), [("now > 20", Status.HOLDS), ("now / 7 > 2", Status.UNKNOWN)])
-@pytest.mark.every_commit
 def test_a_broadcast_can_end_a_loop_after_many_rounds(is_last: str, status: Status) -> None:
     found = result(verdict_of(replaced(BROADCAST, ("Beat(now, false)", f"Beat(now, {is_last})"))), "L")
     assert found.status is status and found.trace is None  # the goal is beyond the bound of the instance

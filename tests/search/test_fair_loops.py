@@ -7,8 +7,6 @@ from quorate.search.liveness import labelling
 
 from tests.search.exploring import result, verdict_of
 
-pytestmark = pytest.mark.every_commit
-
 ENGINES = pytest.mark.parametrize(
     ("name", "symmetry"),
     [

@@ -78,7 +78,6 @@ def result(found):
 
 
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
-@pytest.mark.every_commit
 def test_a_missing_retry_is_a_violation(name) -> None:
     assert result(verdict(RETRY, name)).status is Status.HOLDS
     once = result(verdict(ASKS_ONCE, name))
@@ -96,7 +95,6 @@ def test_networks_that_do_not_duplicate(network) -> None:
     assert result(verdict(weak)).status is Status.VIOLATED
 
 
-@pytest.mark.every_commit
 def test_a_retry_with_a_new_number_is_not_the_same_message() -> None:
     text = replaced(RETRY, ("message Ask ", "order Try from zero\nmessage Ask(try: Try) ")) + "    Try = 3\n"
     text = replaced(text, ("asked: Bool = false", "asked: Try = zero"), ("asked := true", "asked := asked.next"))
@@ -184,7 +182,6 @@ def test_the_page_shows_the_same_fair_runs() -> None:
     assert written[1] is Status.HOLDS
 
 
-@pytest.mark.every_commit
 def test_a_message_that_is_sent_once_gives_no_proof_of_liveness() -> None:
     """The ranking would be right if a fair handler received each message that was sent once."""
     text = replaced(ASKS_ONCE, ("eventually n.answered", "sent Ask to n leads to n.served"))
@@ -250,7 +247,6 @@ instance one
 
 
 @pytest.mark.parametrize("name", ["interpreter", pytest.param("plain", marks=pytest.mark.slow)])
-@pytest.mark.every_commit
 def test_a_reply_can_be_late_each_time(name) -> None:
     trace = result(verdict(LATE, name)).trace
     assert [step.action for step in trace.steps] == ["Node.ask", "Node.give_up", "Node.on Reply"]
@@ -285,7 +281,6 @@ ENGINES = ["interpreter", pytest.param("plain", marks=pytest.mark.slow)]
 
 
 @pytest.mark.parametrize("name", ENGINES)
-@pytest.mark.every_commit
 def test_a_message_that_one_node_ignores_can_be_duplicated_forever(name) -> None:
     found = result(verdict(ALARM, name))
     assert found.status is Status.VIOLATED
@@ -320,7 +315,6 @@ instance i
 
 
 @pytest.mark.parametrize("name", ENGINES)
-@pytest.mark.every_commit
 def test_a_message_without_a_receiver_is_lost_for_one_node_at_a_time(name) -> None:
     trace = result(verdict(TWO_ROLES, name)).trace
     assert "Item to r0 is lost" in map(event_text, trace.steps)
@@ -401,7 +395,6 @@ def test_the_verdict_has_the_size_of_the_search_for_fair_runs() -> None:
     assert verdict.census.states == 2 and "the search for fair runs took 3 states of its own" in verdict.notes
 
 
-@pytest.mark.every_commit
 def test_a_search_for_fair_runs_that_is_cut_short_says_how_far_it_got() -> None:
     spec = spec_of(ONE_NOTE)
     results = check_liveness(spec, first(spec), lambda steps, _: ReferenceRuns(steps, Budget(0)))

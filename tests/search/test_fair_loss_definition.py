@@ -219,6 +219,7 @@ def differences(p, name="interpreter"):
             yield claim, found.status
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 1000 if THOROUGH else 60, 60))
 def test_verdicts_agree_with_the_definition(first) -> None:

@@ -61,7 +61,6 @@ liveness L
 
 
 @pytest.mark.parametrize(("line", "is_advised"), [("", True), ("assuming no drop", False), ("assuming up", False)])
-@pytest.mark.every_commit
 def test_no_advice_contradicts_an_assumption(line, is_advised):
     second_drop_helps = ("    pending := false", "    seen := seen or not pending\n    pending := false")
     found = result(verdict_of(replaced(LINK.format(line), second_drop_helps)), "L")
@@ -69,7 +68,6 @@ def test_no_advice_contradicts_an_assumption(line, is_advised):
 
 
 @pytest.mark.parametrize("line", ["fair drop", "strongly fair drop", "fair any drop or receive"])
-@pytest.mark.every_commit
 def test_a_fair_step_that_is_assumed_to_stop_and_cannot_does_not_pass(line):
     found = result(verdict_of(LINK.format("assuming no drop") + line), "L")
     assert found.status is Status.UNKNOWN and "`assuming no drop` contradicts" in found.message

@@ -7,8 +7,6 @@ from quorate.verdict import Status
 from tests.edits import replaced
 from tests.search.exploring import result, verdict_of
 
-pytestmark = pytest.mark.every_commit
-
 HEAD = """
 order Level from zero
 state now: Level = zero

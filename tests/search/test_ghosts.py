@@ -16,8 +16,6 @@ from tests.edits import replaced
 from tests.native.agreeing import both
 from tests.search.exploring import first, result, spec_of, verdict_of
 
-pytestmark = pytest.mark.every_commit
-
 COUNTING = """
 order Tick from zero
 state n: 0..3 = 0

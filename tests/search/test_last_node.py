@@ -12,8 +12,6 @@ from quorate.verdict import Status
 
 from tests.edits import replaced
 
-pytestmark = pytest.mark.every_commit
-
 CHAIN = """spec Chain
 order Node from zero
 role Node

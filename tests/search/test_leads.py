@@ -78,14 +78,12 @@ def only_leads(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("text", LIVELOCKS.values(), ids=LIVELOCKS)
-@pytest.mark.every_commit
 def test_a_lead_is_continued_to_a_livelock(text: str) -> None:
     found = result(verdict_of(text, EVALUATOR, deadlock=False), "L")
     assert found.status is Status.VIOLATED and "only the bounds of the instance end this run" in found.message
 
 
 @pytest.mark.parametrize("text", REPAIRS.values(), ids=REPAIRS)
-@pytest.mark.every_commit
 def test_a_lead_that_must_reach_the_goal_is_not_reported(text: str) -> None:
     found = result(verdict_of(text, EVALUATOR), "L")
     assert found.status is not Status.VIOLATED and found.trace is None

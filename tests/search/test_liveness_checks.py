@@ -144,7 +144,6 @@ def test_vacuous_properties_are_reported() -> None:
     assert [clause.text[-37:] for clause in found.census.vacuous] == ["== inside leads to phase[p] == inside"]
 
 
-@pytest.mark.every_commit
 def test_a_search_that_was_cut_short_decides_nothing() -> None:
     for options in ({"depth": 1}, {"budget": Budget(0)}):
         verdict = verdict_of(LOCK, **options)
@@ -211,6 +210,7 @@ def answers(found: LivenessResults) -> list[object]:
     return [*zip(names, traces, strict=True), found.vacuous]
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("seed", range(20))
 @pytest.mark.slow
 def test_compiled_code_agrees_with_the_reference(seed: int) -> None:
@@ -221,6 +221,7 @@ def test_compiled_code_agrees_with_the_reference(seed: int) -> None:
     assert answers(native) == answers(reference)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("seed", one_in(6, range(6)))
 def test_symmetry_reduction_agrees_with_the_reference(seed: int) -> None:
     spec = load_source(Source("random.spec", symmetric_spec(Random(seed)))).spec
@@ -231,7 +232,6 @@ def test_symmetry_reduction_agrees_with_the_reference(seed: int) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("fairness", "status"), [("strongly fair", Status.HOLDS), ("fair", Status.VIOLATED)])
-@pytest.mark.every_commit
 def test_symmetry_reduction_follows_the_process_that_waits(fairness: str, status: Status) -> None:
     """Some process always enters, and in canonical states it has the name of one that has waited."""
     spec, stored = spec_of(replaced(LOCK, ("strongly fair", fairness), ("Process = 2", "Process = 16"))), []
@@ -306,7 +306,6 @@ def test_a_ticket_lock_needs_each_fair_step(line: str) -> None:
 
 @pytest.mark.parametrize("engine_name", ["interpreter", "plain"])
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_process_starves_in_the_filter_lock_if_another_stops_climbing(
     engine_name: Literal["interpreter", "plain"],
 ) -> None:

@@ -207,6 +207,7 @@ WEARING = """
     """
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("edits", "number", "fix"),
     [

@@ -24,8 +24,6 @@ from tests.fuzz.case import Case
 from tests.fuzz.checks.liveness import larger_bounds_agree
 from tests.search.exploring import result, verdict_of
 
-pytestmark = pytest.mark.every_commit
-
 
 def job(claim: str = "eventually done", more: str = "", bound: str = "") -> str:
     """One step finishes a job. Only afterwards, a clock runs into its bound. A guard reads the clock."""

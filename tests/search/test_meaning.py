@@ -25,8 +25,6 @@ from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced
 
-pytestmark = pytest.mark.every_commit
-
 ALL = Options(stop_at_first=False, threads=1)
 
 

@@ -81,7 +81,6 @@ instance one
         ("after Bad.lie Vote(b, v, g)\n    told := told union {v}", "size(told) == 2"),
     ],
 )
-@pytest.mark.every_commit
 def test_a_lie_does_not_wait_for_another_one(network, after, both):
     text = LIES.format(network=network, after=after, both=both)
     if network == "synchronous":  # the end of a round would remove the first lie

@@ -14,8 +14,6 @@ from quorate.support.budget import Stopped
 from quorate.verdict import Outcome
 from quorate.verdict.check import checklist
 
-pytestmark = pytest.mark.every_commit
-
 COUNTER = """spec Counter
 state x: 0..5 = 0
 action up

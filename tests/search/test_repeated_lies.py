@@ -7,8 +7,6 @@ from quorate.verdict import Outcome, Status
 
 from tests.search.exploring import result, verdict_of
 
-pytestmark = pytest.mark.every_commit
-
 SHOP = """
 message Pay from Eve to Shop
 message Close from Eve to Shop

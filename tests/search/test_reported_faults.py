@@ -7,8 +7,6 @@ from quorate.search.options import Options
 from tests.native.agreeing import question_of
 from tests.search.exploring import first, spec_of
 
-pytestmark = pytest.mark.every_commit
-
 COUNTER = """
 state x: 0..3 = 0
 state y: 0..3 = 0

@@ -71,6 +71,7 @@ def test_a_loop_is_refuted_only_if_a_size_enables_the_goal_for_good(guard, holds
     assert (found.status is Status.HOLDS, found.only_within_bounds) == (holds, holds)
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     "guard",
     ["fair\n    require size(batch) >= 19", "require size(batch) >= 500", "require (sum i in batch: 4) >= 1024"],
@@ -80,6 +81,7 @@ def test_a_loop_is_not_refuted_if_a_size_also_lets_it_begin_again(guard):
     assert result(verdict_of(text), "Flushes").status is not Status.HOLDS
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     ("head", "end"),
     [

@@ -154,7 +154,6 @@ def test_undefined_step_is_found_in_its_first_state() -> None:
     assert [(f.subject, f.run) for f in answer.found] == [(ERROR, (0, 1))]
 
 
-@pytest.mark.every_commit
 def test_undefined_property_does_not_hide_other_findings() -> None:
     def undefined(state: int) -> bool:
         if state == 1:

@@ -106,7 +106,6 @@ def test_simulation_finds_deadlocks_and_undefined_operations() -> None:
     assert result(verdict, "Range").code == "Q0609"
 
 
-@pytest.mark.every_commit
 def test_interrupted_simulation_is_inconclusive() -> None:
     out_of_time = walk(number=10**12, budget=Budget(0.2))
     assert (out_of_time.assurance, out_of_time.seed) == (Assurance.INCONCLUSIVE, 1)

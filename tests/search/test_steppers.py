@@ -54,7 +54,6 @@ def test_both_languages_have_the_same_graph(depth: str, code: int, edges: int) -
     assert draw("Climb.tla") == graph
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("file", ["Climb.spec", "Climb.tla"])
 def test_a_graph_marks_the_state_in_which_a_property_is_undefined(file: str) -> None:
     Path("Climb.spec").write_text("spec Climb\n" + replaced(SPEC, ("x != 7", "6 / (7 - x) >= 0")))
@@ -63,7 +62,6 @@ def test_a_graph_marks_the_state_in_which_a_property_is_undefined(file: str) -> 
     assert sum("undefined operation" in line for line in Path("graph.dot").read_text().splitlines()) == 1
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("command", "checks", "code"),
     [

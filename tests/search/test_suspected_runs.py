@@ -21,8 +21,6 @@ from tests.catalogue import THOROUGH
 from tests.edits import replaced
 from tests.search.exploring import engine_named, first, result, spec_of, verdict_of
 
-pytestmark = pytest.mark.every_commit
-
 Answer = Enum("Answer", "VIOLATED UNKNOWN CLEAN")
 VIOLATED, UNKNOWN, CLEAN = Answer
 

@@ -202,7 +202,6 @@ WORKS, STABLE = "initially not broken", "assuming no pull\n    eventually always
         ("", f"{WORKS}\nfair any push or pull", "always eventually on", "a fair step is enabled"),
     ],
 )
-@pytest.mark.every_commit
 def test_proofs_of_temporal_forms(fair: str, more: str, claim: str, why: str) -> None:
     lemma = "\nlemma Works\n    not broken" * (WORKS in more)
     found = result(proof_of(LATCH.format(fair=fair, more=more + lemma, claim=claim)), "Claim")

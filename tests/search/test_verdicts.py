@@ -142,7 +142,6 @@ def answering(end: End) -> Engine:
 
 
 @pytest.mark.parametrize("end", [End.TIME, End.MEMORY, End.INTERRUPTED])
-@pytest.mark.every_commit
 def test_incomplete_search_is_inconclusive(end: End) -> None:
     verdict = verdict_of(
         COUNTER + "invariant I\n    x <= 5\nreachable R\n    x > 5\ninstance i\n    expect states 6\n",
@@ -368,7 +367,6 @@ ENGINES = ["interpreter", pytest.param("plain", marks=pytest.mark.compiler)]
 
 
 @pytest.mark.parametrize("name", ENGINES)
-@pytest.mark.every_commit
 def test_expected_violation_does_not_hide_a_later_one(name: Literal["interpreter", "plain"]) -> None:
     """Regression: the search ended with the expected violation of A, and the result was "violated as expected"."""
     verdict = verdict_of(TWO + "instance i\n    expect violated A after 2 steps\n", engine=engine(name))
@@ -388,7 +386,6 @@ def test_search_ends_when_all_checked_properties_are_found(name: Literal["interp
     assert statuses(later)["Five"] is Status.REACHED
 
 
-@pytest.mark.every_commit
 def test_incomplete_search_after_an_expected_violation_is_inconclusive() -> None:
     """Regression: properties that were undecided after an expected violation counted as success."""
     text = TWO + "instance i\n    expect violated A\n"

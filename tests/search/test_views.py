@@ -68,7 +68,6 @@ def typed(text):
 
 @engines
 @pytest.mark.parametrize("view", ["without last, Lamp.used", "Lamp.lit"])
-@pytest.mark.every_commit
 def test_a_view_that_hides_nothing_gives_a_plain_holds(engine, view):
     verdict = checked(lamps(view), engine=engine, symmetry=False, hash_compact=True, threads=2)
     assert answer(verdict)[0].startswith("holds: all 16 reachable states up to the view")  # 8 in each world

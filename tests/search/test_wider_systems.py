@@ -49,6 +49,7 @@ def compared(seed, text_of=retry_text, more=1):
     return found
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, 600 if THOROUGH else 1, 100))
 def test_random_specs_get_the_same_answer_in_each_way(first):
@@ -98,6 +99,7 @@ SLOW = "    eventually", "    assuming slow timeouts\n    eventually"
 LATEST = "done := true", "done := done or m.n == count"
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.parametrize(
     ("edits", "expected"),
     [
@@ -185,7 +187,6 @@ instance i
         ((("kept := newest", "newest := newest + 1\n    kept := newest"), ("!=", "==")), VIOLATED),
     ],
 )
-@pytest.mark.every_commit
 def test_each_token_is_new(edits, expected):
     assert answer(replaced(ISSUER, *edits)) == expected
 
@@ -204,12 +205,12 @@ def result_in_file(path, name):
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_step_that_is_not_fair_can_keep_a_lease_from_ending():
     found = result_in_file("bench/live_designs/seen/lease_cache_recall_broken.spec", "WriteHappens")
     assert found.status is Status.VIOLATED
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "name"),
@@ -222,6 +223,7 @@ def test_some_designs_hold_on_all_runs_only_by_the_over_approximation(path, name
         assert result_in_file(path, name).only_within_bounds
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_a_livelock_with_a_capped_delay_is_confirmed_only_by_a_recurrent_set():
     design = "bench/live_designs/seen/retry_circuit_breaker_broken.spec", "RequestSucceeds"
@@ -266,6 +268,7 @@ instance i
 RENEW = "liveness", "action renew\n    require since != none and now - since == 2\n    since := now\nliveness"
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator"])
 @pytest.mark.parametrize(
     ("edits", "expected"),
@@ -283,7 +286,6 @@ def test_a_clock_that_always_ticks_gets_an_answer(edits, expected, engine):
 
 @pytest.mark.parametrize("due", ["now >= since + 20", "now - since >= 20", "now / 10 >= 2"])
 @WITHOUT_WIDER
-@pytest.mark.every_commit
 def test_a_late_timeout_is_no_livelock(due):
     text = replaced(CLOCK, ("now >= since + 3", due))
     assert answer(replaced(text, ("Time <= 4", "Time <= 25")), "auto") == WITHIN
@@ -313,6 +315,7 @@ instance i
 FINISH = "n := n + 1\naction finish\n    fair\n    {}\n    done := true"
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize(
     "tick",
     [
@@ -362,7 +365,6 @@ def test_a_step_that_is_not_needed_does_not_prevent_a_confirmation():
 
 
 @pytest.mark.parametrize("text", [replaced(counting_to(9), TOO_WIDE), counting_to(1000)])
-@pytest.mark.every_commit
 def test_a_loop_that_is_not_tried_to_the_end_is_reported(text):
     verdict = verdict_of(text)
     (doubt,) = verdict.doubts
@@ -370,7 +372,6 @@ def test_a_loop_that_is_not_tried_to_the_end_is_reported(text):
 
 
 @pytest.mark.parametrize("more", ["state s: Set[Count] = any", "action put(a, b, c in Count)\n    n := max(a, b)"])
-@pytest.mark.every_commit
 def test_numbers_that_do_not_grow_do_not_hide_a_livelock(more):
     unused = (
         f"type Count = 0..\nstate n: Count = 0\n{more}\naction end\n    fair\n    require n > 1000\n    done := true"
@@ -392,7 +393,6 @@ def test_a_loop_must_repeat_more_often_than_a_guard_counts():
         "promised := promised.next\n    done := size({b in Ballot | b > promised}) == 0",
     ],
 )
-@pytest.mark.every_commit
 def test_a_loop_is_no_violation_if_the_spec_observes_the_end_of_its_order(body):
     verdict = verdict_of(replaced(DUEL, ("promised := promised.next", body)))
     assert result(verdict, "Ends").status is Status.HOLDS
@@ -419,7 +419,6 @@ instance i
 
 
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator", "plain"])
-@pytest.mark.every_commit
 def test_a_state_that_only_an_excluded_fair_step_leaves_is_not_cleared(engine):
     ends = result(verdict_of(replaced(SEALED, ("ASSUMPTION", "assuming no retry")), engine_named(engine)), "Ends")
     assert ends.status is Status.UNKNOWN and ends.message.startswith("after `seal`,")
@@ -427,7 +426,6 @@ def test_a_state_that_only_an_excluded_fair_step_leaves_is_not_cleared(engine):
 
 @pytest.mark.parametrize("engine", ["interpreter", "evaluator", "plain"])
 @pytest.mark.parametrize("assumption", ["assuming not sealed", "assuming always eventually not sealed"])
-@pytest.mark.every_commit
 def test_a_state_that_the_assumptions_exclude_is_reported(assumption, engine):
     verdict = verdict_of(replaced(SEALED, ("ASSUMPTION", assumption)), engine_named(engine))
     assert result(verdict, "Ends").status is Status.HOLDS
@@ -545,6 +543,5 @@ FAR_PARAMETER = """
 @pytest.mark.parametrize(
     "form", [("Count", "50"), ("Count?", "50"), ("Set[Count]", "{50}"), ("Seq[0..1, Count]", "[50]")]
 )
-@pytest.mark.every_commit
 def test_a_livelock_cannot_put_off_a_fair_step_with_a_fixed_parameter(form):
     assert answer(FAR_PARAMETER.format(*form)) != VIOLATED

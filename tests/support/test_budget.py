@@ -48,7 +48,6 @@ def test_a_stop_is_passed_on_with_its_cause(why):
     assert isinstance(stop, KeyboardInterrupt) == (why == "interrupted")
 
 
-@pytest.mark.every_commit
 def test_optional_work_does_not_hide_the_stop_of_another_budget():
     own, other = Budget(0), Budget(0)
     with own.suppress_own_stop():

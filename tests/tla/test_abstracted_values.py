@@ -31,7 +31,7 @@ from tests.fuzz.solvers import solving_here
 from tests.tla.importing import direct_verdict_of, written
 from tests.tla.random_proofs import random_module_to_abstract
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 OPTIONS = ProofOptions(timeout=5.0, explore=0.0, cache=False, jobs=1)
 BRIEF = replace(

@@ -10,8 +10,6 @@ from quorate.tla.request import Request
 
 from tests.tla.importing import direct_verdict_of, result_of, verdict_of, written
 
-pytestmark = pytest.mark.every_commit
-
 HEAD = "EXTENDS Integers, Apalache, Variants\nVARIABLE x\n"
 OWN_COPY = "---- MODULE Apalache ----\nSkolem(e) == FALSE\nGen(n) == n\n====\n"
 USES_COPY = "EXTENDS Apalache\nASSUME ~Skolem(TRUE) /\\ Gen(2) = 2\nVARIABLE x\nInit == x = 0\nNext == x' = x"

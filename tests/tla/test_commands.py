@@ -102,7 +102,6 @@ def test_a_proof_names_each_setting_that_the_import_fixed(quorate):
         ("x \\in {a} \\cup 3..N", False, ["N == 2", "a_is_as_configured"]),
     ],
 )
-@pytest.mark.every_commit
 def test_a_setting_is_fixed_if_another_value_would_lose_initial_states(init, unbounded, fixed, tmp_path):
     text = f"CONSTANTS N, S, a, b\nVARIABLE x\nBoth == {{a, b}}\nInit == {init}\nNext == UNCHANGED x"
     path = written(tmp_path, text + "\n-- CONSTANTS N = 2 S = {a, b} a = a b = b")
@@ -252,7 +251,6 @@ def test_a_definition_that_hides_one_of_the_library_gets_a_warning(quorate):
         ("Cardinality([kids |-> {[kids |-> {x}]}].kids) = 0", "the field `kids`"),
     ],
 )
-@pytest.mark.every_commit
 def test_a_value_without_a_translation_is_not_folded_away(formula, words, tmp_path):
     lists = "Cons(v, r) == [val |-> v, next |-> r]\nIsLast(r) == r.next = Nil"
     text = f"CONSTANT Nil\nVARIABLE x\n{lists}\nInit == x = 0\nNext == x' = (x + 1) % 101\nInv == x = 100 => {formula}"
@@ -273,7 +271,6 @@ def test_a_key_far_beyond_the_stored_ones_is_refused_for_its_range(tmp_path):
 
 
 @pytest.mark.parametrize("start", ["<<1>>", "<<>>", "[i \\in 1..3 |-> i]"])
-@pytest.mark.every_commit
 def test_the_length_of_a_late_string_is_not_that_of_the_sequence(start, tmp_path):
     text = f"VARIABLES x, y\nInit == x = 0 /\\ y = {start}\nInv == Len(y) # 2\n"
     text += (
@@ -544,7 +541,6 @@ Kept == y < 9
         ("fair Up", "fair Up\nfair Back"),
     ],
 )
-@pytest.mark.every_commit
 def test_the_comparison_notices_a_wrong_translation(right, wrong, tmp_path, monkeypatch):
     def write(*arguments, correct=importer.write_spec):
         found = correct(*arguments)
@@ -558,7 +554,6 @@ def test_the_comparison_notices_a_wrong_translation(right, wrong, tmp_path, monk
 @pytest.mark.parametrize(
     ("right", "wrong"), [("x < 7", "x < 3"), ("x + 1", "x + 2"), ("eventually x == 3", "eventually x == 0")]
 )
-@pytest.mark.every_commit
 def test_the_replay_notices_a_false_counterexample(right, wrong, tmp_path, monkeypatch):
     def write(*arguments, correct=importer.write_spec):
         found = correct(*arguments)
@@ -652,7 +647,6 @@ View == <<x, y, Some>>
     ("late", "config", "warnings"),
     [("Some", "", 1), ("Listed(Site)[1]", "", 1), ("y", "VIEW View", 1), (r"CHOOSE s \in Site : s = y", "", 0)],
 )
-@pytest.mark.every_commit
 def test_a_tie_with_an_unknown_order_in_any_state_is_reported(late, config, warnings, quorate):
     code, output = quorate(
         "check Lock.tla --jobs 1", replaced(CHOOSING, ("LATE", late)), f"SPECIFICATION Spec {config}"

@@ -45,7 +45,6 @@ def searched(directory, text, **request):
     return prove_by_search(ModuleTranslation(Request(written(directory, text), **request)), OPTIONS)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("command", ["infer Main.tla", "prove Main.tla", "ci"])
 def test_a_search_proves_a_module_without_constants_but_not_its_mutant(command, tmp_path, monkeypatch, capfd):
     monkeypatch.chdir(tmp_path)
@@ -58,7 +57,6 @@ def test_a_search_proves_a_module_without_constants_but_not_its_mutant(command, 
     assert run([*command.split(), "--jobs=1"]) != 0
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "edits",
     [
@@ -76,13 +74,11 @@ def test_a_search_of_a_part_of_the_behaviours_is_not_a_proof(edits, tmp_path):
     assert searched(tmp_path, replaced(DIAL, *edits)) is None
 
 
-@pytest.mark.every_commit
 def test_a_search_that_reaches_its_limit_is_not_a_proof(tmp_path, monkeypatch):
     monkeypatch.setattr(by_search, "_MAX_STATES", 10)
     assert searched(tmp_path, replaced(DIAL, ("(x * 3) % 26", "(x + 3) % 3000"))) is None
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("formula", ["[](x # 7) /\\ <>(x = 7)", "[][x' > x]_x", "x = 3", "[]<>(x = 7)"])
 def test_a_search_does_not_pass_with_a_false_property(formula, tmp_path):
     text = replaced(DIAL, ("Inv ==", f"Claim == {formula}\nInv =="), ("INVARIANT", "PROPERTY Claim INVARIANT"))
@@ -98,7 +94,6 @@ def test_a_search_names_what_it_does_not_prove(tmp_path):
     assert searched(tmp_path, DIAL, lemmas=["x > 0"]) is None
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("text", "assumed", "mistake"),
     [
@@ -137,7 +132,6 @@ Sane == C > 0"""
     assert [each.formula for each in propose_conjuncts(proof.runs, proof.module)] == ["A < B", "Above(B)"]
 
 
-@pytest.mark.every_commit
 def test_a_conjunct_with_an_infinite_set_is_not_assumed(tmp_path):
     text = replaced(TANK, ("level <= Top\n", "level <= Top /\\ Mark < Top /\\ \\A n \\in Nat : n # Top\n"))
     proof = ModuleTranslation(Request(written(tmp_path, text)))
@@ -163,7 +157,6 @@ Low == z <= N
 ===="""
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("copy", ["x", "IF N = 0 THEN 5 ELSE x"])
 def test_a_repair_must_prove_the_algorithm_and_its_stale_translation(copy, tmp_path):
     (tmp_path / "Stale.tla").write_text(STALE.replace("COPY", copy))

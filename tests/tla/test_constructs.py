@@ -20,18 +20,17 @@ each_direct_model = pytest.mark.parametrize(
 
 
 @each_model
-@pytest.mark.every_commit
 def test_a_model_has_the_result_of_tlc(model, tmp_path):
     assert result_of(verdict_of(written(tmp_path, model.text))) == model.result
 
 
 @each_direct_model
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_model_has_the_result_of_tlc_without_a_translation(model, tmp_path):
     assert result_of(direct_verdict_of(written(tmp_path, model.text))) == model.result
 
 
+@pytest.mark.costly(per_commit=19)
 @each_model
 @pytest.mark.slow
 @pytest.mark.parametrize("unbounded", [False, True])
@@ -41,6 +40,7 @@ def test_a_spec_that_is_kept_is_formatted_and_narrow(model, unbounded, tmp_path)
     assert max(map(len, source.lines)) <= 120
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("module", sorted({module for module, _, _ in EXAMPLES}))
 def test_each_operator_of_the_library_has_its_value(module, tmp_path):

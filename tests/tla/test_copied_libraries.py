@@ -7,7 +7,7 @@ from quorate.cli import run
 
 from tests.tla.importing import written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 RANGE = "Range(g) == {g[u] : u \\in DOMAIN g}\n"
 INJECTIVE = "IsInjective(g) ==\n  \\A u, v \\in DOMAIN g : g[u] = g[v] (* so *) => u = v\n"

@@ -9,8 +9,6 @@ from quorate.tla.request import ForImport, Request
 
 from tests.tla.importing import result_of, verdict_of, written
 
-pytestmark = pytest.mark.every_commit
-
 LATE = r"""VARIABLES x, st, q, r, s, table
 Init == /\ x = 0 /\ st = [n \in {"p", "q"} |-> "a"] /\ q = <<TRUE>> /\ r = [a |-> 1] /\ s = {1}
         /\ table = [i \in 0..139 |-> [n \in {"p"} |-> 0]]

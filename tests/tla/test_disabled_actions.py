@@ -92,7 +92,6 @@ def reported(directory: Path, action: str, rest: str = "") -> set[tuple[str, Sev
     return {(x.code, x.severity) for x in diagnostics_of(directory, f"{HEAD}Act(n) == {action}{NEXT}{rest}{PART}")}
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("action", DISABLED)
 def test_an_action_that_is_always_disabled_is_an_error(action: str, tmp_path: Path) -> None:
     assert reported(tmp_path, action) == {("Q1152", Severity.ERROR)}

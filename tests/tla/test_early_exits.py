@@ -59,7 +59,6 @@ Inv == Has(1)
 -- CONSTANT N = 3 INVARIANT Inv"""
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("body", "is_proved"),
     [
@@ -84,7 +83,6 @@ Later == LAST = <<>> \/ s # <<>>
 -- INVARIANTS Inv Later"""
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("last", ["<<>>", "<<1>>"])
 @pytest.mark.parametrize(
     ("body", "claim"),

@@ -11,8 +11,6 @@ from quorate.tla.request import ForImport, Request
 
 from tests.tla.importing import result_of, verdict_of, written
 
-pytestmark = pytest.mark.every_commit
-
 START = "VARIABLE x\nInit == x = 0\n"
 EAGER = "Ok(d) == x >= 2 \\/ d > 0\nInv == Ok(8 \\div ((2 - x) * (2 - x)))\n-- INVARIANT Inv\n"
 ONE = "<<1, 1>>[x + 1]"

@@ -9,8 +9,6 @@ from tests.edits import replaced
 from tests.tla.importing import written
 from tests.tla.random_forms import random_recursion, random_update
 
-pytestmark = pytest.mark.every_commit
-
 
 def translated(directory, text, **request):
     return ModuleTranslation(Request(written(directory, text), **request)).spec

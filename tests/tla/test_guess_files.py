@@ -84,7 +84,6 @@ def test_a_bad_guess_is_reported_with_its_place_and_spoils_no_other(tmp_path, te
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_guess_cannot_give_a_name_of_the_module_another_meaning(tmp_path):
     guesses = read(tmp_path, "Mutex == TRUE\nInit == FALSE\nUses == Init => free\nLeave(n) == FALSE")
     assert [each.name for each in guesses.definitions_for(guesses.remaining)] == ["Mutex_2", "Init_2"]

@@ -113,7 +113,6 @@ OUTSIDE = [
 ]
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("text", MISSPELT)
 def test_a_field_that_the_record_never_has_is_an_error(text: str, tmp_path: Path) -> None:
     (error,) = diagnostics_of(tmp_path, NODES + text + NEXT + PART)

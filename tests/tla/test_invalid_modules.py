@@ -65,7 +65,6 @@ def with_definitions(directory: Path, text: str) -> Import:
         "INSTANCE B WITH c <- 1 F(inner) == 1",
     ],
 )  # fmt: skip
-@pytest.mark.every_commit
 def test_a_name_that_hides_another_is_refused(text: str, tmp_path: Path) -> None:
     with pytest.raises(BadModule, match="is already declared"):
         with_definitions(tmp_path, text)

@@ -40,6 +40,7 @@ def toggle(definition, invariant):
     return f"VARIABLE x\nT == {definition}\nInit == x = 0\nNext == x' = 1 - x\nInv == {invariant}"
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.compiler
 @pytest.mark.parametrize("name", CHAINS)
@@ -50,7 +51,6 @@ def test_a_flat_chain_is_not_nesting_and_keeps_its_value(quorate, name):
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_chain_of_the_users_own_operator_keeps_its_grouping(tmp_path):
     chain = r" \o ".join("1" * 40)
     write_module(tmp_path, "M", "EXTENDS Integers\na \\o b == a - b\n" + toggle(chain, "T = -38"))
@@ -99,7 +99,6 @@ def shape(node):
     return node.type, node.byte_range, [*map(shape, node.children)]
 
 
-@pytest.mark.every_commit
 def test_a_line_in_several_rows_has_the_same_syntax_tree(monkeypatch):
     text = r"""---- MODULE M ----
 A == /\ x = <<"éééééé", 1, 2>> \/ (/\ y ∈ {1, 2, 3} \/ z) \/ "a /\ b" = [u |-> 1, v |-> 2]
@@ -119,7 +118,6 @@ ASSUME /\ first \/ second \/ third \/ fourth
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_list_goes_on_after_the_last_column_that_the_parser_can_count(quorate):
     items = "\n  /\\ x = 1\n  /\\ x = 2" + " " * 33_000 + r"\/ x < 2"
     assert quorate("check", toggle(items, "T"), "--jobs", "1")[0] == 1

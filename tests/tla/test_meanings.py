@@ -22,8 +22,6 @@ from quorate.verdict import Verdict
 
 from tests.tla.importing import result_of, verdict_of, written
 
-pytestmark = pytest.mark.every_commit
-
 COUNTER = "VARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\n"
 
 

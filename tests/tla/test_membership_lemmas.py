@@ -43,6 +43,7 @@ def prove(directory, text, options=OPTIONS):
     return prove_with_algorithm(ModuleTranslation(Request(written(directory, text))), options)
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.parametrize(
     ("start", "step", "has_lemma"),
     [
@@ -70,14 +71,12 @@ def test_a_variable_gets_an_inductive_lemma_if_its_numbers_come_from_a_constant_
     assert ("x_stays_in_its_sets" in {result.name for result in verdict.properties}) == has_lemma
 
 
-@pytest.mark.every_commit
 def test_no_lemma_needs_to_say_that_a_sender_is_a_node(tmp_path):
     assert prove(tmp_path, ACKS).assurance is Assurance.PROVED
     stranger = replaced(ACKS, ("from |-> n,", "from |-> IF N > 2 THEN n + 1 ELSE n,"))
     assert prove(tmp_path, stranger).assurance is not Assurance.PROVED
 
 
-@pytest.mark.every_commit
 @pytest.mark.compiler
 @pytest.mark.parametrize("explore", [0.0, 1.0])
 @pytest.mark.parametrize("claim", ["y \\in {0, 1}", "x < 2"])

@@ -90,7 +90,6 @@ def output_of(capsys: pytest.CaptureFixture[str]) -> str:
     return " ".join("".join(capsys.readouterr()).split())
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("command", ["check", "lint", "prove", "infer"])
 @pytest.mark.parametrize("code", MISTAKES)
 def test_a_mistake_fails_the_command(code, command, tmp_path: Path, capsys):
@@ -140,7 +139,6 @@ def test_a_key_outside_of_the_domain_in_some_state_is_a_warning(command, limit, 
     assert output_of(capsys).count("warning[Q1151]") == warnings
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("command", ["check", "prove", "infer"])
 def test_an_action_that_no_state_enables_fails_the_command(command, tmp_path: Path, capsys):
     assert run([command, written(tmp_path, LOCK)]) == 2
@@ -175,6 +173,7 @@ def test_a_proof_shows_that_an_action_is_disabled_in_infinitely_many_states(tmp_
     assert "error[Q1152]" in output_of(capsys)
 
 
+@pytest.mark.costly(per_commit=4)
 @pytest.mark.parametrize("action", ALWAYS_DISABLED)
 def test_a_search_shows_that_an_unchanged_disables_a_branch(action, tmp_path: Path, capsys):
     assert run(["check", written(tmp_path, f"{STEPS}Act == {action}\nNext == Free \\/ Act\n")]) == 2

@@ -7,8 +7,6 @@ from quorate.source import SpecError
 
 from tests.tla.importing import verdict_of, written
 
-pytestmark = pytest.mark.every_commit
-
 
 def outcome(directory: Path, text: str) -> int | str:
     """The value of `V`, or the message with which the model is refused."""

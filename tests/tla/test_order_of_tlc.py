@@ -43,7 +43,6 @@ def run_tlc(path, *, writes_traces=False):
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 @each_model
 def test_a_check_has_the_result_of_tlc_or_warns(model, tmp_path):
     verdict, lines = check_directly(written(tmp_path, model.text))
@@ -59,7 +58,6 @@ def test_a_translation_has_the_same_result_and_warning(model, tmp_path):
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_tie_without_a_warning_needs_no_assumption_of_symmetry(tmp_path):
     text = r"""CONSTANT Node
 VARIABLE x
@@ -115,7 +113,6 @@ def known_picks(directory, seed):
 
 @pytest.mark.compiler
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_both_evaluators_agree_on_random_ties(tmp_path):
     counts = [len(known_picks(tmp_path, seed)[1]) for seed in range(100 if THOROUGH else 12)]
     assert 6 * len(counts) < sum(counts) < 12 * len(counts)

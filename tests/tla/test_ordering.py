@@ -27,7 +27,6 @@ Next == s # {{}} /\\ s' = {{e \\in s: Cardinality({{e, CHOOSE x \\in s: TRUE}}) 
         ["Early", "n1", "n2", "Late"],
     ],
 )
-@pytest.mark.every_commit
 def test_kinds_that_a_spec_orders_otherwise(values, tmp_path):
     assert result_of(verdict_of(written(tmp_path, DRAIN.format(", ".join(values))))) == str(len(values) + 1)
 

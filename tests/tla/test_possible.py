@@ -10,7 +10,7 @@ from quorate.verdict import Status
 from tests.entry_points import WAYS, run_through
 from tests.tla.importing import force_translation, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 RING = r"""VARIABLE n
 Init == n = 0
@@ -191,7 +191,6 @@ Short == TLCGet("stats").diameter <= 3
 """
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("module", "config", "name"),
     [

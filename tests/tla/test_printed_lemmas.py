@@ -119,6 +119,7 @@ def walk_together(first, second, chance):
         other = next(each for each in second.successors(other) if second.values(each) == first.values(one))
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(8 if THOROUGH else 1))
 @pytest.mark.parametrize("name", MODULES)
@@ -162,6 +163,7 @@ def test_tlc_evaluates_random_lemmas(name, tmp_path):
     assert "No error has been found" in output, output
 
 
+@pytest.mark.costly(per_commit=2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "lemma", "expected"),

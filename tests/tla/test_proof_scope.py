@@ -9,8 +9,6 @@ from tests.fuzz.solvers import solving_here
 from tests.prove.proving import verdict
 from tests.tla.importing import without_usual_remarks, written
 
-pytestmark = pytest.mark.every_commit
-
 MODULE = """CONSTANTS S, Nil, N, Ids
 VARIABLE x
 Init == {}

@@ -21,7 +21,7 @@ from tests.fuzz.solvers import solving_here
 from tests.tla.importing import direct_verdict_of, models, without_usual_remarks, written
 from tests.tla.random_proofs import INSTANCES, random_module_to_prove
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 MODELS = {each.name: each for each in models("proofs.txt")}
 MUTANTS = [(name, *x) for name, each in MODELS.items() for x in re.findall(r"(?m)^!! (.*?) ==> (.*)", each.text)]
@@ -54,12 +54,14 @@ def quorate(tmp_path, monkeypatch, capfd):
     return command
 
 
+@pytest.mark.costly(per_commit=10)
 @pytest.mark.parametrize("name", MODELS)
 def test_a_module_is_proved(name, tmp_path):
     assert without_usual_remarks(answer(proof(tmp_path, MODELS[name].text))[0]) == MODELS[name].result
     assert any(each == name for each, _, _ in MUTANTS)
 
 
+@pytest.mark.costly(per_commit=6)
 @pytest.mark.parametrize(("name", "old", "new"), MUTANTS)
 def test_its_mutant_is_not(name, old, new, tmp_path):
     assert MODELS[name].text.index(old) < MODELS[name].text.index("!!")

@@ -45,7 +45,6 @@ Adds == total = Sum(cash, Till)
         ("f[x] +", r"f[CHOOSE y \in S : \A z \in S : f[z] <= f[y]] +", False, "violated"),
     ],
 )
-@pytest.mark.every_commit
 def test_a_recursion_is_a_sum_only_if_it_adds_each_element_once(old, new, is_sum, result, tmp_path):
     module = replaced(TILLS, (old, new))
     assert ("decreases" not in imported(tmp_path, module)) is is_sum
@@ -53,7 +52,6 @@ def test_a_recursion_is_a_sum_only_if_it_adds_each_element_once(old, new, is_sum
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_a_recursive_sum_is_proved_and_its_mutant_is_not(tmp_path):
     assert verdict(imported(tmp_path, TILLS)).assurance is Assurance.PROVED
     assert fails_an_obligation(imported(tmp_path, replaced(TILLS, ("total + 1", "total + cash[t] + 1"))))

@@ -71,7 +71,6 @@ def quorate(tmp_path, monkeypatch, capfd):
     return command
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("text", "assumed", "mistake"),
     [
@@ -111,7 +110,6 @@ def test_a_violation_of_the_configuration_blames_no_constant(quorate):
     assert code == 1 and "does not have" not in said and "quorate infer" not in said
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "settings", ["", '[[module]]\npath = "*.tla"\n', '[[module]]\npath = "Main.tla"\nassurance = "proved"\n']
 )
@@ -145,6 +143,7 @@ def test_a_saved_proof_keeps_the_options_and_leaves_out_liveness(quorate, capfd)
     )
 
 
+@pytest.mark.costly
 def test_a_saved_proof_follows_its_configuration_and_can_grow(quorate):
     assert quorate("infer Main.tla --write", SEATS)[0] == 0
     assert quorate("prove MainProved.tla", f"{SEATS} Paid\nPaid == paid >= 0")[0] == 1
@@ -152,6 +151,7 @@ def test_a_saved_proof_follows_its_configuration_and_can_grow(quorate):
     assert re.findall("ASSUME (.*)", Path("MainProved.tla").read_text()) == ["Capacity >= 0", "Price >= 0"]
 
 
+@pytest.mark.costly
 def test_prove_names_a_saved_proof_and_ci_takes_none_of_another_module(quorate):
     assert quorate("infer Main.tla --write", SEATS)[0] == 0
     code, said = quorate("prove Main.tla")
@@ -175,7 +175,6 @@ def test_reports_for_tools_name_the_assumptions_and_what_is_not_covered(quorate)
     assert '"not covered" value="errors in unused values, 32-bit overflow, Low"' in report
 
 
-@pytest.mark.every_commit
 def test_ci_finds_a_renamed_proof_and_refuses_one_that_fits_no_model(quorate):
     assert quorate("infer Main.tla --write", SEATS)[0] == 0
     Path("Mine.tla").write_text(Path("MainProved.tla").read_text().replace("MainProved", "Mine"))
@@ -190,6 +189,7 @@ def test_ci_finds_a_renamed_proof_and_refuses_one_that_fits_no_model(quorate):
     assert code == 2 and "`Mine.tla` is for `Main.cfg`, which is not listed for `Main.tla`" in said
 
 
+@pytest.mark.costly
 def test_the_proof_of_another_configuration_is_never_replaced(quorate):
     config = Path(written(Path.cwd(), SEATS)).with_suffix(".cfg")
     for directory in map(Path, "xy"):
@@ -208,7 +208,6 @@ def test_the_proof_of_another_configuration_is_never_replaced(quorate):
     assert code == 0 and "1 proof" in said
 
 
-@pytest.mark.every_commit
 def test_a_saved_proof_cannot_leave_out_what_the_settings_want_proved(quorate):
     _settings('assurance = "proved"', 'without = ["Small"]')
     text = f"{SEATS} Small Paid\nSmall == taken < 9\nPaid == paid < 9"
@@ -230,6 +229,7 @@ def test_an_unedited_proof_is_replaced(quorate):
     assert "Price" not in Path("MainProved.tla").read_text()
 
 
+@pytest.mark.costly
 def test_an_edited_proof_keeps_each_byte(quorate):
     assert quorate("infer Main.tla --write", SEATS)[0] == 0
     saved = Path("MainProved.tla")
@@ -287,7 +287,6 @@ def test_lemmas_that_the_module_cannot_read_get_one_answer(quorate, monkeypatch)
     assert "no lemmas" not in said and "proved with" not in said
 
 
-@pytest.mark.every_commit
 def test_a_postponed_comparison_comes_before_any_proof_is_reported(tmp_path, monkeypatch):
     def differ(_):
         raise Difference("planted")
@@ -324,7 +323,6 @@ def save_proof(tmp_path, text, body, options="", bases=""):
     Path("Saved.tla").write_text(f"{head}EXTENDS {bases}{module.stem}\n{body}\n====\n")
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("settings", "body", "options", "error"),
     [
@@ -339,7 +337,6 @@ def test_a_saved_proof_that_does_not_fit_its_model_is_refused(settings, body, op
     assert code == 2 and error in said
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("definition", ["Inv == TRUE", "Next == FALSE"])
 def test_a_saved_proof_cannot_replace_a_definition_of_its_model(definition, quorate, tmp_path):
     Path("Other.tla").write_text(f"---- MODULE Other ----\n{definition}\n====\n")
@@ -348,7 +345,6 @@ def test_a_saved_proof_cannot_replace_a_definition_of_its_model(definition, quor
     assert code == 2 and "hides or cannot see" in said
 
 
-@pytest.mark.every_commit
 def test_a_saved_proof_names_what_it_takes_from_elsewhere(quorate, tmp_path):
     module = Path(written(tmp_path, STEPS)).stem
     Path("Shared.tla").write_text(f"---- MODULE Shared ----\nEXTENDS {module}\nASSUME N > 1\n====\n")
@@ -357,7 +353,6 @@ def test_a_saved_proof_names_what_it_takes_from_elsewhere(quorate, tmp_path):
     assert code == 0 and "proved, but it assumes N > 1; not covered: the translation that `--retranslate`" in said
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(("first", "code"), [("aa", 0), ("bb", 1)])
 def test_the_words_of_a_saved_proof_keep_the_order_of_its_model(first, code, quorate, tmp_path):
     text = rf"""VARIABLE x

@@ -7,7 +7,7 @@ from quorate.tla.request import Request
 
 from tests.tla.importing import without_usual_remarks, written
 
-pytestmark = [pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture

@@ -17,7 +17,7 @@ from quorate.report.processes import infer_processes
 from tests.edits import replaced
 from tests.tla.importing import direct_verdict_of, force_translation, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 LEASE = r"""CONSTANTS Client, Boss
 VARIABLES holds, msgs, turn

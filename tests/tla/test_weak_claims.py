@@ -8,7 +8,7 @@ from quorate.cli import run
 
 from tests.tla.importing import force_translation, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 ACCOUNT = r"""VARIABLE balance
 Init == balance = 2

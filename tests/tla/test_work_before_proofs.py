@@ -87,7 +87,6 @@ def test_a_costly_state_is_not_evaluated_before_the_proof(text, tmp_path):
 
 
 @pytest.mark.usefixtures("little_work")
-@pytest.mark.every_commit
 @pytest.mark.slow
 def test_a_costly_state_is_compared_in_the_end(tmp_path, monkeypatch):
     imported = Import(Request(written(tmp_path, RELATION.replace("LAST", "7")), purpose=ForProof()))
@@ -148,7 +147,6 @@ Inv == mode \in {"idle", "busy"}
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 def test_the_steps_of_another_spec_prove_nothing(tmp_path):
     right = ModuleTranslation(Request(written(tmp_path, LEDGER))).spec
     wrong = ModuleTranslation(Request(written(tmp_path, replaced(LEDGER, ("low < high /\\", "low <= high /\\"))))).spec
@@ -208,7 +206,6 @@ Inv == \A r \in 0..Last : \A n \in sent[r] : n >= 0
 
 
 @pytest.mark.slow
-@pytest.mark.every_commit
 @pytest.mark.parametrize(("assumption", "size"), [("TRUE", 2), ("Cardinality(Node) > 2", 3)])
 def test_costly_states_are_compared_with_smaller_sets_if_these_are_allowed(assumption, size, tmp_path, monkeypatch):
     monkeypatch.setattr(samples, "_MAX_BRIEF_WORK", 100)

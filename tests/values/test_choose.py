@@ -42,7 +42,6 @@ def election(more: str, leader: str = "choose n in known") -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ["plain", "reduced"])
-@pytest.mark.every_commit
 def test_only_the_chosen_sorts_lose_their_symmetry(engine: str) -> None:
     first = "(choose v in {Vote(n, true) for n in Node}).node"
     goals = (

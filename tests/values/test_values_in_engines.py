@@ -32,6 +32,7 @@ def test_the_interpreter_finds_the_stated_values(name: str) -> None:
     assert verdict.outcome is Outcome.PASSED
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.slow
 @each_spec
 def test_native_code_agrees(name: str) -> None:
@@ -39,12 +40,14 @@ def test_native_code_agrees(name: str) -> None:
     assert interpreted == compiled
 
 
+@pytest.mark.costly(per_commit=3)
 @pytest.mark.slow
 @each_spec
 def test_the_exported_module_agrees(name: str) -> None:
     assert export.export_agrees(case(name)) is None
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_engines_agree_on_random_specs() -> None:
     checks = ["compiled_code_agrees", "export_agrees", "meanings_agree", "steps_agree", "bounded_runs_agree"]

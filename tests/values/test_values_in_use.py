@@ -67,7 +67,6 @@ def test_an_undefined_operation_is_reported_in_the_words_of_the_spec(line: str) 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("line", FAULTS)
-@pytest.mark.every_commit
 def test_native_code_finds_the_same_fault(line: str) -> None:
     case = Case(replaced(SETTING, ("{}", line)))
     interpreted, native = both(case.spec, case.decl)
@@ -178,7 +177,6 @@ def test_queues_division_unions_and_subsets_are_proved_for_every_size() -> None:
     ("name", "old", "new"),
     [("Past", "[clock]", "[N]"), ("Even", "k / 2 * 2", "k / 2"), ("Up", "n in some:", "n in Node:")],
 )
-@pytest.mark.every_commit
 def test_a_mistake_in_these_operations_is_not_proved(name: str, old: str, new: str) -> None:
     assert statuses(replaced(PROVED, (old, new)))[name] is not Status.HOLDS
 

@@ -219,6 +219,7 @@ def searched(text: str, reductions=Reductions.ALL, progress=None, *, stop=False,
     return search(question, split(question), options, progress, reductions=reductions, census=True)
 
 
+@pytest.mark.costly(per_commit=6)
 @pytest.mark.parametrize("reductions", ALONE, ids=lambda each: each.name)
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=pytest.mark.slow if name in ("election", "wide") else ()) for name in SPECS]

@@ -65,11 +65,11 @@ def searched(*goals, progress=None, **options):
     return result.end, {"undefined" if each.subject == ERROR else goals[each.subject] for each in found}
 
 
+@pytest.mark.costly
 def test_aggregates_are_decided():
     assert searched(*NOT_HIT, *HIT) == (End.COMPLETE, set(HIT))
 
 
-@pytest.mark.every_commit
 def test_an_undefined_term_is_reported_and_hides_no_violation():
     hidden = "invariant: (sum m in Meter: 12 / (5 - m.used)) < 14 * 12"
     assert searched(hidden, NOT_HIT[0]) == (End.COMPLETE, {"undefined", hidden})

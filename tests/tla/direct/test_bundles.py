@@ -6,7 +6,7 @@ from quorate.tla.direct.search.safety import FinishedSearch
 
 from tests.tla.importing import direct_verdict_of, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 
 @pytest.mark.parametrize("has_view", [False, True])

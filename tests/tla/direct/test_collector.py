@@ -17,7 +17,7 @@ from tests.tla.direct.random_modules import random_module
 from tests.tla.direct.symmetric_modules import random_symmetric_module
 from tests.tla.importing import direct_verdict_of, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 _ALL = Options(threads=3, stop_at_first=False, ends_early=False, depth=4)
 _FAIR = r"""

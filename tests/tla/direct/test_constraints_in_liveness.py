@@ -44,7 +44,6 @@ Ends == <>(x = 2)
 """
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("config", "reached"),
     [("CONSTRAINT Small", 1), ("CONSTRAINT Loose Small ACTION_CONSTRAINT Loose", 1), ("CONSTRAINT Loose", 0)],

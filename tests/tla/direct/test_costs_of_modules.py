@@ -15,7 +15,7 @@ from quorate.verdict import Status
 
 from tests.tla.importing import direct_verdict_of, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 _SETS = "EXTENDS Integers, FiniteSets, FiniteSetsExt, TLC\nVARIABLE x\n"
 _CLOCK = r"""VARIABLES hour, day

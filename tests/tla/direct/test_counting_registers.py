@@ -6,7 +6,7 @@ from quorate.cli import run
 
 from tests.tla.importing import written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 _MODULE = r"""EXTENDS Integers, TLC
 VARIABLES x, y

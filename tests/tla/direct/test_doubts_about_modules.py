@@ -13,7 +13,7 @@ from quorate.verdict import Outcome, Status
 from tests.entry_points import WAYS, exit_code, run_through, write_project
 from tests.tla.importing import direct_verdict_of, force_translation
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 HEAD = "---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC, Json\n"
 STEPS = "INIT Init NEXT Next CHECK_DEADLOCK FALSE "

@@ -30,7 +30,7 @@ from tests.edits import replaced
 from tests.tla.direct.partial_code import omit_at_random
 from tests.tla.importing import direct_verdict_of, models, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 MAILBOXES = r"""CONSTANT Node, None
 VARIABLES box, sent, last

@@ -46,7 +46,6 @@ def is_repeated(verdict):
     return any("repeated with a larger heap" in note for note in verdict.notes)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("mode", [CompileMode.NEVER, CompileMode.AT_ONCE])
 def test_a_search_that_outgrows_the_heap_has_all_states_and_runs(mode, units, tmp_path, monkeypatch):
     monkeypatch.setattr(acceleration, "COMPILE_MODE", mode)
@@ -68,6 +67,7 @@ def test_a_search_that_outgrows_the_heap_has_all_states_and_runs(mode, units, tm
     assert compiled_units == ({2, 32} if mode is CompileMode.AT_ONCE else set())
 
 
+@pytest.mark.costly
 def test_liveness_gets_the_larger_heap(units, tmp_path):
     verdict = direct_verdict_of(written(tmp_path, _TREE + "PROPERTY Ends"), _OPTIONS)
     assert result_of(verdict) == str(_STATES) and is_repeated(verdict)

@@ -18,7 +18,7 @@ from quorate.verdict import Assurance, Status, Verdict
 from tests.tla.direct.random_modules import random_module
 from tests.tla.importing import direct_verdict_of, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 _TREES = r"""CONSTANT Node
 VARIABLES node, noise

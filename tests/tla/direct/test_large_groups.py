@@ -17,7 +17,7 @@ from tests.tla.direct.symmetric_modules import LARGE_CONSTANTS, VIEWS, random_sy
 from tests.tla.direct.test_orbits import compared, note_of
 from tests.tla.importing import direct_verdict_of, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 _ALL = Options(threads=2, stop_at_first=False, ends_early=False)
 _SEEDS = range(300 if THOROUGH else 15)

@@ -19,7 +19,7 @@ from tests.catalogue import THOROUGH
 from tests.export.tlc import is_violated, needs_tlc, tlc
 from tests.tla.importing import direct_verdict_of, force_translation, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 _TWO = r"""VARIABLES x, y
 vars == <<x, y>>

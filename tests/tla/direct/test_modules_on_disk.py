@@ -27,7 +27,7 @@ from tests.tla.direct.random_modules import random_module
 from tests.tla.direct.symmetric_modules import LARGE_CONSTANTS, random_symmetric_module, summary
 from tests.tla.importing import direct_verdict_of, models, result_of, was_repeated, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 ROOM = 128
 LOGS = r"""CONSTANT Node, Most

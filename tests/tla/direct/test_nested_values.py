@@ -8,6 +8,7 @@ from tests.tla.importing import written
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("link", ["[parent |-> tip, height |-> n]", "<<n, tip>>", "{tip}"])
 def test_a_run_with_a_deeply_nested_value_is_shown(link, tmp_path, capsys):
     text = f"VARIABLES tip, n\nInit == tip = {{}} /\\ n = 0\nNext == tip' = {link} /\\ n' = n + 1\nInv == n < 260"

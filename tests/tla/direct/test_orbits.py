@@ -16,7 +16,7 @@ from tests.catalogue import THOROUGH
 from tests.tla.direct.symmetric_modules import random_symmetric_module, summary
 from tests.tla.importing import direct_verdict_of, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 _ALL = Options(threads=2, stop_at_first=False, ends_early=False)
 

@@ -16,7 +16,7 @@ from tests.edits import replaced
 from tests.tla.direct.symmetric_modules import random_fair_module
 from tests.tla.importing import written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 _ALL = Options(threads=2, stop_at_first=False, ends_early=False)
 

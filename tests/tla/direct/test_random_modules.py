@@ -15,7 +15,7 @@ from tests.tla.direct.partial_code import omit_at_random
 from tests.tla.direct.random_modules import random_module, random_possible_module, random_temporal_module
 from tests.tla.importing import direct_verdict_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 _ALL = Options(threads=2, stop_at_first=False)
 

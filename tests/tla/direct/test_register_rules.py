@@ -231,7 +231,6 @@ def test_the_reference_alone_warns_of_values_of_different_kinds(formula, is_flag
         assert (code, "Q1113" in output) == (255 * is_flagged, is_flagged)
 
 
-@pytest.mark.every_commit
 def test_a_register_does_not_make_a_random_comparison_pass(tmp_path):
     passed = set()
     for seed in range(150):
@@ -255,7 +254,6 @@ def test_a_listed_union_and_a_drawn_constant_get_the_warning(text, tmp_path, cap
     assert run(["tlc", written(tmp_path, f"VARIABLE x\n{text}")]) == 255 and "Q1113" in capsys.readouterr().err
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(("value", "code"), [(7, 0), (3, 12)])
 def test_a_search_reads_the_register_that_a_long_assumption_sets(value, code, tlc, monkeypatch):
     monkeypatch.setattr("quorate.tla.direct.check.BRIEF_WORK", 50)
@@ -318,7 +316,6 @@ def test_an_exit_from_the_last_level_decides_a_register_only_after_a_single_run(
     assert verdict.properties[-1].status.name == status
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "start",
     [

@@ -9,7 +9,7 @@ from quorate.verdict import Assurance
 
 from tests.tla.importing import written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 MODULE = r"""EXTENDS Integers, Sequences, FiniteSets, TLC, Randomization
 CONSTANT Node

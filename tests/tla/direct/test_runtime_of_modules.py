@@ -89,6 +89,7 @@ def test_it_compiles_without_warnings(file, macros):
     assert (ran.returncode, ran.stderr) == (0, "")
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 def test_it_uses_only_its_own_memory(tmp_path):
     """This also tests the code without vector instructions. The sanitizer does not see masked loads anyway."""
@@ -96,6 +97,7 @@ def test_it_uses_only_its_own_memory(tmp_path):
     assert (done.returncode, done.stdout) == (0, "clean\n"), done.stderr
 
 
+@pytest.mark.costly
 @pytest.mark.slow
 @pytest.mark.parametrize(("section", "states"), [("", 31**3), ("-- SYMMETRY Symmetry", 31 * 32 * 33 // 6)])
 def test_its_threads_have_no_race(section, states, tmp_path):

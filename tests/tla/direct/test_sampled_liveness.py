@@ -13,7 +13,7 @@ from tests.edits import replaced
 from tests.tla.direct.random_modules import random_temporal_module
 from tests.tla.importing import direct_verdict_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 RING = r"""VARIABLE x
 Init == x = 0

@@ -51,6 +51,7 @@ _CHAINS = {
 }
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("form", _CHAINS)
 def test_a_chain_is_checked_sampled_and_replayed(form, tmp_path):
     assert result_of(direct_verdict_of(module(tmp_path, **_CHAINS[form]))) == "9"

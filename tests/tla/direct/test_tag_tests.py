@@ -15,7 +15,7 @@ from tests.catalogue import THOROUGH
 from tests.tla.direct.symmetric_modules import summary
 from tests.tla.importing import direct_verdict_of, result_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 # The first step evaluates the literals of each loop, and only then can a loop pass over a record.
 _MODULE = r"""VARIABLES x, S

@@ -25,7 +25,7 @@ from tests.tla.direct.symmetric_modules import summary
 from tests.tla.direct.tied_modules import random_tied_module
 from tests.tla.importing import direct_verdict_of, result_of, was_repeated, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 _ALL = Options(threads=2, stop_at_first=False, ends_early=False)
 _PLAIN = replace(_ALL, symmetry=False)

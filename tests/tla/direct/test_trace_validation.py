@@ -77,7 +77,6 @@ def statuses(verdict):
 # --- postconditions ---------------------------------------------------------------------------------
 
 
-@pytest.mark.every_commit
 def test_a_log_is_accepted_or_its_first_unmatched_line_is_shown(quorate, monkeypatch):
     write_log(2, 3, 0)
     assert quorate("check Main.tla", TANK)[0] == 0
@@ -104,7 +103,6 @@ def test_a_postcondition_has_only_the_statistics_that_are_those_of_tlc(formula, 
     assert statuses(verdict_of(text)) == {"Post": status} and quorate("tlc Main")[0] == code
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("words", ["check --depth 1", "simulate", "tlc -simulate num=2"])
 def test_a_postcondition_is_open_unless_all_states_are_searched(words, quorate):
     code, output = quorate(f"{words} Main.tla", f"{COUNTER}Next == Step\nPost == TRUE\n-- POSTCONDITION Post")
@@ -126,7 +124,6 @@ def test_a_postcondition_cannot_read_a_variable():
         verdict_of(f"{COUNTER}Next == Step\nPost == x = 3\n-- POSTCONDITION Post")
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("section", ["CONSTRAINT", "INVARIANT"])
 @pytest.mark.parametrize("register", ["TRUE", "TLCSet(1, x)"])
 @pytest.mark.parametrize("last", [0, 5])
@@ -145,7 +142,6 @@ def test_a_postcondition_is_open_if_tlc_may_exit_at_a_smaller_depth(register):
     assert statuses(verdict_of(text)) == {"Post": Status.UNKNOWN}
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("sections", "status"),
     [
@@ -200,7 +196,6 @@ def test_a_name_that_two_bases_define_matters_only_if_the_module_uses_it(quorate
 # --- registers and random values --------------------------------------------------------------------
 
 
-@pytest.mark.every_commit
 def test_registers_start_in_each_search_from_the_assumptions():
     text = f"{COUNTER}ASSUME TLCSet(1, 10)\nNext == Step\nSum == TLCGet(1)\nAdd == Sum < 10 + x => TLCSet(1, 10 + x)\n"
     text += 'Post == Sum = 13 /\\ TLCGet("all") = <<<<13>>>>\n-- CONSTRAINT Add POSTCONDITION Post'
@@ -209,7 +204,6 @@ def test_registers_start_in_each_search_from_the_assumptions():
         assert statuses(verdict) == {"Post": Status.HOLDS} and not verdict.assumes_view
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("seed", range(8))
 def test_both_searches_of_a_random_module_leave_the_same_registers(seed, monkeypatch):
     text = random_module(seed) + "\nASSUME TLCSet(1, -9) /\\ TLCSet(2, 9) /\\ TLCSet(3, FALSE)\n"
@@ -233,7 +227,6 @@ def test_both_searches_of_a_random_module_leave_the_same_registers(seed, monkeyp
     assert engine == "native" and search() == ("interpreter", *recorded)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("more", "engine"),
     [
@@ -249,7 +242,6 @@ def test_a_watermark_needs_the_reference_only_if_the_order_can_matter(more, engi
     assert (verdict.engine, statuses(verdict)) == (engine, {"Right": Status.HOLDS, "Wrong": Status.VIOLATED})
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "update",
     [
@@ -277,7 +269,6 @@ def test_a_watermark_needs_no_compiler(monkeypatch):
     assert (verdict.engine, statuses(verdict)) == ("interpreter", {"Post": Status.HOLDS})
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("limit", [999, 2000])
 def test_both_searches_begin_in_the_same_random_states(limit, monkeypatch):
     text = (
@@ -302,7 +293,6 @@ def test_a_simulation_allows_registers_and_a_random_start(limit, code, quorate):
     assert quorate("tlc -simulate num=2 Main", text)[0] == code
 
 
-@pytest.mark.every_commit
 def test_the_ordered_search_of_random_modules_agrees_with_the_usual_one():
     found = set()
     for seed in range(12):
@@ -315,7 +305,6 @@ def test_the_ordered_search_of_random_modules_agrees_with_the_usual_one():
     assert found == {Assurance.EXHAUSTIVE, Assurance.VIOLATED}
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "steps",
     [
@@ -371,7 +360,6 @@ def test_what_a_command_cannot_do_is_refused(steps, words, quorate):
     assert code in (2, 255) and "error[Q1103]" in output
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("value", ['Len(ndJsonDeserialize("tank.ndjson"))', "RandomElement(1..2)"])
 def test_proofs_and_searches_on_disk_refuse_inputs(value):
     write_log(1)
@@ -383,7 +371,6 @@ def test_proofs_and_searches_on_disk_refuse_inputs(value):
         ModuleTranslation(request)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "use",
     [
@@ -398,7 +385,6 @@ def test_a_tie_that_only_the_reference_meets_is_a_doubt(use, quorate):
     assert code == 4 and "Q1108" in output
 
 
-@pytest.mark.every_commit
 def test_a_sample_without_a_fair_run_is_a_doubt(quorate):
     text = (
         f"{COUNTER}Next == x' = RandomElement(1..6)\nSpec == Init /\\ [][Next]_x /\\ WF_x(x' = 7)\nEnd == <>(x = 8)\n"
@@ -476,7 +462,6 @@ def test_a_bad_line_is_an_error_with_its_number_and_without_its_text(line):
     assert "hunter2" not in raised.value.message
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("name", ["../outside.json", "link.json", ".git/key.json"])
 def test_a_module_reads_only_files_of_its_project(name, monkeypatch):
     Path(".git").mkdir()
@@ -491,7 +476,6 @@ def test_a_module_reads_only_files_of_its_project(name, monkeypatch):
     assert value_of(reading) == 7
 
 
-@pytest.mark.every_commit
 def test_a_module_reads_only_allowed_variables(quorate, monkeypatch):
     monkeypatch.setenv("DEPLOY_KEY", "hunter2")
     for use in ("ASSUME IOEnv.DEPLOY_KEY # <<>>\nNext == Step", 'Next == x\' = IOEnv["DEPLOY_KEY"]'):
@@ -522,7 +506,6 @@ def test_a_forbidden_value_is_not_printed(value, quorate, monkeypatch):
     assert code == 0 and "is not printed" in output and "hunter2" not in output
 
 
-@pytest.mark.every_commit
 def test_only_the_stand_in_for_tlc_writes_and_only_json_in_the_project():
     with pytest.raises(Unsupported):
         value_of('JsonSerialize("out.json", <<1>>)')
@@ -537,7 +520,6 @@ def test_only_the_stand_in_for_tlc_writes_and_only_json_in_the_project():
     assert Path("new/out.ndjson").read_text() == '{"a":[1]}\n"b"\n'
 
 
-@pytest.mark.every_commit
 def test_ci_sees_a_changed_log_and_rerun_watches_it(quorate, monkeypatch):
     write_log(2, 3)
     assert quorate("ci --jobs 1", TANK)[0] == 0

@@ -18,7 +18,7 @@ from tests.tla.direct.random_modules import random_temporal_module
 from tests.tla.direct.symmetric_modules import random_fair_module
 from tests.tla.importing import direct_verdict_of, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.every_commit]
+pytestmark = pytest.mark.compiler
 
 ENDLESS = r"""VARIABLES n, phase
 vars == <<n, phase>>

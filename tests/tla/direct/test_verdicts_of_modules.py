@@ -15,7 +15,7 @@ from quorate.verdict import Assurance, Status
 
 from tests.tla.importing import direct_verdict_of, result_of, was_repeated, written
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 _SETS = r"""EXTENDS Integers, FiniteSets, FiniteSetsExt, TLC
 CONSTANTS Node, First

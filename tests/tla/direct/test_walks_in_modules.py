@@ -44,7 +44,6 @@ def started_threads(monkeypatch):
     return threads
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("text", "result", "steps"),
     [
@@ -61,7 +60,6 @@ def test_a_walk_finds_each_kind_of_failure(text, result, steps, tmp_path):
     assert (result_of(verdict), len(verdict.failures[0].trace.steps)) == (result, steps)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("seed", range(6))
 def test_walks_in_a_random_module_find_only_what_a_check_finds(seed, tmp_path):
     path = written(tmp_path, random_module(seed))
@@ -84,7 +82,6 @@ def test_a_seed_repeats_the_walks_with_generated_code_and_with_emptied_heaps(tmp
     assert walk(1) == first != walk(2)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("mode", [acceleration.CompileMode.NEVER, acceleration.CompileMode.AT_ONCE])
 def test_a_walk_finds_the_only_arguments_that_have_a_step(mode, tmp_path, monkeypatch):
     monkeypatch.setattr(acceleration, "COMPILE_MODE", mode)
@@ -94,7 +91,6 @@ def test_a_walk_finds_the_only_arguments_that_have_a_step(mode, tmp_path, monkey
     assert len(deadlock.trace.steps) == 72
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("other", ["\\E k \\in 0..9 : x' = x + 1 + 0 \\div k", "Fail \\/ Up \\/ Down"])
 def test_a_walk_that_passes_an_undefined_step_is_replayed(other, tmp_path):
     text = "VARIABLE x\nInit == x = 0\nFail == x' = 1 \\div (x - 1)\nUp == x' = x + 1\nDown == x' = x + 2\n"
@@ -126,6 +122,7 @@ def test_the_threads_of_a_simulation_and_a_graph_do_not_grow_with_their_steps(tm
     assert len(started_threads) < 30
 
 
+@pytest.mark.costly(per_commit=1)
 @pytest.mark.parametrize("text", [_COUNTER, _ENDLESS_STEP])
 def test_a_limit_ends_a_simulation_and_a_graph(text, tmp_path):
     path, options = written(tmp_path, text), Options()

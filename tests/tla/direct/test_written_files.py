@@ -41,7 +41,6 @@ def value_of(expression, *, replaces_tlc=True):
 
 
 @pytest.mark.compiler
-@pytest.mark.every_commit
 def test_a_search_reads_the_value_that_tlc_has_written():
     Path("v.bin").write_bytes(WRITTEN_BY_TLC)
     for relation, code in (("=", 0), ("#", 1)):
@@ -93,7 +92,6 @@ def test_a_call_that_fails_writes_nothing(call, error):
     assert sorted(os.listdir()) == ["Main.cfg", "Main.tla"]
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("call", "suffix"), [('CSVWrite("a", <<>>, "{}")', "csv"), ('IOSerialize(1, "{}", TRUE)', "bin")]
 )

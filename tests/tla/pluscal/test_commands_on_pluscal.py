@@ -50,7 +50,6 @@ def test_the_example_goes_from_a_counterexample_to_a_proof(quorate):
     assert code == 0 and "proved for every size" in output and "warning" not in output
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("command", ["check", "prove", "infer", "simulate --walks 50 --seed 1"])
 def test_the_answer_names_a_stale_translation(command, quorate, stale):
     code, output = quorate(f"{command} Seats.tla --quiet")
@@ -74,7 +73,6 @@ def test_json_and_the_api_name_a_stale_translation(quorate, stale):
     assert api.load("Seats.tla", retranslate=True).check().violations
 
 
-@pytest.mark.every_commit
 def test_ci_checks_only_the_algorithm_if_the_settings_say_so(quorate, stale):
     settings = '[[module]]\npath = "Seats.tla"\n'
     Path("quorate.toml").write_text(settings)
@@ -161,7 +159,6 @@ def write_model(body, config="SPECIFICATION Spec INVARIANT Inv", **others):
     Path("M.cfg").write_text(config)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "body",
     [
@@ -203,7 +200,6 @@ def test_an_algorithm_that_the_model_does_not_need_is_not_translated(body, libra
     assert "`Typo` is not defined" in quorate("check M.tla")[1]
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("option", ["", "--retranslate"])
 @pytest.mark.parametrize(
     ("body", "library", "file"),
@@ -229,7 +225,6 @@ def test_a_constant_with_a_longer_name_is_not_the_default_value(quorate):
     assert quorate("check M.tla")[0] == quorate("pluscal M.tla")[0] == quorate("check M.tla")[0] == 0
 
 
-@pytest.mark.every_commit
 def test_ci_follows_an_instance_in_an_untranslated_algorithm(quorate):
     algorithm = replaced(ALGORITHM, ("begin", "define H == INSTANCE L end define; begin"), ("7", "H!Step"))
     write_model(f"{algorithm}Inv == x < 2", L="Step == 1")
@@ -267,7 +262,6 @@ def test_the_algorithms_that_the_model_needs_are_translated(body, library, quora
     assert code == 1 and "violated: Inv" in output and "warning" not in output
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "body",
     ["EXTENDS K, L\nInv == TRUE", f"EXTENDS L\n{ALGORITHM.replace(':=', '=')}Inv == TRUE"],
@@ -281,7 +275,6 @@ def test_no_other_algorithm_is_checked_in_place_of_the_one_that_is_meant(body, q
 DAMAGED = "(* -- algorithm A \\* the lock\n { variables y = 0; { a: y := 1 } } *)\n"
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("option", ["", "--retranslate"])
 @pytest.mark.parametrize(
     "body",
@@ -306,7 +299,6 @@ def test_all_that_looks_like_an_algorithm_and_is_not_checked_does_not_pass(body,
 BRACES = "(* --algorithm U { variable x = 0; process (p = 1) { a: x := 7 } } *)\n"
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("algorithm", "rest", "is_dropped"),
     [
@@ -338,7 +330,6 @@ def test_statements_after_the_end_of_the_algorithm_do_not_pass(algorithm, rest, 
     assert code == 4 * is_dropped and ("Q1131" in output) == is_dropped
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(("comment", "width"), [("😀", 2), ("😀a😀", 5), ('"😀" 😀', 7)])
 def test_a_wide_character_has_two_columns_in_an_algorithm(comment, width, quorate):
     condition = f"(*{comment}*)/\\ x = 1 => x = 2\n{' ' * (width + 4)}/\\ x = 3"
@@ -361,7 +352,6 @@ def test_prose_about_an_algorithm_gets_no_warning(quorate):
     assert code == 0 and "warning" not in output
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("layout", ["{M}{A}", "\t\t{A}{M}", "{M}{K}{A}{L}"])
 def test_tabs_are_expanded_in_an_algorithm_outside_its_module(layout, quorate):
     condition = "        \\/ x = 0\n        \\/ x = 6\n\t\t/\\ x = 7\n"
@@ -372,7 +362,6 @@ def test_tabs_are_expanded_in_an_algorithm_outside_its_module(layout, quorate):
     assert "violated: Inv" in quorate("check M.tla")[1]
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("comment", "is_fair"),
     [
@@ -418,7 +407,6 @@ def test_the_copy_of_the_earlier_file_replaces_no_other_file(quorate):
     assert "kept as M.2.old" in quorate("pluscal M.tla")[1] and Path("M.old").read_text() == "my notes"
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("command", ["pluscal M.tla", "tlc pcal.trans -nocfg M.tla"])
 @pytest.mark.parametrize("line_end", ["\n", "\r\n"])
 def test_no_later_translation_drops_the_last_copy_of_written_text(command, line_end, quorate):

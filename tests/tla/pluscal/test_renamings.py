@@ -31,7 +31,6 @@ def test_tlc_keeps_its_answer_and_warns_of_an_old_name(formula, warns, tmp_path,
     assert ("Q1132" in "".join(capsys.readouterr())) == warns
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("is_written", [False, True])
 @pytest.mark.parametrize(
     ("formula", "is_error"),
@@ -78,7 +77,6 @@ def test_a_checked_formula_with_an_old_name_is_an_error(formula, is_error, is_wr
     assert ("Q1132" in capsys.readouterr().err) == is_error
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("section", "arguments", "code"),
     [
@@ -102,7 +100,6 @@ def test_each_kind_of_formula_is_searched_for_old_names(section, arguments, code
     assert run([*arguments, path]) == code
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "change",
     [
@@ -118,7 +115,6 @@ def test_an_old_name_in_the_algorithm_is_an_error(change, tmp_path, capsys):
     assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
 
 
-@pytest.mark.every_commit
 def test_an_old_name_that_the_algorithm_gets_from_a_definition_is_an_error(tmp_path, capsys):
     path = write_module(tmp_path, "TRUE")
     changes = ("(* --", 'Inside == {"open"}\n(* --'), ("{ open: skip }\n}", "{ open: assert pc[1] \\notin Inside }\n}")
@@ -126,7 +122,6 @@ def test_an_old_name_that_the_algorithm_gets_from_a_definition_is_an_error(tmp_p
     assert run(["check", path]) == 2 and "Q1132" in capsys.readouterr().err
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("formula", "changes"),
     [
@@ -156,7 +151,6 @@ Inv == FORMULA
 """
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("is_written", [False, True])
 @pytest.mark.parametrize(
     ("formula", "code"),
@@ -176,7 +170,6 @@ def test_a_string_is_an_old_name_only_if_it_may_be_compared_with_a_label(formula
     assert (run(["check", path]), "Q1132" in capsys.readouterr().err) == (code, code == 2)
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(("second", "code"), [("open", 2), ("open_B", 1)])
 def test_one_new_name_does_not_excuse_another_renaming(second, code, tmp_path):
     path = write_module(tmp_path, rf'\A a \in {{1}}, b \in {{2}} : ~(pc[a] = "open_" /\ pc[b] = "{second}")')
@@ -185,7 +178,6 @@ def test_one_new_name_does_not_excuse_another_renaming(second, code, tmp_path):
     assert run(["check", path]) == code
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("local", ["", "LOCAL"])
 def test_the_new_name_in_another_definition_excuses_nothing(local, tmp_path):
     path = write_module(tmp_path, f"n_ = 0\n{local} Other == n = 0")
@@ -229,7 +221,6 @@ def test_an_old_label_is_an_error_if_pc_has_another_name(label, code, tmp_path):
     assert run(["check", str(path)]) == code
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("way", WAYS)
 def test_an_old_name_fails_each_way(way, tmp_path):
     write_module(tmp_path, 'pc[1] # "open"')

@@ -159,7 +159,6 @@ EXPECTED = {
 }
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("case", EXPECTED)
 def test_the_translation_is_that_of_pcal(case):
     algorithm, definitions = EXPECTED[case]
@@ -167,7 +166,6 @@ def test_the_translation_is_that_of_pcal(case):
     assert expected and {name: translated[name] for name in expected} == expected
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     "symbol",
     ["!!", "..", "...", "@@", ":>", "<:", "::=", "|", "||", "|-", "|=", "-|", "=|", "(.)", "(+)", "‼", "‥", "…"],
@@ -178,7 +176,6 @@ def test_the_operands_of_each_symbol_are_names(symbol):
     assert translated["a"] == forms(module("", rest=f'a == pc = "a" /\\ x\' = 1 /\\ {body} /\\ pc\' = "Done"'))["a"]
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("before", ["", "\t", '(* 5" *) ', '\\* 5"\n'])
 @pytest.mark.parametrize("string", ['"a\u00a0b"', '"a\tb"', '"\\"\t😀"'])
 def test_a_string_keeps_its_characters(before, string):
@@ -259,7 +256,6 @@ LOOP = r"""--algorithm A { variables x = 0;
 fair process (P \in 1..2) { a: await x < 2; assert x >= 0; x := x + 1; b: print (S \X S) \X S } }"""
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("old", "new", "kind"),
     [
@@ -303,7 +299,6 @@ Termination == <>(pc = "Done")
     assert staleness(module(main("a: while (TRUE) { x := 1 }"), rest=early)) is None
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("options", "algorithm", "kind"),
     [
@@ -330,7 +325,6 @@ def test_an_option_is_inferred_only_if_it_changes_no_verdict(options, algorithm,
         assert forms(read_module(separate_comments(source, 0), retranslate=True).text.code) == forms(module(algorithm))
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("old", "new"),
     [
@@ -352,7 +346,6 @@ def test_an_edit_of_vars_or_termination_is_a_difference(old, new):
     assert staleness(with_translation(main("a: skip")).replace(old, new, 1)) is Staleness.DIFFERS
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("header", "kind"),
     [
@@ -371,7 +364,6 @@ def test_an_unusual_header_hides_no_stale_translation(header, kind):
     assert staleness(text) is kind
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("header", "kind"),
     [
@@ -397,7 +389,6 @@ def test_prose_is_not_an_algorithm(prose):
     assert staleness(replaced(with_translation(LOOP), (LOOP, f"{prose}\n{LOOP}"))) is None
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("recursion", "is_refused"),
     [("call P(0); b: x := n; return", True), ("call R(); goto a", True), ("call P(0); return", False)],
@@ -408,7 +399,6 @@ def test_a_tail_call_must_not_lose_the_parameters_of_a_waiting_call(recursion, i
     assert ("would lose the parameters" in forms_or_error(main("m: call P(1)", procedures))) == is_refused
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(
     ("text", "message"),
     [
@@ -441,7 +431,6 @@ def test_an_algorithm_in_unicode_has_the_translation_of_the_one_in_ascii():
     assert forms(replaced(text, *(pair[::-1] for pair in pairs))) == forms(module(plain))
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize(("statement", "is_used"), [("x := t", True), ("t := 0", True), ("x := 1", False)])
 def test_the_use_of_a_variable_of_several_processes_in_a_procedure_is_found(statement, is_used):
     owners = "process (A = 1) variable t = 1; { a: call P() } process (B = 2) variable t = 2; { b: t := 3 }"
@@ -465,7 +454,6 @@ def test_a_global_stack_is_shared_by_all_processes():
     assert forms(module(algorithm))["P"] == forms(module("", rest="P(self) == stack' = 1 - stack"))["P"]
 
 
-@pytest.mark.every_commit
 @pytest.mark.parametrize("markers", ["", "\\* BEGIN TRANSLATION\n\\* END TRANSLATION\n"])
 def test_an_algorithm_after_the_module_is_compared(markers):
     text = replaced(re.sub(r".*TRANSLATION.*", "", with_translation(LOOP)), (LOOP, ""), ("====", f"{markers}===="))

@@ -9,7 +9,7 @@ from quorate.cli import run
 from tests.edits import replaced
 from tests.entry_points import WAYS, exit_code, run_through
 
-pytestmark = [pytest.mark.compiler, pytest.mark.slow, pytest.mark.every_commit]
+pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
 MODULE = """---- MODULE Tank ----
 EXTENDS Integers
