@@ -9,7 +9,7 @@ import quorate
 from quorate.cli import run
 from quorate.native import build
 from quorate.tla.direct.evaluator.interface import NoValue
-from quorate.tla.direct.searches import Searches
+from quorate.tla.direct.search.stages import Searches
 from quorate.verdict import Outcome
 
 from tests.entry_points import WAYS, exit_code, run_through

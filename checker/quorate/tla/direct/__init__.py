@@ -1,6 +1,6 @@
 """Checks a module of TLA+ without a translation to a spec: no types, no ranges, and no wait for a compiler.
 
-The entry point is `check`, which starts the `searches`. The packages are in the order of the stages:
+The entry point is `check`, which starts `search/stages`. The packages are in the order of the stages:
 
 1. `model/` expands the resolved expressions into one graph of operations, with the parts of the configuration.
 2. `encoding/` writes that graph as a program for the C code in `runtime/`, a model for the kernels of `native/`.

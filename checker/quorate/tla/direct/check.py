@@ -1,4 +1,4 @@
-"""The verdict about a module: its assumptions, and then its `searches`."""
+"""The verdict about a module: its assumptions, and then its searches."""
 
 import shlex
 import sys
@@ -23,12 +23,12 @@ from quorate.tla.direct.evaluator.widening import repeat_with_wider_heap
 from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
 from quorate.tla.direct.model.registers import refuse_updates_in_several_modules, refuse_updates_in_values
 from quorate.tla.direct.model.system import System
-from quorate.tla.direct.ordered import OrderedSearch
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, no_initial_state_error, undecided_result
 from quorate.tla.direct.results.verdicts import as_random_sample, as_timed_sample, mark_if_violated, with_violations_of
+from quorate.tla.direct.search.by_reference import OrderedSearch
+from quorate.tla.direct.search.stages import Searches
 from quorate.tla.direct.search.views import with_tested_view
-from quorate.tla.direct.searches import Searches
 from quorate.tla.direct.walks.stepping import ModuleStepper
 from quorate.tla.errors import UncheckedEffect, Unsupported, nothing_to_leave_out_error
 from quorate.tla.loading import CompatibilityWarning, LoadedModule, allow_deep_calls

@@ -11,7 +11,7 @@ from quorate.support.budget import STOPS
 from quorate.tla.direct.evaluator.interface import FlaggedPlaces, NoValue
 from quorate.tla.direct.model.effects import EffectLowering
 from quorate.tla.direct.model.system import System
-from quorate.tla.direct.searches import Searches
+from quorate.tla.direct.search.stages import Searches
 from quorate.tla.effects.printing import on_print
 from quorate.tla.errors import Difference
 from quorate.tla.loading import LoadedModule, allow_deep_calls

@@ -1,4 +1,4 @@
-"""Random walks with the reference evaluator, for the models of `ordered`, and to test liveness on a sample of runs.
+"""Random walks with the reference evaluator, for the models of `by_reference`, and to test liveness on samples.
 
 A walk is closed in these ways: it stops in its last state, or repeats the steps since an earlier visit of that state.
 The reference evaluates the fairness and the properties on each such run, so none needs a replay.
@@ -15,9 +15,9 @@ from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.search.walks import ENGINE, Walks, extent_of_walks
 from quorate.tla.direct.model.system import Claim, ClaimLevel, System
-from quorate.tla.direct.ordered import OrderedSearch, Visit
 from quorate.tla.direct.results.replay import undecided_result
 from quorate.tla.direct.results.verdicts import mark_if_violated, with_results, with_violations_of
+from quorate.tla.direct.search.by_reference import OrderedSearch, Visit
 from quorate.tla.effects.host import Host
 from quorate.tla.reference import Evaluator
 from quorate.tla.reference.temporal import Form

@@ -16,7 +16,7 @@ from quorate.tla.direct.evaluator.interface import Kernel, Row, Runtime
 from quorate.tla.direct.results.findings import census_of, confirm_runs
 from quorate.tla.direct.results.unfinished import UnfinishedTests
 from quorate.tla.direct.results.verdicts import COVERED, extent_after_errors, mark_if_violated, with_safety_results
-from quorate.tla.direct.searches import Searches
+from quorate.tla.direct.search.stages import Searches
 from quorate.tla.direct.walks.hunting import ModuleHunter, ModuleWalks, build_hunt_library, sampled_states
 from quorate.tla.direct.walks.simulation import Simulation
 from quorate.verdict import Status, Verdict
