@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import cache
 
 import pytest
+import quorate
 from quorate.formatting.formatter import format_source
 from quorate.infer.text.formulas import clause_text, clause_texts
 from quorate.infer.text.naming_style import NamingStyle
@@ -244,13 +245,15 @@ LITERALS = (
     *("on[x]", "on[y]", "x == y", "i < j", "j <= i", "i == j", "i == zero", "a == none", "a == i", "a < j", "j > a"),
     *("t == Pair(i, true)", "kind == idle", "kind is done", "kind == busy(j)", "on[x] == on[y]", "t == none"),
     *("(exists z in Node: not on[z])", "(forall z in Node: on[z] or z == x)", "(on[x] and a == j)"),
-    *("seen == {}", "seen == {x}", "x in seen", *INNER),
+    *("seen == {}", "seen == {x}", "x in seen", "kind == done(none)", "kind == done(on[x])", *INNER),
 )
 GUARDED = (
     "t == none or {}(t.time < i)",
     "t == none or {}(t.time == j)",
     "a == none or {}(the a == i)",
     "kind is not busy or {}(kind.since == i)",
+    "kind is not done or {}(kind.result == none)",
+    "kind is not done or kind.result == none or {}(the kind.result)",
     "i == zero or {}(i.prev == a)",
     "not (i < j) or {}(i.next == j)",
 )
@@ -272,6 +275,64 @@ def test_the_text_of_a_random_clause_has_its_meaning_in_every_state() -> None:
             assert all(interpreter.holds([formula], s) == interpreter.holds([again], s) for s in states), text
         except EvaluationError:
             pytest.fail(f"a guard has moved: {text}")
+
+
+JOBS = """spec Jobs
+sort Worker
+sort Job
+record Lease(job: Job)
+enum Position = idle, running(job: Job?), leasing(lease: Lease?), done(last: Job)
+state owner: Map[Job, Worker?] = []
+state spare: Job? = none
+role Worker
+    durable at: Position = idle
+action take(w in Worker, j in Job)
+    require w.at is idle and owner[j] == none
+    owner[j] := w
+    w.at := running(j)
+action finish(w in Worker)
+    require w.at is running
+    owner[the w.at.job] := none
+    w.at := idle
+invariant OneWorker
+    forall a, b in Worker: a.at is running and b.at is running and a.at.job == b.at.job => a == b
+instance small
+    Worker = 2
+    Job = 2
+"""
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "a.at.job == none",
+        "owner[the a.at.job] == a",
+        "owner[a.at.lease.job] == a",
+        "the a.at.lease == Lease(a.at.last)",
+        "a.at == done(the a.at.job)",
+        "a.at == done(the spare)",
+        "a.at == running(a.at.last)",
+    ],
+)
+def test_a_field_of_a_case_is_written_with_its_declared_type(body: str) -> None:
+    def drop_conversions(expr: ir.Expr) -> ir.Expr:
+        """Simplify as the search for lemmas does, which leaves the stored field in place of the declared one."""
+        match expr:
+            case ir.Lift(ir.Unwrap(option)) | ir.If(_, option, _):
+                return option
+            case _:
+                return expr
+
+    spec, line = load_source(Source("jobs.spec", JOBS)).spec, f"forall a in Worker: {body}"
+    (formula,) = read(spec, line)
+    assert printed(spec, (formula,)) == [line]
+    assert read(spec, *printed(spec, (rewrite_bottom_up(formula, drop_conversions),)))
+
+
+@pytest.mark.slow
+@pytest.mark.compiler
+def test_a_lemma_about_an_option_in_a_case_is_found_and_proved() -> None:
+    assert quorate.loads(JOBS).infer(jobs=1).proved
 
 
 GENERATED = """
