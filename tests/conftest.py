@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 from quorate.native import build
+from quorate.verdict.outcome import HasOutcome
 
 pytest_plugins = ["tests.plugins.tiers", "tests.plugins.cpu_times", "tests.plugins.strict"]
 
@@ -33,6 +34,17 @@ os.environ["QUORATE_LOOK"] = "0"
 # Tests keep millions of objects of specs, and each full garbage collection visits all of them.
 # Collections run between tests, where they cannot use up a time limit. Within a test, only young objects are visited.
 gc.set_threshold(1_500_000, 1 << 30, 1 << 30)
+
+
+def _test_truth_outside_of_package(verdict: HasOutcome) -> bool:
+    """Fail if the package tests the truth of a verdict. It would take a violation for a missing result."""
+    if sys._getframe(1).f_globals.get("__name__", "").startswith("quorate."):
+        pytest.fail("the package must write `verdict.passed` or `verdict is not None`")
+    return is_true(verdict)
+
+
+is_true = HasOutcome.__bool__
+HasOutcome.__bool__ = _test_truth_outside_of_package
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

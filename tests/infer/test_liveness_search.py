@@ -65,7 +65,7 @@ def inferred(text: str) -> ProofRepair:
 
 
 def message(found: ProofRepair) -> str:
-    (row,) = (p for p in (found.repaired or found.verdict).properties if p.status is not Status.HOLDS)
+    (row,) = (p for p in found.final_verdict.properties if p.status is not Status.HOLDS)
     return row.message
 
 

@@ -386,7 +386,7 @@ def test_the_lemmas_of_infer_are_tried_with_free_constants(tmp_path):
         ("spent >= 0", "copy <= spent /\\ copy # -1"),
     )
     found = api.load(written(tmp_path, text)).infer(jobs=1)
-    assert found.proved and not (found.repaired or found.verdict).size_limit
+    assert found.proved and not found.final_verdict.size_limit
 
 
 def test_a_setting_that_is_a_formula_of_other_constants_is_printed(tmp_path, capsys):

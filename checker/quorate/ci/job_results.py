@@ -198,7 +198,7 @@ def _rules_out(result: Result, path: str, entry: str) -> bool:
 
     This is also true if the entry is not about the job.
     """
-    look = result.verdict.look if result.verdict else None
+    look = result.verdict.look if result.verdict is not None else None
     if result.outcome not in _FINISHED or (look and (look.run or look.cut)):  # a look ends at its first run
         return not _entry_concerns_job(entry, path, result.name)
     return not any(matches_pattern(entry, path, result.name, name) for name in _possible_violations(result))

@@ -110,7 +110,7 @@ class Exploration:
         self.console.diagnose(late := [each for each in found.warnings if each.order not in known])
         if afterwards is not None and all(each.outcome is not Outcome.INTERRUPTED for each in results):
             results = afterwards(results)
-        if len(verdicts := [each.verdict for each in results if each.verdict]) > 1:
+        if len(verdicts := [each.verdict for each in results if each.verdict is not None]) > 1:
             self._print_recap(verdicts)
         return report_and_recommend(self.console, self.formats, results, (*first, *late))
 

@@ -92,7 +92,7 @@ def infer_files(found: LoadedSpecs, request: InferRequest, formats: Formats, con
             console.note(f"{results[-1].title}: {results[-1].message}")
             break
         results.append(search.write_and_print(repair, settled, printed=not formats.uses_stdout))
-        repair = results[-1].repair or repair
+        repair = repair if results[-1].repair is None else results[-1].repair
         settled.update(os.path.realpath(source.name) for source in search.prover.sources)
         advice[results[-1].file] = None if results[-1].verdict is None else search.advice(repair)
         is_written = repair.repaired is not None and results[-1].verdict is repair.repaired
@@ -179,7 +179,7 @@ class _FileSearch:
         if refusal is not None:
             console.diagnose(refusal.diagnostics)
             return replace(invalid_result(refusal.diagnostics, self.path), repair=found)
-        verdict = found.repaired if written and found.repaired else found.verdict
+        verdict = found.repaired if written and found.repaired is not None else found.verdict
         return replace(verdict_result(verdict, written or self.path), repair=found)
 
     def _write_repair(self, found: ProofRepair, settled: set[str]) -> tuple[str, ProofRepair]:
@@ -193,7 +193,8 @@ class _FileSearch:
     def advice(self, found: ProofRepair) -> NextCommand | None:
         """The next command, if the file is not proved afterwards."""
         if found.can_resume and self.store.place is not None:
-            wanted = {"--resume": not self.request.resume, "--write": bool(found.repaired) and not self.request.write}
+            can_write = found.repaired is not None and not self.request.write
+            wanted = {"--resume": not self.request.resume, "--write": can_write}
             options = (option for option, is_missing in wanted.items() if is_missing)
             return NextCommand("go on from these candidates", command_line.arguments_with(*options))
         if found.repaired is not None and self.request.write and found.repaired.unprovable:

@@ -59,7 +59,7 @@ def with_hunt(
             proof = _merge_refutation(with_spurious_runs(proof, runs), real)
         if not proof.violations:
             budget.check_time()
-            if refuted := find_liveness_refutation(spec, proof, engine, budget, progress):
+            if (refuted := find_liveness_refutation(spec, proof, engine, budget, progress)) is not None:
                 return replace(refuted, seconds=proof.seconds + refuted.seconds)
     except STOPS as stop:
         return replace(proof, cut=cause_of(stop))
@@ -133,22 +133,23 @@ def find_refutation(
     """
 
     def within(declared: ir.InstanceDecl, decl: ir.InstanceDecl, rounds: int = ROUNDS) -> Verdict | None:
-        verdict = searches.find_violation(decl, budget, rounds)
-        return verdict and _as_prover_verdict(
-            searches, verdict, wanted, tuple(_refutation_notes(searches.spec, declared, decl))
-        )
+        if (verdict := searches.find_violation(decl, budget, rounds)) is None:
+            return None
+        return _as_prover_verdict(searches, verdict, wanted, tuple(_refutation_notes(searches.spec, declared, decl)))
 
     wanted = (*names, ERROR_NAMES["undefined"]) if or_undefined else names
     if not wanted or not (usable := searches.usable_instances(names)):
         return None
     largest, first = max(usable, key=lambda decl: sum(size for _, size in decl.sizes)), usable[0]
-    if verdict := within(largest, largest):
+    if (verdict := within(largest, largest)) is not None:
         return verdict
-    if verdict := within(first, larger := searches.grow_instance(first)):
+    if (verdict := within(first, larger := searches.grow_instance(first))) is not None:
         fewer = (first, *(searches.grow_instance(first, {name: 1}) for name in all_sizes(searches.spec, first)))
-        return next(filter(None, (within(first, smaller) for smaller in fewer if smaller != larger)), verdict)
+        verdicts = (within(first, smaller) for smaller in fewer if smaller != larger)
+        return next((each for each in verdicts if each is not None), verdict)
     further = searches.larger_instances(first, at_least_one=has_false_lemma)
-    return next(filter(None, (within(first, *instance_and_rounds) for instance_and_rounds in further)), None)
+    verdicts = (within(first, *instance_and_rounds) for instance_and_rounds in further)
+    return next((each for each in verdicts if each is not None), None)
 
 
 def _as_prover_verdict(

@@ -72,7 +72,7 @@ class GuessFile:
             for first in searches.usable_instances(self.names)[:1]
             for each in (first, searches.grow_instance(first))
         ]:
-            while self.names and (found := searches.find_violation(replace(decl, only=self.names), budget)):
+            while self.names and (found := searches.find_violation(replace(decl, only=self.names), budget)) is not None:
                 before = self.names
                 for result in found.violations:
                     self._record_violation(result, entries)

@@ -44,7 +44,10 @@ class PartialProof:
         if not (self._has_first_proof or self.patch or self._verifier.false):
             first = self._verifier.prove_inductive_part(None, budget)
             self._has_first_proof = first is not None
-            self.verdict = first or self.verdict or self._verifier.verdict  # the quick proof has counterexamples too
+            if first is not None:
+                self.verdict = first
+            elif self.verdict is None:
+                self.verdict = self._verifier.verdict  # the quick proof has counterexamples too
         if search is not None:
             self._history.append((find_blocker(search), len(search.needed_clauses())))
         if search is not None and (offer := self._find_offer(search, budget)) and set(offer) != self._last_offer:
@@ -79,8 +82,8 @@ class PartialProof:
 
     def _explain_one_failure(self) -> None:
         """Give the verdict a counterexample that is small, and has the facts that matter."""
-        failed = [o for o in self.verdict.obligations if o.failure] if self.verdict else []
-        if not self.verdict or not failed or any(o.failure and o.failure.relevant for o in failed):
+        failed = [o for o in self.verdict.obligations if o.failure] if self.verdict is not None else []
+        if self.verdict is None or not failed or any(o.failure and o.failure.relevant for o in failed):
             return
         if found := self._verifier.explain_failure(self.patch, failed[0]):
             obligations = tuple(found if o is failed[0] else o for o in self.verdict.obligations)

@@ -142,8 +142,8 @@ class Verifier:
         options = replace(self._plain, seed=self.options.seed + 1, only=only, total=budget)
         self.verdict = replace(verdict, notes=(*verdict.notes, _UNCONFIRMED))
         found = self._try_prover(patch, options, ProofEffort.FULL, HintCache(None)) if only else verdict
-        failing = self.ranges.remaining_obligations(_open_obligations(found)) if found and only else []
-        if found and not failing:
+        failing = self.ranges.remaining_obligations(_open_obligations(found)) if found is not None and only else []
+        if found is not None and not failing:
             self.verdict = verdict
         return failing
 
@@ -160,7 +160,8 @@ class Verifier:
         budget = self.options.total.sub_budget(_EXPLAINING_SECONDS)
         options = replace(self._plain, only=(failed.name,), budget=Budget(explore=0.0), total=budget)
         verdict = self._try_prover(patch, options, ProofEffort.BRIEF, self.hints)
-        return next((o for o in verdict.obligations if o.name == failed.name and o.failure), None) if verdict else None
+        obligations = () if verdict is None else verdict.obligations
+        return next((o for o in obligations if o.name == failed.name and o.failure), None)
 
     def explain_failures(self, patch: Patch | None) -> Verdict:
         """The verdict for the report of a failed search, with counterexamples that are small and classified."""
@@ -203,7 +204,8 @@ class Verifier:
             return
         found = hunting.find_violation(turn := total.sub_budget(seconds))
         if found is not None and turn.is_late:  # the run or its instance may be larger than necessary
-            found = hunting.find_violation(total.reproduction_budget(seconds)) or found
+            smaller = hunting.find_violation(total.reproduction_budget(seconds))
+            found = found if smaller is None else smaller
         self.hunted_seconds += turn.clock.seconds
         if found is not None:
             self._note_violations(found)
@@ -234,9 +236,11 @@ class Verifier:
                 PropertyResult(p.name, p.kind, Status.UNKNOWN, span_place(p.span)) for p in self.spec.provable_claims
             )
             blank, options = replace(self.verdict, properties=rows, notes=()), self.options
-            if found := find_liveness_refutation(
-                self.spec, blank, options.engine, options.total, lambda _: self.tick()
-            ):
+            if (
+                found := find_liveness_refutation(
+                    self.spec, blank, options.engine, options.total, lambda _: self.tick()
+                )
+            ) is not None:
                 self._note_violations(found)
 
     def make_inductive(self, name: str) -> None:

@@ -45,7 +45,9 @@ class RunFinder:
         """The line of a range error in the first instance with a constraint, if that is taken away."""
         for decl in [each for each in self.spec.instances if each.constraints][:1]:
             found = self._check_instance(replace(decl, constraints=()), [], states)
-            yield from (p.place.line for p in (found.violations if found else ()) if p.kind == "range" and p.place)
+            yield from (
+                p.place.line for p in (found.violations if found is not None else ()) if p.kind == "range" and p.place
+            )
 
     def _check_instance(self, decl: ir.InstanceDecl, names: list[str], states: int) -> Verdict | None:
         """The verdict about these properties, or None if the instance has an error."""

@@ -42,12 +42,12 @@ def prove_by_search(
     if not may_prove_by_search(proof.module, options):
         return None
     is_open = proof.has_liveness and proof.runs.translation.unproved
-    if is_open and (verdict := _search_all(proof, options, observer, liveness=True)):
+    if is_open and (verdict := _search_all(proof, options, observer, liveness=True)) is not None:
         return verdict
     if proof.is_evidently_inductive(options, observer):
         return None  # the prover is quick, and needs no compiler
     verdict = _search_all(proof, options, observer, liveness=False)
-    return replace(verdict, notes=(*verdict.notes, _OPEN_LIVENESS)) if verdict and is_open else verdict
+    return replace(verdict, notes=(*verdict.notes, _OPEN_LIVENESS)) if verdict is not None and is_open else verdict
 
 
 def _search_all(

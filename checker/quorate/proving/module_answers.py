@@ -19,7 +19,7 @@ def translate_result(repair: ProofRepair, assumed: ModuleTranslation) -> ProofRe
     """Return the result of the search with the module's names and formulas, but without the lemmas that it found."""
     verdicts = assumed.verdict_translator()
     verdict = repair.verdict
-    if repair.repaired:  # its notes and messages are about that repair
+    if repair.repaired is not None:  # its notes and messages are about that repair
         rows = (
             replace(result, message="") if result.status is Status.UNKNOWN else result for result in verdict.properties
         )
@@ -57,7 +57,7 @@ def translate_checkpoint(so_far: ProofRepair, assumed: ModuleTranslation) -> Pro
     """
     if (so_far.proved_properties or so_far.proved_clauses) and not assumed.confirm_translation():
         raise TranslationCorrected
-    verdict, new = so_far.repaired or so_far.verdict, {lemma.name for lemma in so_far.lemmas}
+    verdict, new = so_far.final_verdict, {lemma.name for lemma in so_far.lemmas}
     proved = () if any(result.name in new for result in verdict.qualified) else so_far.proved_clauses
     verdict = replace(
         verdict,

@@ -47,7 +47,7 @@ def infer_with_guesses(
         repair = session.run(replace(search, guesses=None), budget)
     except STOPS as stop:
         repair, cut = session.result_so_far(), cause_of(stop)
-        repaired = repair.repaired and replace(repair.repaired, cut=cut)
+        repaired = None if repair.repaired is None else replace(repair.repaired, cut=cut)
         repair = replace(repair, verdict=replace(repair.verdict, cut=cut, reason=cut_text(cut)), repaired=repaired)
     return replace(repair, guesses=session.describe_guesses(repair), seconds=budget.clock.seconds)
 
@@ -79,16 +79,20 @@ class _Session:
             self._report_progress()
             self._find_inductive_guesses(half)
             self._report_progress()
-        if self._trial and is_refuted(self._trial):
+        if self._trial is not None and is_refuted(self._trial):
             return ProofRepair(self._without_guesses(self._trial), self._text)
-        if self._trial and self._is_enough() and (repair := self._prove_text(ProofRepair(self._trial, self._text))):
+        if (
+            self._trial is not None
+            and self._is_enough()
+            and (repair := self._prove_text(ProofRepair(self._trial, self._text))) is not None
+        ):
             return repair
         found = self._search_for_lemmas(replace(search, seconds=budget.seconds_left), budget)
         if not self._guesses.remaining:
             return found
         if is_refuted(found.verdict):
             return replace(found, verdict=self._without_guesses(found.verdict))
-        if is_safety_proved(found.repaired or found.verdict) and (repair := self._prove_text(found)):
+        if is_safety_proved(found.final_verdict) and (repair := self._prove_text(found)) is not None:
             return repair
         return self._build_unfinished_result(found)
 
@@ -209,7 +213,11 @@ class _Session:
         return has_run
 
     def _holding_guesses(self, verdict: Verdict | None) -> list[Guess]:
-        names = {result.name for result in verdict.properties if result.status is Status.HOLDS} if verdict else ()
+        names = (
+            {result.name for result in verdict.properties if result.status is Status.HOLDS}
+            if verdict is not None
+            else ()
+        )
         return [guess for guess in self._guesses.remaining if guess.name in names]
 
     def _is_enough(self) -> bool:
@@ -231,7 +239,7 @@ class _Session:
 
     def _prove_text(self, found: ProofRepair) -> ProofRepair | None:
         """Prove the module with the text of the guesses that a proof has needed, or else of all that it has proved."""
-        verdict = found.repaired or found.verdict
+        verdict = found.final_verdict
         proved = self._holding_guesses(verdict)
         needed = _needed_names(verdict, self._guesses.names)
         start = self._module.request_without_lemmas([lemma.name for lemma in found.false_lemmas])
@@ -261,7 +269,7 @@ class _Session:
 
     def _build_unfinished_result(self, found: ProofRepair) -> ProofRepair:
         """Return the result of a failed search, with the guesses that are inductive."""
-        verdict = found.repaired or self._trial or found.verdict
+        verdict = self._trial if found.repaired is None and self._trial is not None else found.final_verdict
         self._kept = kept = self._holding_guesses(verdict)
         if not kept and found.repaired is None:
             return replace(found, verdict=self._without_guesses(found.verdict))
@@ -289,7 +297,7 @@ class _Session:
             return
         so_far = replace(self.result_so_far(), guesses=self._guesses_so_far())
         if self._is_enough():  # the open guesses do not matter then
-            repaired = so_far.repaired and self._without_guesses(so_far.repaired)
+            repaired = None if so_far.repaired is None else self._without_guesses(so_far.repaired)
             so_far = replace(so_far, repaired=repaired, guesses=self._guesses.dropped, proved_clauses=())
         self._observer.on_checkpoint(so_far)
 
@@ -298,7 +306,7 @@ class _Session:
 
     def describe_guesses(self, repair: ProofRepair) -> Guesses:
         """Return the guesses that are left out of a result, and the counterexamples to induction if it is no proof."""
-        reasons = {result.name: result.message for result in self._trial.properties} if self._trial else {}
+        reasons = {result.name: result.message for result in self._trial.properties} if self._trial is not None else {}
         reasons |= self._open
         inductive = {*self._kept, *self._holding_guesses(self._trial)}
         for guess in [guess for guess in self._guesses.remaining if guess not in inductive]:

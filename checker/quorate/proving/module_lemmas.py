@@ -74,7 +74,7 @@ class ModuleLemmaSearch:
             proposals += more
             with suppress(SpecError):
                 latest = self._search_and_prove(proof, proposals, options)
-            if is_safety_proved(latest.repaired or latest.verdict):
+            if is_safety_proved(latest.final_verdict):
                 return replace(_with_excluded_run(latest, best.verdict), seconds=clock.seconds)
             if is_refuted(latest.verdict) or latest.verdict.cut == "interrupted":
                 best = latest
@@ -92,7 +92,7 @@ class ModuleLemmaSearch:
             unrepaired = translate_result(repair, assumed)
             used, clauses = self._find_used_guesses(new_clauses(repair, assumed), assumed)
         false = [lemma.name for lemma in unrepaired.false_lemmas if lemma.name in proof.module.lemmas]
-        if len(false) < len(repair.false_lemmas) or not (repair.repaired or repair.proved):
+        if len(false) < len(repair.false_lemmas) or (repair.repaired is None and not repair.proved):
             return unrepaired
         if false:
             with observer.stage("checking", options.total):
@@ -101,12 +101,12 @@ class ModuleLemmaSearch:
         of_lemmas = replace(options, effort=TRIAL) if repair.proved else options
         prover = _LemmaProver(proof, lines, of_lemmas, observer, bool(repair.proofs), used)
         verdict, assumptions = None, assumed.request.assumptions
-        if repair.repaired and repair.is_unfinished:
+        if repair.repaired is not None and repair.is_unfinished:
             with suppress(Stopped, SpecError), observer.stage("proving", options.total):
                 verdict = prover.prove(assumptions, partial_proof_options(options))
-            if verdict and is_refuted(verdict):
+            if verdict is not None and is_refuted(verdict):
                 return replace(unrepaired, verdict=verdict)
-            if not (verdict and has_proved_lemmas(verdict, prover.lemmas)):
+            if verdict is None or not has_proved_lemmas(verdict, prover.lemmas):
                 return unrepaired
             verdict = replace(verdict, cut=repair.verdict.cut or verdict.cut)
             texts = tuple(map(assumed.verdict_translator().formula_in_tla, repair.proved_clauses))
@@ -114,14 +114,14 @@ class ModuleLemmaSearch:
         with suppress(Stopped, SpecError), observer.stage("weakening", options.total):
             choices = propose_weaker_assumptions(assumed, repair, proposals, prover.brief, prover.hints, observer.tick)
             for weaker in choices:
-                if verdict := prover.try_assumptions(weaker):
+                if (verdict := prover.try_assumptions(weaker)) is not None:
                     assumptions = weaker
                     break
         with observer.stage("proving", options.total):
-            if not (verdict or repair.repaired or self.guesses):
+            if verdict is None and repair.repaired is None and not self.guesses:
                 verdict = assumed.convert_proof(repair.verdict, options, observer)
             try:
-                verdict = verdict or prover.prove(assumptions, prover.options)
+                verdict = prover.prove(assumptions, prover.options) if verdict is None else verdict
             except SpecError as error:
                 if not clauses:
                     raise
@@ -183,7 +183,7 @@ def _further_proposals(proof: ModuleTranslation, repair: ProofRepair) -> Iterato
     constant factor or divisor is fixed to its configured value. That is not tried after a violation, because it would
     hide most.
     """
-    verdict = repair.repaired or repair.verdict
+    verdict = repair.final_verdict
     if is_refuted(verdict):
         yield from propose_orders(proof.runs, dict(verdict.sizes))
     elif not (verdict.cut or verdict.violations or is_safety_proved(verdict)):

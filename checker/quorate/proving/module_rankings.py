@@ -38,7 +38,7 @@ def add_rankings(
     proof: ModuleTranslation, safety: ProofRepair, options: ProofOptions, search: InferOptions, observer: Observer
 ) -> ProofRepair:
     """Return the repair with a ranking for each liveness property for which one is found, and the reason for others."""
-    verdict, names = safety.repaired or safety.verdict, [*proof.runs.translation.unproved]
+    verdict, names = safety.final_verdict, [*proof.runs.translation.unproved]
     if not names or verdict.cut or safety.false_lemmas:
         return safety
     clock, budget = Stopwatch(), Budget(search.seconds and max(_MIN_SECONDS, search.seconds - safety.seconds))
@@ -60,10 +60,10 @@ def add_rankings(
                 break
         if is_refuted(found.verdict):
             break
-    if found.rankings and found.repaired and any(result.name in names for result in verdict.properties):
+    if found.rankings and found.repaired is not None and any(result.name in names for result in verdict.properties):
         found = replace(found, repaired=_with_open_liveness(found.repaired, verdict))
-    explained = replace(_with_reasons(found.repaired or found.verdict, reasons), cut=cut)
-    found = replace(found, repaired=explained) if found.repaired else replace(found, verdict=explained)
+    explained = replace(_with_reasons(found.final_verdict, reasons), cut=cut)
+    found = replace(found, repaired=explained) if found.repaired is not None else replace(found, verdict=explained)
     return replace(found, verdict=replace(found.verdict, cut=cut), seconds=safety.seconds + clock.seconds)
 
 
@@ -134,7 +134,7 @@ class _PropertySearch:
             if result.verdict.cut and not (result.proved or result.verdict.violations):
                 raise stop_for(cast(Cause, result.verdict.cut))  # a proof has no limit on states or disk
             if not result.proved:
-                last = ProofRepair(result.repaired or result.verdict, result.text)
+                last = ProofRepair(result.final_verdict, result.text)
                 verdict = translate_result(last, assumed).verdict
                 if is_refuted(verdict):
                     note = f"to prove the other properties, add `--without {self._name}`"

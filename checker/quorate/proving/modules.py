@@ -98,19 +98,24 @@ class ModuleProver:
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER
     ) -> Verdict:
         first = None if diagnosis.search == "none" else self._find_first_answer(options, observer)
-        if first and diagnosis.search == "or solver" and not may_hide_proof(first, self._module, options, observer):
+        if (
+            first is not None
+            and diagnosis.search == "or solver"
+            and not may_hide_proof(first, self._module, options, observer)
+        ):
             return first
-        if first:
+        if first is not None:
             observer.on_counterexample(first.obligations[0])
-        if first and first.violations:  # the solver may not find these runs, and its proofs may use a false lemma
+        # The solver may not find these runs, and its proofs may use a false lemma.
+        if first is not None and first.violations:
             options = replace(options, effort=replace(options.effort, finds_inductive_part=True))
         with observer.stage("translating", options.total):
             translation = self._translate(has_cache=options.cache)
-        if verdict := prove_by_search(translation, options, observer):
+        if (verdict := prove_by_search(translation, options, observer)) is not None:
             return verdict
         verdict = prove_with_algorithm(translation, options, diagnosis, observer)
         self._refuse_disabled_actions(verdict, options)
-        return add_first_answer(verdict, first) if first else verdict
+        return add_first_answer(verdict, first) if first is not None else verdict
 
     def _find_first_answer(self, options: ProofOptions, observer: Observer) -> Verdict | None:
         """Search near the reachable states, unless a counterexample to induction would not rule out the proof."""
@@ -126,7 +131,7 @@ class ModuleProver:
 
         if may_prove_by_search(self._module, options):
             with observer.stage("checking", options.total):
-                if verdict := prove_by_search(self.translation, options, observer):
+                if (verdict := prove_by_search(self.translation, options, observer)) is not None:
                     return ProofRepair(verdict, self.sources[0].text, seconds=verdict.seconds)
         if search.guesses is None:
             repair = infer_with_algorithm(self.translation, options, search, observer)
@@ -134,7 +139,7 @@ class ModuleProver:
             translate = partial(self._translate, has_cache=options.cache)
             repair = infer_with_guesses(self._module, translate, options, search, observer)
         self._refuse_disabled_actions(repair.verdict, options)
-        if not is_safety_proved(repair.repaired or repair.verdict):
+        if not is_safety_proved(repair.final_verdict):
             return repair
         return add_rankings(self.translation, repair, options, search, observer)
 

@@ -43,7 +43,7 @@ def prove_saved_module(request: Request, repair: ProofRepair, options: ProofOpti
 
 def _with_open_liveness(saved: Verdict, repair: ProofRepair) -> Verdict:
     """Return the verdict of a saved proof with what the search says about the properties that this leaves out."""
-    found = repair.repaired or saved
+    found = saved if repair.repaired is None else repair.repaired
     if repair.rankings and not repair.proved:
         return found
     names = {item.name for item in saved.left_out}

@@ -49,7 +49,9 @@ def _prove_widest(
 ) -> Verdict:
     """Return the proof with free constants if it succeeds, and else the verdict for the configured ones."""
     attempt = _try_free_constants(translation, options, observer)
-    return attempt.final or attempt.explain(_prove_sizes(translation, options, diagnosis, observer))
+    if attempt.final is not None:
+        return attempt.final
+    return attempt.explain(_prove_sizes(translation, options, diagnosis, observer))
 
 
 class _FreeAttempt(NamedTuple):
@@ -117,19 +119,21 @@ def _prove_sizes(
         cut = cause_of(stop)
     except SpecError:
         pass
-    if wide and (cut == "interrupted" or is_refuted(wide) or is_safety_proved(wide)):
+    if wide is not None and (cut == "interrupted" or is_refuted(wide) or is_safety_proved(wide)):
         return wide
-    if not wide or cut:
+    if wide is None or cut:
         narrow = translation.with_configured_sets().prove(options, diagnosis, observer)
         if cut and is_safety_proved(narrow):
-            return _refute_narrow_proof(translation, options) or replace(narrow, cut=cut)
+            refuted = _refute_narrow_proof(translation, options)
+            return replace(narrow, cut=cut) if refuted is None else refuted
         return narrow
     with suppress(SpecError, Stopped):
         narrow = translation.with_configured_sets().prove(replace(options, explore=0.0), diagnosis, observer)
         if narrow.cut == "interrupted":
             return narrow
         if is_safety_proved(narrow):
-            return _refute_narrow_proof(translation, options) or narrow
+            refuted = _refute_narrow_proof(translation, options)
+            return narrow if refuted is None else refuted
     return wide
 
 
@@ -137,7 +141,7 @@ def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: 
     """Try the proof with free constants. Otherwise search for lemmas with the configured ones, and try it again."""
     with search.observer.stage("checking", options.total):
         attempt = _try_free_constants(translation, options, search.observer)
-    if attempt.final:
+    if attempt.final is not None:
         return ProofRepair(attempt.final, translation.sources[0].text, seconds=attempt.final.seconds)
     repair = _infer_for_sizes(translation, options, search)
     if repair.repaired is None:
@@ -148,7 +152,7 @@ def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: 
         bodies = [lemma.text.partition("\n")[2] for lemma in repair.lemmas]
         repaired = translation.with_formulas(assumptions=repair.assumptions, lemmas=bodies)
         attempt = _try_free_constants(repaired, options, search.observer)
-        return replace(repair, repaired=attempt.final or attempt.explain(repair.repaired))
+        return replace(repair, repaired=attempt.explain(repair.repaired) if attempt.final is None else attempt.final)
     return repair
 
 
@@ -168,7 +172,7 @@ def _infer_for_sizes(translation: ModuleTranslation, options: ProofOptions, sear
         wide = search.run(translation, options)
     except SpecError:
         return search.run(translation.with_configured_sets(), options)
-    is_enough = is_safety_proved(wide.repaired or wide.verdict) and not wide.false_lemmas
+    is_enough = is_safety_proved(wide.final_verdict) and not wide.false_lemmas
     if is_refuted(wide.verdict) or wide.verdict.cut or is_enough:
         return wide
     is_refused = any(result.code == UNSUPPORTED and result.kind != "liveness" for result in wide.verdict.properties)
@@ -181,10 +185,10 @@ def _infer_for_sizes(translation: ModuleTranslation, options: ProofOptions, sear
                 narrow = ProofRepair(translation.with_configured_sets().prove(trial, observer=observer), text)
         if narrow.false_lemmas and wide.proved:
             return wide
-        is_proved = is_safety_proved(narrow.repaired or narrow.verdict)
-        if is_proved and (refuted := _refute_narrow_proof(translation, options)):
+        is_proved = is_safety_proved(narrow.final_verdict)
+        if is_proved and (refuted := _refute_narrow_proof(translation, options)) is not None:
             return ProofRepair(refuted, text, seconds=clock.seconds)
-        if is_proved or (narrow.verdict.cut and not wide.repaired):
+        if is_proved or (narrow.verdict.cut and wide.repaired is None):
             return replace(narrow, seconds=clock.seconds)
     return wide
 
@@ -197,7 +201,9 @@ def _refute_narrow_proof(wide: ModuleTranslation, options: ProofOptions) -> Verd
     names = [claim.name for claim in wide.spec.properties if claim.kind in ("invariant", "step")]
     with suppress(SpecError, Stopped), wide.errors_in_module():
         searches = ShortSearches(wide.spec, options.seed, options.jobs, None)
-        if found := find_refutation(searches, names, options.total.sub_budget(MAX_HUNT_SECONDS), or_undefined=True):
+        if (
+            found := find_refutation(searches, names, options.total.sub_budget(MAX_HUNT_SECONDS), or_undefined=True)
+        ) is not None:
             verdict = wide.convert_refutation(found, options)
             return verdict if is_refuted(verdict) else None
     return None

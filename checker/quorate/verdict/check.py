@@ -16,7 +16,7 @@ from quorate.verdict.agenda import NO_DEADLOCK, NO_ERRORS, WHOLE_PROOF, Item, St
 from quorate.verdict.census import Census, Contribution
 from quorate.verdict.coverage import Coverage
 from quorate.verdict.notes import Note, NoteKind, is_gap_note, note_text
-from quorate.verdict.outcome import Assurance, Cut, Outcome, Status
+from quorate.verdict.outcome import Assurance, Cut, HasOutcome, Outcome, Status
 from quorate.verdict.proof import ObligationResult, ProofGraph, ProofScope, Validation
 from quorate.verdict.trace import Clause, Place, Trace
 from quorate.verdict.translations import StaleTranslation
@@ -119,7 +119,7 @@ class Look:
 
 
 @frozen
-class Verdict:
+class Verdict(HasOutcome):
     """The result for one instance of a spec.
 
     `assurance` is the scope. `reason` explains an inconclusive verdict, and `depth_bound` is the depth of a bounded

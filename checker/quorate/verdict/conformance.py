@@ -4,7 +4,7 @@ from enum import Enum
 from typing import Literal
 
 from quorate.support.frozen import frozen
-from quorate.verdict.outcome import Cut
+from quorate.verdict.outcome import Cut, HasOutcome, Outcome
 from quorate.verdict.trace import Clause, Place, Trace
 from quorate.verdict.values import ShownValue
 
@@ -124,7 +124,7 @@ class Conforms(Enum):
 
 
 @frozen
-class Conformance:
+class Conformance(HasOutcome):
     """The result of a conformance check: the number of `events` accepted, and the first that was not.
 
     `trace` has the last accepted steps, and `earlier` the number of steps before them. `sizes` are the sizes that the
@@ -163,3 +163,13 @@ class Conformance:
     def is_empty(self) -> bool:
         """Whether the trace conforms only because it has no events."""
         return self.answer is Conforms.YES and not self.events
+
+    @property
+    def outcome(self) -> Outcome:
+        if self.is_empty:
+            return Outcome.NOTHING
+        if self.answer is Conforms.NO:
+            return Outcome.VIOLATED
+        if self.cut == "interrupted":
+            return Outcome.INTERRUPTED
+        return Outcome.PASSED if self.answer is Conforms.YES else Outcome.UNKNOWN

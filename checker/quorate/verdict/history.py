@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Literal
 
 from quorate.support.frozen import frozen
-from quorate.verdict.outcome import Cut, cut_text
+from quorate.verdict.outcome import Cut, HasOutcome, Outcome, cut_text
 
 
 @frozen
@@ -34,7 +34,7 @@ class Anomaly:
 
 
 @frozen
-class Consistency:
+class Consistency(HasOutcome):
     """The result of checking a history for the consistency level `level`.
 
     If it is inconsistent, `part` is a small inconsistent subset of its operations, one of them marked as at fault, and
@@ -60,6 +60,14 @@ class Consistency:
     is_empty: bool = False
     has_keys: bool = False
     are_transactions: bool = False
+
+    @property
+    def outcome(self) -> Outcome:
+        if self.cut == "interrupted":
+            return Outcome.INTERRUPTED
+        if self.is_empty:
+            return Outcome.NOTHING
+        return {"consistent": Outcome.PASSED, "inconsistent": Outcome.VIOLATED}.get(self.answer, Outcome.UNKNOWN)
 
     def cut_by(self, cut: Cut) -> Consistency:
         """This answer, if a limit or an interrupt stopped the check."""

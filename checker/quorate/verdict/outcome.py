@@ -1,7 +1,7 @@
 """The status of a property, the assurance of a verdict, and the outcome of a command."""
 
 from enum import Enum
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 
 class Status(Enum):
@@ -47,6 +47,25 @@ class Outcome(Enum):
     INTERNAL = "internal error"
     NOT_RUN = "not run"
     SKIPPED = "skipped"
+
+
+class HasOutcome:
+    """A result that is true only if it has passed, so that `assert spec.check()` cannot hide a failure.
+
+    The exit code follows from the same `outcome`. To test whether there is a result, compare it with None.
+    """
+
+    if TYPE_CHECKING:
+
+        @property
+        def outcome(self) -> Outcome: ...
+
+    @property
+    def passed(self) -> bool:
+        return self.outcome is Outcome.PASSED
+
+    def __bool__(self) -> bool:
+        return self.passed
 
 
 Cut = Literal["", "time", "memory", "disk", "states", "interrupted", "superseded"]

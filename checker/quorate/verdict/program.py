@@ -6,7 +6,7 @@ from quorate.support.frozen import frozen
 from quorate.verdict.conformance import Conformance, Conforms
 from quorate.verdict.coverage import BranchCoverage
 from quorate.verdict.history import Consistency
-from quorate.verdict.outcome import Cut, Outcome
+from quorate.verdict.outcome import Cut, HasOutcome, Outcome
 
 type Misbehaviour = Literal["exit", "hang", "flood", "output", "no answer"]
 
@@ -68,7 +68,7 @@ class ProgramRun:
 
 
 @frozen
-class ProgramVerdict:
+class ProgramVerdict(HasOutcome):
     """The result of testing a program. A pass is a sample: it covers only the `runs` that were judged.
 
     `nodes` has the names by sort, and `faults` the kinds that have happened. `operations` counts those of clients that
@@ -94,11 +94,3 @@ class ProgramVerdict:
     warnings: tuple[str, ...] = ()
     seconds: float = 0.0
     cut: Cut = ""
-
-    @property
-    def passed(self) -> bool:
-        return self.outcome is Outcome.PASSED
-
-    def __bool__(self) -> bool:
-        """Whether it has passed, so that `assert spec.test(…)` cannot hide a failure."""
-        return self.passed

@@ -4,7 +4,7 @@ from dataclasses import field
 
 from quorate.support.frozen import frozen
 from quorate.verdict.check import PropertyResult, Verdict, scope_of_holding
-from quorate.verdict.outcome import Assurance, Status
+from quorate.verdict.outcome import Assurance, HasOutcome, Outcome, Status
 from quorate.verdict.proof import ObligationResult
 from quorate.verdict.trace import Place
 
@@ -62,7 +62,7 @@ class Blocker:
 
 
 @frozen
-class ProofRepair:
+class ProofRepair(HasOutcome):
     """What a search for lemmas found. `verdict` is about the spec as it is, and `repaired` about `text`.
 
     `text` is the spec after the `edits`. These add the `lemmas`, add or change the `proofs`, and turn the false lemmas
@@ -107,9 +107,18 @@ class ProofRepair:
     """The names of the rankings among the `definitions`."""
 
     @property
+    def final_verdict(self) -> Verdict:
+        """The verdict about `text`."""
+        return self.verdict if self.repaired is None else self.repaired
+
+    @property
+    def outcome(self) -> Outcome:
+        return self.final_verdict.outcome
+
+    @property
     def proved(self) -> bool:
         """Whether `text` is proved for every size."""
-        return (self.repaired or self.verdict).assurance is Assurance.PROVED
+        return self.final_verdict.assurance is Assurance.PROVED
 
     @property
     def proved_properties(self) -> tuple[PropertyResult, ...]:
@@ -117,7 +126,7 @@ class ProofRepair:
 
         An unfinished proof has none if an algorithm and its translation differ, because it is about only one of them.
         """
-        verdict = self.repaired or self.verdict
+        verdict = self.final_verdict
         is_proof = scope_of_holding(verdict) is Assurance.PROVED and (self.proved or not verdict.stale_translations)
         return tuple(p for p in verdict.properties if is_proof and p.status is Status.HOLDS)
 

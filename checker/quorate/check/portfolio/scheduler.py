@@ -151,7 +151,7 @@ class _Scheduler:
     def _decisions(self) -> dict[str, Decision]:
         """Return the decision on each property so far, with the early results of the running plain search."""
         plain = self.plain
-        parts = [*self.results.verdicts, *filter(None, [self.plain.verdict])]
+        parts = [part for part in (*self.results.verdicts, plain.verdict) if part is not None]
         decided = replace(self.results, verdicts=parts).decided_results.items()
         early = plain.progress.results if plain.verdict is None and plain.progress is not None else ()
         decisions = (*(Decision(name, result.status, source.engine) for name, (result, source) in decided), *early)

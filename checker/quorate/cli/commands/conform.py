@@ -5,7 +5,7 @@ from dataclasses import replace
 import click
 
 from quorate.cli.errors import usage_error
-from quorate.cli.exit_codes import Exit
+from quorate.cli.exit_codes import Exit, exit_code_for
 from quorate.cli.load_specs import refuse_for_modules, require_module
 from quorate.cli.next_command import recommend_manual
 from quorate.cli.options import console_options, module_options
@@ -16,7 +16,7 @@ from quorate.language.ir import Spec
 from quorate.source import is_module
 from quorate.support.resource_limits import ResourceGuard
 from quorate.tla.request import ModuleOptions
-from quorate.verdict import Conformance, Conforms, Deviation
+from quorate.verdict import Deviation
 
 _IRRELEVANT_WARNINGS = ("Q0802", "Q0803", "Q0804")
 """Warnings about missing properties and instances, which this command does not use."""
@@ -145,7 +145,7 @@ def command(
         console.print_result(
             quiet_report(answer, console.style) if console.quiet else report(answer, console.style, View(full))
         )
-    code = _exit_code(answer)
+    code = exit_code_for(answer.outcome)
     result = replace(
         verdict_result(as_verdict(answer), task.path),
         log=answer,
@@ -155,11 +155,3 @@ def command(
     if not formats.uses_stdout:
         recommend_manual(console, code)
     return code
-
-
-def _exit_code(answer: Conformance) -> Exit:
-    if answer.is_empty:
-        return Exit.NOTHING
-    if answer.cut == "interrupted" and answer.answer is not Conforms.NO:
-        return Exit.INTERRUPTED
-    return {Conforms.YES: Exit.OK, Conforms.NO: Exit.VIOLATED, Conforms.UNKNOWN: Exit.INCONCLUSIVE}[answer.answer]

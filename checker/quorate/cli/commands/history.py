@@ -6,7 +6,7 @@ import click
 
 from quorate.cli import command_line
 from quorate.cli.errors import usage_error
-from quorate.cli.exit_codes import Exit, worst_exit_code
+from quorate.cli.exit_codes import Exit, exit_code_for, worst_exit_code
 from quorate.cli.next_command import recommend_after_errors, recommend_manual
 from quorate.cli.options import console_options, parse_memory, time_limit_option
 from quorate.cli.output.console import Console
@@ -108,7 +108,7 @@ def command(
     console.diagnose(errors)
     if answers and STDOUT not in (json_target, junit):
         console.print_result("\n\n".join(report(answer, console.style) for answer in answers))
-    code = Exit.USAGE if errors else worst_exit_code(map(_exit_code, answers))
+    code = Exit.USAGE if errors else worst_exit_code(exit_code_for(answer.outcome) for answer in answers)
     if json_target is not None and brief:
         from quorate.report.formats.brief import brief_of_histories
 
@@ -157,11 +157,3 @@ def _answers_with_limits(
         yield answer
         if answer.cut == "interrupted":
             return
-
-
-def _exit_code(answer: Consistency) -> Exit:
-    if answer.cut == "interrupted":
-        return Exit.INTERRUPTED
-    if answer.is_empty:
-        return Exit.NOTHING
-    return {"consistent": Exit.OK, "inconsistent": Exit.VIOLATED, "inconclusive": Exit.INCONCLUSIVE}[answer.answer]

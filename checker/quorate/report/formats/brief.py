@@ -97,8 +97,8 @@ def _result_json(result: Result, witnesses: Collection[str], *, is_row: bool) ->
         return found
     if result.log is not None:
         return found | _conformance_json(result.log, verdict)
-    found_repair = result.repair
-    is_outdated = found_repair and (found_repair.repaired is not None or found_repair.guesses.counterexamples)
+    repair = result.repair
+    is_outdated = repair is not None and (repair.repaired is not None or repair.guesses.counterexamples)
     return found | _nonempty_members(
         scope=_scope_json(verdict),
         not_covered=verdict.not_covered,
@@ -107,7 +107,7 @@ def _result_json(result: Result, witnesses: Collection[str], *, is_row: bool) ->
         unchecked=[each.item.name for each in result.unchecked_entries],
         properties=not (is_row and result.outcome is Outcome.PASSED) and _property_answers(verdict),
         obligations=_obligations_json(verdict),
-        repair=result.repair and _repair_json(result.repair, result),
+        repair=repair is not None and _repair_json(repair, result),
         notes=verdict.notes,
         runs=not (is_row and result.outcome in (Outcome.PASSED, Outcome.KNOWN))
         and [*_runs_json(verdict, witnesses), *(() if is_outdated else _failed_proof_runs(verdict))],
@@ -124,7 +124,7 @@ def _look_json(verdict: Verdict) -> JsonObject:
         tried=list(describe_trials(look)),
         settings=look.run and look.run.settings,
         command=look.run and look.run.command,
-        run=larger and next(_runs_json(larger, ())),
+        run=larger is not None and next(_runs_json(larger, ())),
     )
 
 

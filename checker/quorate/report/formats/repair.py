@@ -20,7 +20,7 @@ _COPIED_FIELDS = (
 
 def repair_to_json(found: ProofRepair, file: str, written: bool) -> JsonObject:
     """An item of `repairs`. The verdict about the file is among the verdicts of the document."""
-    verdict = found.repaired or found.verdict
+    verdict = found.final_verdict
     return {
         "file": file,
         "written": written,

@@ -166,7 +166,7 @@ class RunSection:
 
 def html(report: Report) -> str:
     """The page of all results of a report."""
-    verdicts = [(result.verdict or _placeholder_verdict(result), result) for result in report.results]
+    verdicts = [(_verdict_or_placeholder(result), result) for result in report.results]
     runs = [(n, run) for n, (verdict, result) in enumerate(verdicts) for run in _runs_of_result(verdict, result)]
     runs.sort(key=lambda pair: TONES.index(pair[1].tone))
     links: dict[int, list[tuple[str, str]]] = {}
@@ -177,8 +177,10 @@ def html(report: Report) -> str:
     return _render_page([run for _, run in runs], summaries, page_headers(report, links))
 
 
-def _placeholder_verdict(result: Result) -> Verdict:
-    """A verdict for a result without one. It has an unknown property, and the reason."""
+def _verdict_or_placeholder(result: Result) -> Verdict:
+    """Return the verdict of a result, or else one with an unknown property and the reason."""
+    if result.verdict is not None:
+        return result.verdict
     why = f"{result.outcome.value}: {result.message}"
     unknown = PropertyResult(result.title, result.kind, Status.UNKNOWN, result.place, message=why)
     return Verdict(result.file, result.name, "none", Assurance.INCONCLUSIVE, (unknown,), reason=why)
@@ -389,7 +391,7 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
     line, tone = result_answer(result)[0], _tone(verdict, result)
     rows = []
     for p in verdict.properties:
-        words, shade = conform.status_cell(p, result.log) if result.log else status_cell(p, verdict)
+        words, shade = status_cell(p, verdict) if result.log is None else conform.status_cell(p, result.log)
         if p.name in result.known:
             words, shade = f"{words} ({KNOWN_GAP if p.status is Status.UNKNOWN else 'known violation'})", "plain"
         rows.append((printable(p.name), "" if p.kind == "deadlock" else p.kind, printable(words), shade))

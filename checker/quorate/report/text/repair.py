@@ -24,9 +24,9 @@ def report(found: ProofRepair, style: Style, view: View = DEFAULT_VIEW, written:
         blocks += [*_false_lemma_blocks(found, style, view), *_declaration_blocks(found, style)]
     if shown := open_counterexamples(found, view):
         blocks += (proof.render_failure(o, style, view) for o in shown)
-        blocks.append(proof.report(found.repaired or found.verdict, style, view, names_only=True))
+        blocks.append(proof.report(found.final_verdict, style, view, names_only=True))
     elif not (found.undecided or found.unreadable) and (view.full or found.repaired is None or not found.proved):
-        blocks.append(_proof_report(found.repaired or found.verdict, style, view))
+        blocks.append(_proof_report(found.final_verdict, style, view))
     blocks += _failed_search_blocks(found, style, view) if found.is_unfinished else ()
     blocks.append(paint_answer(answer(found, written), style))
     blocks.append("\n".join(line for text in advice(found) for line in style.indent_lines(printable(text), 2)))
@@ -58,7 +58,7 @@ def _proof_report(verdict: Verdict, style: Style, view: View) -> str:
 def first_open_counterexample(found: ProofRepair, style: Style) -> str:
     """The smallest counterexample to induction that the guesses leave, or else the first of the proof, if any."""
     shown = (proof.render_failure(o, style) for o in open_counterexamples(found))
-    return next(shown, "") or first_counterexample(found.repaired or found.verdict, style)
+    return next(shown, "") or first_counterexample(found.final_verdict, style)
 
 
 def first_counterexample(verdict: Verdict, style: Style, view: View = DEFAULT_VIEW) -> str:
@@ -69,11 +69,11 @@ def first_counterexample(verdict: Verdict, style: Style, view: View = DEFAULT_VI
 
 def proved_property_lines(found: ProofRepair, known: Collection[str] = ()) -> Iterator[str]:
     """The proved properties other than the `known` ones, with their scope and the changes that they may need."""
-    verdict, by_scope = found.repaired or found.verdict, dict[str, list[str]]()
+    verdict, by_scope = found.final_verdict, dict[str, list[str]]()
     for p in found.proved_properties:
         if p.name not in known and p.kind != "lemma":
             by_scope.setdefault(proof.status_cell(p, verdict)[0], []).append(p.name)
-    changes = f", with {summarise_changes(found)}" if found.repaired else ""
+    changes = f", with {summarise_changes(found)}" if found.repaired is not None else ""
     limit = (f"; {verdict.size_limit}" if verdict.size_limit else "") + proof.uncovered_phrase(verdict)
     yield from (
         f"{', '.join(names)} {'are' if names[1:] else 'is'} {scope}{changes}{limit}"
@@ -83,7 +83,7 @@ def proved_property_lines(found: ProofRepair, known: Collection[str] = ()) -> It
 
 def inductive_lemma_lines(found: ProofRepair) -> Iterator[str]:
     """The clauses that an unfinished search has proved, with the limits of their proof."""
-    verdict = found.repaired or found.verdict
+    verdict = found.final_verdict
     limits = "".join(dict.fromkeys(f", but {p.message}" for p in verdict.qualified))
     limits += " under the assumptions" if verdict.size_limit else ""
     return (f"a new lemma is inductive{limits}: {clause}" for clause in found.proved_clauses)
@@ -113,11 +113,11 @@ def _blocker_sentence(blocker: Blocker) -> str:
 
 def answer(found: ProofRepair, written: str = "") -> Cell:
     """The result on one line, and its tone. Its word is about the file as it is, with a repair only if `written`."""
-    return name_stale_translations(_answer(found, written), (written and found.repaired) or found.verdict)
+    return name_stale_translations(_answer(found, written), found.final_verdict if written else found.verdict)
 
 
 def _answer(found: ProofRepair, written: str) -> Cell:
-    verdict = found.repaired if written and found.repaired else found.verdict
+    verdict = found.final_verdict if written else found.verdict
     if (word := word_of_verdict(verdict)) is Word.PROVED and found.proved:
         proved, tone = proof.proved_cell(verdict)
         done = f"{written} now has {summarise_changes(found)}" if written else "nothing to add"
@@ -160,14 +160,14 @@ def summarise_changes(found: ProofRepair) -> str:
 
 def needs_only_rankings(found: ProofRepair) -> bool:
     """Whether all that is not proved are liveness properties without a `proof`, and a ranking may prove one."""
-    verdict = found.repaired or found.verdict
+    verdict = found.final_verdict
     kinds = {p.kind for p in verdict.properties if p.status is not Status.HOLDS}
     is_rest_proved = all(o.status is Status.HOLDS for o in verdict.obligations)
     return kinds == {"liveness"} and not verdict.violations and is_rest_proved and not verdict.unprovable
 
 
 def _failure_reason(found: ProofRepair) -> str:
-    verdict = found.repaired or found.verdict
+    verdict = found.final_verdict
     match verdict.cut:
         case "interrupted":
             return "the search was interrupted"
@@ -246,7 +246,7 @@ def _note_lines(found: ProofRepair, style: Style, view: View) -> Iterator[str]:
 
 def _statistics_line(found: ProofRepair) -> str:
     work = f"{count(found.counterexamples, 'counterexample')} to induction"
-    seed = (found.repaired or found.verdict).seed
+    seed = found.final_verdict.seed
     return f"search: {work}, {'' if seed is None else f'seed {seed}, '}{format_seconds(found.seconds)}"
 
 
