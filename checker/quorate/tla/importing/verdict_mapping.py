@@ -67,7 +67,7 @@ class VerdictMapper:
             results = tuple(
                 self.confirm_violation(result)
                 if result.status is Status.VIOLATED
-                else self._clear_fairness_vacuity(result)
+                else self._clear_false_vacuity(result)
                 for result in verdict.properties
             )
         except TranslationMismatch:
@@ -88,15 +88,17 @@ class VerdictMapper:
         if not self._samples.holds(self.written.properties[result.name].origin, run[-1]):
             raise Difference(f"a witness of the translation does not satisfy `{result.name}` in the module")
 
-    def _clear_fairness_vacuity(self, result: PropertyResult) -> PropertyResult:
+    def _clear_false_vacuity(self, result: PropertyResult) -> PropertyResult:
         """Return the result without a wrong mark of vacuity.
 
-        A `WF` or an `SF` that holds because its action does not stay enabled is not vacuous.
+        A `WF` or an `SF` that holds because its action does not stay enabled is not vacuous, and neither is `~<>P`.
         """
         translated = self.written.properties.get(result.name)
         is_whole = result.vacuous and not result.only_within_bounds and not self.translation.has_temporal_assumptions
         return (
-            replace(result, vacuous=False, message="") if translated and translated.is_fairness and is_whole else result
+            replace(result, vacuous=False, message="")
+            if translated and not translated.has_premise and is_whole
+            else result
         )
 
     def confirm_violation(self, result: PropertyResult) -> PropertyResult:

@@ -1,7 +1,7 @@
 """Temporal formulas in negation normal form, without quantifiers."""
 
 import itertools
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 
 from quorate.support.frozen import frozen
 from quorate.tla.direct.model.graph import NAMES, PRIMES, Code, Graph, Node
@@ -67,6 +67,20 @@ def stuttering_value(n: Node) -> bool | None:
         case Code.FORALL | Code.EXISTS if stuttering_value(n.parts[2]) is (n.code is Code.FORALL):
             return n.code is Code.FORALL
     return None
+
+
+def find_premises(n: Node) -> Iterator[Node]:
+    """Yield the formulas without temporal operators on which a temporal conclusion depends, as P in `P ~> Q`.
+
+    `P ~> FALSE` has none: it says that P is never true.
+    """
+    if not n.is_temporal:
+        return
+    if n.code in (Code.CASE, Code.OR) and any(part.is_temporal and part.reads & ~NAMES for part in n.parts):
+        tests = n.parts[:-1:2] if n.code is Code.CASE else n.parts
+        yield from (test for test in tests if not test.is_temporal)
+    for part in n.parts:
+        yield from find_premises(part)
 
 
 def constant_set(quantifier: Node) -> Node:

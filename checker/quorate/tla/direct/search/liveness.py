@@ -20,7 +20,7 @@ from quorate.support.frozen import frozen
 from quorate.tla.direct.evaluator.interface import Runtime
 from quorate.tla.direct.evaluator.permutations import permute_value
 from quorate.tla.direct.model.automaton import Automaton
-from quorate.tla.direct.model.graph import Code, Graph, Node
+from quorate.tla.direct.model.graph import NAMES, Code, Graph, Node
 from quorate.tla.direct.model.system import Claim, ClaimLevel, Roots, System
 from quorate.tla.direct.model.temporal import (
     AllOf,
@@ -32,6 +32,7 @@ from quorate.tla.direct.model.temporal import (
     NormalForm,
     conjuncts,
     dnf_cases,
+    find_premises,
 )
 from quorate.tla.direct.search.orbits import Orbits, SymmetryBroken
 from quorate.tla.direct.search.safety import (
@@ -167,7 +168,7 @@ class FairRunSearch:
         self._clock, self.extra_states = Stopwatch(), 0
         self.violations: dict[Claim, Lasso] = {}
         self.behaviour: Lasso | None = None
-        self.vacuous = {*claims}
+        self.vacuous = set[Claim]()
         self.max_depth = system.find_max_depth(runtime.evaluate_constant)
         forms = NormalForm(system.graph, system.model.order, runtime.evaluate_constant)
         self._bindings = forms.bindings
@@ -175,8 +176,12 @@ class FairRunSearch:
         self._batches: list[_Batch] = []
         for claim in claims if is_test else (None, *claims):
             negated = [forms.convert(claim.formula, is_positive=False)] if claim else []
-            for each in dnf_cases(AllOf((*assumed, *negated))):
+            cases = dnf_cases(AllOf((*assumed, *negated)))
+            for each in cases:
                 self._add_case(claim, _case_of(self._graph, each))
+            # A constant premise has been evaluated, and is true if a case is left.
+            if claim and any(premise.reads & ~NAMES or not cases for premise in find_premises(claim.formula)):
+                self.vacuous.add(claim)
 
     def _add_case(self, claim: Claim | None, case: _Case) -> None:
         if case.others and self.max_depth is not None:  # the moves of an automaton would count as steps
