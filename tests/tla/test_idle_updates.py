@@ -1,12 +1,14 @@
-"""An `EXCEPT` on a field that its record never has is an error, and no correct design gets that error."""
+"""An `EXCEPT` on a field that its record never has is an error once a search evaluates it, and a warning before."""
 
 from pathlib import Path
 
 import pytest
+from quorate.cli import run
 from quorate.source import Severity
 from quorate.tla.mistakes import shapes
 
 from tests.tla.diagnosing import diagnostics_of
+from tests.tla.importing import written
 
 NODES = r"""CONSTANTS Node, HasLease, Keys
 VARIABLES node, msgs, log
@@ -62,6 +64,12 @@ MISSPELT = {
     "I == INSTANCE Part WITH v <- node\nAct(n) == I!Step(n) /\\ UNCHANGED <<msgs, log>>": ("rol", "`role`"),
 }
 PART = '++ Part\nVARIABLE v\nStep(n) == v\' = [v EXCEPT ![n].rol = "leader"]\n'
+EVALUATED = [
+    "Act(n) == SetNode(IF Len(log) = 2 THEN [node EXCEPT ![n].rol = 1] ELSE node)",
+    r"Act(n) == (Len(log) > 2 /\ SetNode([node EXCEPT ![n].rol = 1])) \/ SetNode([node EXCEPT ![n].rol = 1])",
+    r"Act(n) == (log # <<>> /\ SetLog([log EXCEPT ![1].done = TRUE])) \/ SetNode([node EXCEPT ![n].done = TRUE])",
+    "Act(n) == FALSE\nInv == \\A n \\in Node : [node[n] EXCEPT !.rol = 1] = node[n]\n-- INVARIANT Inv",
+]
 CORRECT = [
     'Act(n) == SetNode([node EXCEPT ![n].role = "leader", ![n].vote.term = 1])',
     # another step adds the field
@@ -96,7 +104,7 @@ CORRECT = [
     "Clear(r) == [r EXCEPT !.src = 0]\nAct(n) == SetMsgs({Clear(m) : m \\in msgs} \\cup {Clear([type |-> 1])})",
     "Unused == [node EXCEPT !.rol = 1]\nAct(n) == FALSE",
 ]
-OUTSIDE = [
+NEVER_EVALUATED = [
     r'Act(n) == DOMAIN node[n] # {"role", "vote"} /\ SetNode([node EXCEPT ![n].lease = 1])',
     r"Act(n) == SetNode([node EXCEPT ![n].lease = 1]) /\ Cardinality(DOMAIN node[n]) > 2",
     "Big(r) == Cardinality(DOMAIN r) > 2\n"
@@ -105,6 +113,13 @@ OUTSIDE = [
     r'Act(n) == {"lease"} \subseteq DOMAIN node[n] /\ SetNode([node EXCEPT ![n].lease = 1])',
     r'Act(n) == DOMAIN node[n] = {"role", "lease"} /\ SetNode([node EXCEPT ![n].lease = 1])',
     r'Act(n) == DOMAIN node[n] \cap {"lease"} # {} /\ SetNode([node EXCEPT ![n].lease = 1])',
+    r"Act(n) == Len(log) > 2 /\ SetNode([node EXCEPT ![n].lease = 1])",
+    r"Act(n) == SetNode([node EXCEPT ![n].lease = 1]) /\ Cardinality(msgs) > 1",
+    r"Act(n) == SetNode(IF Cardinality(msgs) > 1 THEN [node EXCEPT ![n].lease = 1] ELSE node)",
+    # an earlier key of the same `EXCEPT` is missed
+    r"Act(n) == SetNode([node EXCEPT ![IF Len(log) < 3 THEN 0 ELSE n].lease = 1])",
+]
+OUTSIDE = [
     r"Act(n) == SetMsgs({[[k \in Keys |-> 0] EXCEPT !.other = 1]})",
     r"Act(n) == SetMsgs({[[k \in 1..3 |-> 0] EXCEPT ![4] = 1]})",
     "Act(n) == SetMsgs({[<<1, 2>> EXCEPT ![0] = 1]})",
@@ -114,11 +129,30 @@ OUTSIDE = [
 
 
 @pytest.mark.parametrize("text", MISSPELT)
-def test_a_field_that_the_record_never_has_is_an_error(text: str, tmp_path: Path) -> None:
-    (error,) = diagnostics_of(tmp_path, NODES + text + NEXT + PART)
+def test_a_field_that_the_record_never_has_is_found_without_a_search(text: str, tmp_path: Path) -> None:
+    (warning,) = diagnostics_of(tmp_path, NODES + text + NEXT + PART)
     place, hint = MISSPELT[text]
-    assert (error.code, error.severity, error.span.text) == ("Q1150", Severity.ERROR, place)
-    assert hint in error.hint
+    assert (warning.code, warning.severity, warning.span.text) == ("Q1150", Severity.WARNING, place)
+    assert hint in warning.hint
+
+
+@pytest.mark.compiler
+@pytest.mark.slow
+@pytest.mark.parametrize("text", [*MISSPELT, *EVALUATED])
+def test_a_search_that_evaluates_the_update_makes_it_an_error(text: str, tmp_path: Path, capsys) -> None:
+    assert run(["check", written(tmp_path, NODES + text + NEXT + PART), "--jobs=1"]) == 2
+    assert "error[Q1150]" in capsys.readouterr().err
+
+
+@pytest.mark.compiler
+@pytest.mark.slow
+@pytest.mark.parametrize("text", NEVER_EVALUATED)
+def test_an_update_that_no_step_evaluates_stays_a_warning(text: str, tmp_path: Path, capsys) -> None:
+    assert (
+        run(["check", written(tmp_path, NODES + text + NEXT + "True == log = log\n-- INVARIANT True\n"), "--jobs=1"])
+        == 0
+    )
+    assert "warning[Q1150]" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("text", CORRECT)
@@ -141,7 +175,7 @@ Next == Add([term |-> 0]) \/ \E m \in DOMAIN bag : Add([m EXCEPT !.trem = 1])
     assert [(each.code, each.span.text) for each in diagnostics_of(tmp_path, text)] == [("Q1150", "trem")]
 
 
-def test_a_field_in_an_algorithm_is_an_error(tmp_path: Path) -> None:
+def test_a_field_in_an_algorithm_is_found(tmp_path: Path) -> None:
     text = '(* --algorithm A { variable r = [role |-> "a"]; { r.rol := "b" } } *)\n'
     (error,) = diagnostics_of(tmp_path, text)
     assert (error.code, error.span.line) == ("Q1150", 3)

@@ -65,6 +65,7 @@ ALWAYS_DISABLED = [
     r"f' = [n \in Node |-> f[n] + 1] /\ UNCHANGED vars",
     r"x < 2 /\ x' = x + 1 /\ (IF y = 0 THEN y' = 1 /\ UNCHANGED x ELSE UNCHANGED y) /\ UNCHANGED rest",
     r"x' = x + 1 /\ \A n \in Node : UNCHANGED vars",
+    r"x < 2 /\ x' = x + 1 /\ (y < 2 => UNCHANGED vars)",
     r"(\E k \in 1..x : Keep(vars) /\ x' = x - k) \/ Keep(vars)",
     r"\E k \in 1..x : Do(LAMBDA n : x' = x - k /\ UNCHANGED vars)",
     r"\E <<i, j>> \in (0..1) \X (0..1) : <<i, j>> # <<x, y>> /\ x' = i /\ y' = j /\ UNCHANGED vars",
@@ -77,12 +78,37 @@ NOT_DISABLED_BY_IT = [
     r"\E k \in 3..x : x' = x - k /\ UNCHANGED vars",
     r"(Up \/ (x + y > 5 /\ UNCHANGED vars)) /\ UNCHANGED x",
     r"Up /\ (y = 1 => UNCHANGED x)",
+    r"Up /\ (Node # {} => UNCHANGED x)",
+    r"Up /\ (Node # {} => x' = x)",
+    r"Up /\ (y < 2 => (Node # {} => Keep(<<x, y>>)))",
+    r"Up /\ \A n \in Node : n # Nil => UNCHANGED x",
+    r"IF Node # {} THEN Up /\ UNCHANGED x ELSE Up",
+    r"(Node # {} /\ Up /\ UNCHANGED x) \/ (Node = {} /\ Up)",
     r"x < 2 /\ x' = x + 1 /\ ((x' = x /\ y' = y) \/ (x' # x /\ y' = 1 - y)) /\ UNCHANGED rest",
     r"LET C == (UNCHANGED <<x, y>> \/ y' = 1) /\ UNCHANGED rest IN (x < 2 /\ x' = x + 1 /\ C) \/ (x' = 0 /\ C)",
     r"Up /\ (y = 0 \/ UNCHANGED <<x, y>>)",
     r"Up /\ IF y = 1 THEN UNCHANGED x ELSE TRUE",
     r"x' = x + 1 - y /\ UNCHANGED x /\ y' = y \div y /\ UNCHANGED rest",  # undefined only without it
 ]
+JOBS = r"""VARIABLES job, upgraded
+Init == job = [state |-> "new"] /\ upgraded = {}
+Upgrade == upgraded' = {"a"} /\ job' = [state |-> job.state, retries |-> 0]
+Run == job' = [job EXCEPT !.state = "run"] /\ UNCHANGED upgraded
+Retry == upgraded # {} /\ job' = [job EXCEPT !.retries = 1] /\ UNCHANGED upgraded
+Next == Run \/ Retry
+Known == job.state \in {"new", "run"}
+-- INVARIANT Known
+"""
+MEMBERS = r"""CONSTANT Static
+VARIABLES x, epoch
+Init == x = 0 /\ epoch = 0
+Step(A) == A /\ (Static => UNCHANGED epoch)
+Work == x < 3 /\ x' = x + 1 /\ UNCHANGED epoch
+Reconfigure == epoch < 2 /\ x' = 0 /\ epoch' = epoch + 1
+Next == Step(Work) \/ Step(Reconfigure)
+Bounded == x <= 3
+-- INVARIANT Bounded CONSTANT Static = TRUE CHECK_DEADLOCK FALSE
+"""
 MISTAKES = {"Q1150": TYPO, "Q1152": DISABLED}
 
 
@@ -90,11 +116,25 @@ def output_of(capsys: pytest.CaptureFixture[str]) -> str:
     return " ".join("".join(capsys.readouterr()).split())
 
 
-@pytest.mark.parametrize("command", ["check", "lint", "prove", "infer"])
+@pytest.mark.parametrize("command", ["check", "hunt", "prove", "infer"])
 @pytest.mark.parametrize("code", MISTAKES)
 def test_a_mistake_fails_the_command(code, command, tmp_path: Path, capsys):
     assert run([command, written(tmp_path, MISTAKES[code])]) == 2
     assert f"error[{code}]" in output_of(capsys)
+
+
+@pytest.mark.parametrize("command", ["check", "prove"])
+@pytest.mark.parametrize("text", [JOBS, MEMBERS], ids=["unevaluated update", "switch"])
+def test_a_correct_design_passes(text, command, tmp_path: Path):
+    assert run([command, written(tmp_path, text)]) == 0
+
+
+@pytest.mark.parametrize(("limit", "first"), [("TRUE", 5), ("n < 30000", 29000)], ids=["infinite", "deep"])
+def test_an_update_is_confirmed_before_or_after_the_search(limit, first, tmp_path: Path, capsys):
+    step = f"{limit} /\\ n' = n + 1 /\\ r' = IF n < {first} THEN r ELSE [r EXCEPT !.b = 1]"
+    text = f"VARIABLES n, r\nInit == n = 0 /\\ r = [a |-> 0]\nNext == {step}\nInv == r.a = 0\n"
+    assert run(["check", written(tmp_path, f"{text}-- INVARIANT Inv CHECK_DEADLOCK FALSE\n")]) == 2
+    assert "error[Q1150]" in output_of(capsys)
 
 
 @pytest.mark.parametrize(
@@ -201,16 +241,18 @@ def test_a_part_of_the_states_does_not_show_that_an_action_is_disabled(tmp_path:
 def test_lint_finds_a_mistake_without_a_configuration(code, spec, tmp_path: Path, capsys):
     path = Path(written(tmp_path, MISTAKES[code] + spec))
     path.with_suffix(".cfg").unlink()
-    assert run(["lint", str(path)]) == 2
-    assert f"error[{code}]" in output_of(capsys)
+    exit_code, severity = (0, "warning") if code == "Q1150" else (2, "error")  # only a search confirms Q1150
+    assert run(["lint", str(path)]) == exit_code
+    assert f"{severity}[{code}]" in output_of(capsys)
 
 
 @pytest.mark.parametrize("first", ["Load(r, r')", "[a |-> 0, b |-> 0] = r'"])
-def test_lint_takes_each_way_in_which_a_variable_can_get_a_value(first, tmp_path: Path):
+def test_lint_takes_each_way_in_which_a_variable_can_get_a_value(first, tmp_path: Path, capsys):
     text = f"CONSTANT Load(_, _)\nVARIABLE r\nInit == r = [a |-> 0]\nNext == {first} \\/ r' = [r EXCEPT !.b = 1]\n"
     path = Path(written(tmp_path, text))
     path.with_suffix(".cfg").unlink()
     assert run(["lint", str(path)]) == 0
+    assert "Q1150" not in output_of(capsys)
 
 
 def test_a_search_under_a_view_calls_no_action_disabled(tmp_path: Path, capsys):

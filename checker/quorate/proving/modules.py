@@ -14,8 +14,8 @@ from quorate.proving.prover import NO_DIAGNOSIS, NO_OBSERVER, Diagnosis, InferOp
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation, is_safety_proved
 from quorate.source import Diagnostic, Source, SpecError, digests
-from quorate.tla.direct.disabled import refuse_disabled_actions
 from quorate.tla.direct.near.answers import load_for_search
+from quorate.tla.direct.suspects import refuse_early_mistakes, refuse_mistakes
 from quorate.tla.loading import LoadedModule
 from quorate.tla.proofs.config_match import require_matching_config
 from quorate.tla.proofs.verdicts import never_enabled_actions
@@ -97,6 +97,7 @@ class ModuleProver:
     def prove(
         self, options: ProofOptions, diagnosis: Diagnosis = NO_DIAGNOSIS, observer: Observer = NO_OBSERVER
     ) -> Verdict:
+        refuse_early_mistakes(self._module, options.total)
         first = None if diagnosis.search == "none" else self._find_first_answer(options, observer)
         if (
             first is not None
@@ -114,7 +115,7 @@ class ModuleProver:
         if (verdict := prove_by_search(translation, options, observer)) is not None:
             return verdict
         verdict = prove_with_algorithm(translation, options, diagnosis, observer)
-        self._refuse_disabled_actions(verdict, options)
+        self._refuse_mistakes(verdict, options)
         return add_first_answer(verdict, first) if first is not None else verdict
 
     def _find_first_answer(self, options: ProofOptions, observer: Observer) -> Verdict | None:
@@ -129,6 +130,7 @@ class ModuleProver:
         from quorate.proving.module_inference import infer_with_algorithm
         from quorate.proving.module_rankings import add_rankings
 
+        refuse_early_mistakes(self._module, options.total)
         if may_prove_by_search(self._module, options):
             with observer.stage("checking", options.total):
                 if (verdict := prove_by_search(self.translation, options, observer)) is not None:
@@ -138,11 +140,11 @@ class ModuleProver:
         else:
             translate = partial(self._translate, has_cache=options.cache)
             repair = infer_with_guesses(self._module, translate, options, search, observer)
-        self._refuse_disabled_actions(repair.verdict, options)
+        self._refuse_mistakes(repair.verdict, options)
         if not is_safety_proved(repair.final_verdict):
             return repair
         return add_rankings(self.translation, repair, options, search, observer)
 
-    def _refuse_disabled_actions(self, verdict: Verdict, options: ProofOptions) -> None:
+    def _refuse_mistakes(self, verdict: Verdict, options: ProofOptions) -> None:
         if not (verdict.violations or verdict.cut):
-            refuse_disabled_actions(self._module, search_limits(options), never_enabled_actions(verdict))
+            refuse_mistakes(self._module, search_limits(options), never_enabled_actions(verdict))

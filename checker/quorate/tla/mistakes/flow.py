@@ -37,7 +37,7 @@ from quorate.tla.mistakes.shapes import (
 )
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.constants import ConstantEvaluator
-from quorate.tla.resolve.expressions import Binder, Definition, Expr, Level, Op
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.model import Behaviour
 from quorate.tla.values.forms import ModelValue, Value
 
@@ -65,28 +65,20 @@ class Update(NamedTuple):
     expr: Expr
     function: Shape
     key: Shape
-    is_guarded: bool = False
-    """Whether it depends on a test of the `DOMAIN` of such a record, which may exclude it."""
-
-
-class _Look(NamedTuple):
-    """A use of the `DOMAIN` of a record with these fields."""
-
-    fields: frozenset[str]
 
 
 class _Argument(NamedTuple):
-    """An argument with events, which count only where the operator uses it."""
+    """An argument with misses, which count only where the operator uses it."""
 
     shape: Shape
-    events: tuple[Update | _Look, ...]
+    misses: tuple[Update, ...]
 
 
 class _Result(NamedTuple):
     """The result of a call, which is valid while the variables that it `reads` have these shapes."""
 
     shape: Shape
-    events: list[Update | _Look]
+    misses: list[Update]
     reads: dict[str, Shape]
 
 
@@ -108,7 +100,7 @@ class Flow:
     def __init__(
         self, ignored: Container[Expr] = (), *, hides_settings: bool = False, constants: ConstantEvaluator | None = None
     ) -> None:
-        self._events: list[Update | _Look] = []
+        self.misses: list[Update] = []
         self.hits: set[Update] = set()
         self._constants = constants
         self._values: dict[object, Value | None] = {}
@@ -124,20 +116,16 @@ class Flow:
     def follow(self, behaviour: Behaviour) -> None:
         """Find the shapes of the variables in all states of a behaviour."""
         self._assigns = True
-        events = list[Update | _Look]()
+        misses = list[Update]()
         for self._is_initial, formulas in ((True, behaviour.inits), (False, [behaviour.next])):
             self._results.clear()
             before = None
             while before != self._variables:
-                before, self._events = dict(self._variables), [*events]
+                before, self.misses = dict(self._variables), [*misses]
                 for formula in formulas:
                     self.shape_of(formula)
-            events = self._events
+            misses = self.misses
         self._assigns = False
-
-    @property
-    def misses(self) -> list[Update]:
-        return [each for each in self._events if isinstance(each, Update)]
 
     def shape_of(self, closure: Closure) -> Any:
         """Return the Shape of a closure, or its Operator. A bound name can have any value."""
@@ -167,19 +155,12 @@ class Flow:
             self._values[key] = constants.value(Closure(e, known))
         return self._values[key]
 
-    def _guard(self, start: int, end: int | None = None) -> None:
-        """Mark the updates since the event `start` that depend on a look between there and `end`."""
-        if fields := {name for each in self._events[start:end] if isinstance(each, _Look) for name in each.fields}:
-            for at, each in enumerate(self._events[start:], start):
-                if isinstance(each, Update) and not fields.isdisjoint(each.function.fields):
-                    self._events[at] = each._replace(is_guarded=True)
-
     def _evaluate_if(self, is_reached: bool, e: Expr, env: Shapes) -> Shape:
         """Return the shape of an expression, and forget its misses unless it `is_reached`."""
-        count = len(self._events)
+        count = len(self.misses)
         shape: Shape = self._evaluate(e, env)
         if not is_reached:
-            del self._events[count:]
+            del self.misses[count:]
         return shape
 
     # --- names --------------------------------------------------------------------------------------
@@ -202,15 +183,15 @@ class Flow:
         if isinstance(e.data, Definition):
             return Operator(e.data, tuple((name, env[name]) for name in e.data.facts.free if name in env))
         if isinstance(meaning := env.get(e.data, ANY), _Argument):
-            self._events += meaning.events
+            self.misses += meaning.misses
             return meaning.shape
         return meaning
 
     def _argument(self, e: Expr, env: Shapes) -> Any:
-        count = len(self._events)
+        count = len(self.misses)
         meaning = self._evaluate(e, env)
-        events, self._events[count:] = tuple(self._events[count:]), ()
-        return _Argument(meaning, events) if events else meaning
+        misses, self.misses[count:] = tuple(self.misses[count:]), ()
+        return _Argument(meaning, misses) if misses else meaning
 
     def _call(self, e: Expr, env: Shapes) -> Shape:
         called = self._operator(e, env)
@@ -234,13 +215,13 @@ class Flow:
             return recursion.result
         known = self._results.get(key := (called, *arguments))
         if known is None or any(self._variables.get(name, NOTHING) is not old for name, old in known.reads.items()):
-            outer = self._events, self._reads
-            self._events, self._reads = [], {}
-            known = _Result(self._evaluate_body(called, arguments), [*dict.fromkeys(self._events)], self._reads)
-            self._events, self._reads = outer
+            outer = self.misses, self._reads
+            self.misses, self._reads = [], {}
+            known = _Result(self._evaluate_body(called, arguments), [*dict.fromkeys(self.misses)], self._reads)
+            self.misses, self._reads = outer
             if not self._recursions:  # the result of an unfinished recursion may still grow
                 self._results[key] = known
-        self._events += known.events
+        self.misses += known.misses
         self._reads = known.reads | self._reads
         return known.shape
 
@@ -265,25 +246,14 @@ class Flow:
     def _set(self, e: Expr, env: Shapes) -> Shape:
         return set_shape(join_all(self._evaluate(each, env) for each in e.args))
 
-    def _domain(self, e: Expr, env: Shapes) -> Shape:
-        function = self._evaluate(e.args[0], env)
-        self._events.append(_Look(frozenset(function.fields)))
-        return set_shape(domain_elements(function))
-
     # --- formulas -----------------------------------------------------------------------------------
 
     def _relation(self, e: Expr, env: Shapes) -> Shape:
         """Return the shape of `=`, `\\in` or `\\subseteq`, which can also give a variable its value."""
-        count = len(self._events)
         left, right = self._evaluate(e.args[0], env), self._evaluate(e.args[1], env)
         if e.op is Op.EQUAL and right.origin and right.origin.is_new and not (left.origin and left.origin.is_new):
             left, right = right, left
         value = right.part(Part.ELEMENTS) if e.op is Op.IN else right
-        asks_for_any_field = (
-            e.op is Op.EQUAL and e.args[0].op is Op.DOMAIN and e.args[1].op is Op.SET and not e.args[1].args
-        )
-        if asks_for_any_field or (left.origin and left.origin.is_new):
-            self._events[count:] = [each for each in self._events[count:] if isinstance(each, Update)]
         if left.origin and left.origin.is_new and (name := left.origin.variable):
             if self._assigns and (self._is_initial or e not in self._ignored):
                 self._variables[name] = limit_depth(join(self._variables.get(name, NOTHING), value))
@@ -301,46 +271,39 @@ class Flow:
         return BOOLEAN
 
     def _and(self, e: Expr, env: Shapes) -> Shape:
-        count = len(self._events)
+        count = len(self.misses)
         parts = [self._evaluate(each, env) for each in e.args]
         if not all(part.may_be(True) for part in parts):
-            del self._events[count:]
+            del self.misses[count:]
             return FALSE
-        self._guard(count)
         return BOOLEAN if any(part.may_be(False) for part in parts) else TRUE
 
     def _or(self, e: Expr, env: Shapes) -> Shape:
-        may_be_true, may_be_false, count = False, True, len(self._events)
+        may_be_true, may_be_false = False, True
         for each in e.args:
             part = self._evaluate_if(may_be_false, each, env)
             may_be_true |= part.may_be(True)
             may_be_false &= part.may_be(False)
-        if e.facts.level < Level.ACTION:  # one action does not guard another
-            self._guard(count)
         return truth_shape(may_be_true=may_be_true, may_be_false=may_be_false)
 
     def _implies(self, e: Expr, env: Shapes) -> Shape:
-        start, is_reached, end = len(self._events), self._evaluate(e.args[0], env).may_be(True), len(self._events)
+        is_reached = self._evaluate(e.args[0], env).may_be(True)
         may_be_false = self._evaluate_if(is_reached, e.args[1], env).may_be(False) and is_reached
-        self._guard(start, end)
         return BOOLEAN if may_be_false else TRUE
 
     def _if(self, e: Expr, env: Shapes) -> Shape:
-        start, test, end = len(self._events), self._evaluate(e.args[0], env), len(self._events)
+        test = self._evaluate(e.args[0], env)
         then = self._evaluate_if(test.may_be(True), e.args[1], env)
         other = self._evaluate_if(test.may_be(False), e.args[2], env)
-        self._guard(start, end)
         return join(then, other)
 
     # --- bound names --------------------------------------------------------------------------------
 
     def _bind(self, e: Expr, env: Shapes) -> tuple[Shape, Shape]:
         """Return the shapes of the first bound name and of the body."""
-        start = len(self._events)
         elements = [self._evaluate(each, env).part(Part.ELEMENTS) for each in e.args[:-1]]
-        inner, end = {**env, **dict(zip(e.binds, elements, strict=True))}, len(self._events)
+        inner = {**env, **dict(zip(e.binds, elements, strict=True))}
         body = self._evaluate_if(NOTHING not in elements, e.args[-1], inner)
-        self._guard(start, end)
         return elements[0], body
 
     def _quantifier(self, e: Expr, env: Shapes) -> Shape:
@@ -367,7 +330,7 @@ class Flow:
         if is_hit:
             self.hits.add(Update(e, NOTHING, key))
         elif function.parts and not key.is_nothing:
-            self._events.append(Update(e, function, key))
+            self.misses.append(Update(e, function, key))
         new = self._evaluate_if(is_hit, e.args[2], {**env, e.binds[0]: select_entry(function, key)})
         return replace_entry(function, key, new)
 
@@ -448,6 +411,7 @@ _STRICT: dict[Op, Callable[..., Shape]] = {
     Op.FUNCTIONS: lambda keys, entries: set_shape(function_shape(_elements(keys), _elements(entries))),
     Op.TUPLE: lambda *items: function_shape(make_shape(map(Number, range(1, len(items) + 1))), join_all(items)),
     Op.APPLY: select_entry,
+    Op.DOMAIN: lambda function: set_shape(domain_elements(function)),
     Op.SINGLETON: _singleton,
     Op.MERGE: join,
     Op.APPEND: lambda sequence, item: _sequence_shape(sequence, function_shape(NUMBER, item)),
@@ -459,7 +423,7 @@ _RULES: dict[Op, Callable[[Flow, Expr, Shapes], Any]] = {
     Op.LITERAL: Flow._literal, Op.VARIABLE: Flow._variable, Op.PRIME: Flow._prime, Op.CALL: Flow._call,
     Op.BOUND: Flow._operator, Op.LAMBDA: Flow._operator, Op.COMPARE: Flow._compare, Op.AND: Flow._and,
     Op.OR: Flow._or, Op.IMPLIES: Flow._implies, Op.IF: Flow._if, Op.CHOOSE: Flow._choose, Op.FUNCTION: Flow._function,
-    Op.EXCEPT: Flow._except, Op.FOLD: Flow._fold, Op.SELECT: Flow._select, Op.SET: Flow._set, Op.DOMAIN: Flow._domain,
+    Op.EXCEPT: Flow._except, Op.FOLD: Flow._fold, Op.SELECT: Flow._select, Op.SET: Flow._set,
     **dict.fromkeys((Op.EQUAL, Op.IN, Op.SUBSET_EQ), Flow._relation),
     **dict.fromkeys((Op.FORALL, Op.EXISTS), Flow._quantifier),
     Op.UNCHANGED: lambda flow, e, env: BOOLEAN,

@@ -1,13 +1,13 @@
-"""The questions with which a search decides whether an `UNCHANGED` that has a warning always disables its branch."""
+"""The state predicates with which a search confirms the warning about an `UNCHANGED` or an `EXCEPT`."""
 
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.source import Diagnostic, Span
-from quorate.tla.mistakes.unchanged import Conflict, Use, describe_conflict, read_use, unfold_action
+from quorate.tla.mistakes.unchanged import Conflict, Use, describe_conflict, find_switches, read_use, unfold_action
 from quorate.tla.resolve.closures import Closure
-from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
+from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op, walk_reachable
 from quorate.tla.resolve.model import Behaviour
 
 _FALSE = Expr(Op.LITERAL, (), None, False)
@@ -28,10 +28,10 @@ class Suspect(NamedTuple):
 
 
 class _Route(NamedTuple):
-    """The part of an action whose steps pass one `unchanged`, the definitions on its way, and its last `branch`."""
+    """The part of an action whose steps pass one `conjunct`, the definitions on its way, and its last `branch`."""
 
     action: Expr
-    unchanged: Expr
+    conjunct: Expr
     names: frozenset[str]
     branch: Expr | None = None
 
@@ -40,9 +40,9 @@ def find_suspects(behaviour: Behaviour, places: Container[Span | None]) -> Itera
     """Yield a suspect for each `UNCHANGED` at these places whose variable gets a value in each branch beside it."""
     tree = _Tree()
     found: dict[tuple[Expr, Expr | None, str], list[tuple[Conflict, _Route, Expr]]] = {}
-    for route in tree.routes(tree.inline(behaviour.next), places):
+    for route in tree.routes(tree.inline(behaviour.next), lambda leaf: leaf.span in places):
         assigned = tree.assignments(route.action) or {}
-        for name, kept in tree.kept[route.unchanged].items():
+        for name, kept in tree.kept[route.conjunct].items():
             if name in assigned and not tree.is_filter(route, name):
                 conflict = Conflict(name, assigned[name], kept)
                 change = _apply(Op.NOT, _apply(Op.UNCHANGED, _close(kept.item)))
@@ -57,6 +57,18 @@ def find_suspects(behaviour: Behaviour, places: Container[Span | None]) -> Itera
         yield Suspect(error, _enabled([x.action for x in routes]), _enabled(changes), [x.names for x in routes])
 
 
+def enabled_with_key(behaviour: Behaviour, key: Span | None) -> Closure | None:
+    """Return the test that a branch is enabled whose conjuncts have the `EXCEPT` of this key, or None if none has."""
+
+    def has_key(leaf: Expr) -> bool:
+        updates = (part for part in walk_reachable([leaf]) if isinstance(part, Expr) and part.op is Op.EXCEPT)
+        return any(update.args[1].span == key for update in updates)
+
+    tree = _Tree()
+    actions = [route.action for route in tree.routes(tree.inline(behaviour.next), has_key)]
+    return _enabled(actions) if actions else None
+
+
 class _Tree:
     """An action without calls between its connectives, so that each use of a conjunct is an expression of its own."""
 
@@ -64,6 +76,7 @@ class _Tree:
         self.kept: dict[Expr, dict[str, Use]] = {}
         self._assigned: dict[Expr, dict[str, Use]] = {}
         self._names: dict[Expr, set[str]] = {}
+        self._switches: set[Expr] = set()
 
     def inline(self, formula: Closure) -> Expr:
         e = formula.expr
@@ -75,6 +88,8 @@ class _Tree:
             return tree
         if e.op in _CONNECTIVES:
             parts = formula.parts
+            arms = parts[e.op is Op.IF :] if e.op in (Op.OR, Op.IF) else []
+            self._switches.update(switch.expr for arm in arms for switch in find_switches(arm, arms))
             subscripts = [_close(parts.pop())] if e.op in (Op.BOX, Op.ANGLE) else []
             return e.derive(e.op, *map(self.inline, parts), *subscripts)
         if e.op in _QUANTIFIERS:
@@ -85,20 +100,20 @@ class _Tree:
         self._assigned[leaf], self.kept[leaf] = read_use(formula, 0)
         return leaf
 
-    def routes(self, e: Expr, places: Container[Span | None]) -> Iterator[_Route]:
-        """Yield a route for each `UNCHANGED` at these places. `\\A` and `=>` stay whole, as they are not choices."""
+    def routes(self, e: Expr, is_wanted: Callable[[Expr], bool]) -> Iterator[_Route]:
+        """Yield a route for each conjunct that `is_wanted`. `\\A` and `=>` stay whole, as they are not choices."""
         names = frozenset(self._names.get(e, ()))
-        if e.span in places and e in self.kept:
+        if e in self.kept and is_wanted(e):
             yield _Route(e, e, names)
         for at, part in enumerate(e.args if e.op in (*_CONNECTIVES, *_QUANTIFIERS) and e not in self.kept else ()):
-            for action, unchanged, inner, branch in self.routes(part, places):
-                branch = branch or (action if e.op in (Op.OR, Op.IF) else None)
+            for action, conjunct, inner, branch in self.routes(part, is_wanted):
+                branch = branch or (action if e.op in (Op.OR, Op.IF, Op.IMPLIES) else None)
                 if e.op in (Op.FORALL, Op.IMPLIES):
                     action = e
                 elif e.op not in (Op.OR, Op.BOX):
                     others = (e.args[0], _FALSE, _FALSE) if e.op is Op.IF else e.args
                     action = _with_operands(e, [*others[:at], action, *others[at + 1 :]])
-                yield _Route(action, unchanged, names | inner, branch)
+                yield _Route(action, conjunct, names | inner, branch)
 
     def is_case(self, route: _Route, variable: str) -> bool:
         """Whether the variable gets its value outside of the branch that has the `UNCHANGED`."""
@@ -106,9 +121,12 @@ class _Tree:
 
     def is_filter(self, route: _Route, variable: str) -> bool:
         """Whether its branch only tests values that the conjuncts around it give, as in `A /\\ (P \\/ UNCHANGED x)`."""
+        unchanged = self.kept[route.conjunct][variable].formula
+        if unchanged.expr in self._switches:
+            return True
         if route.branch is None or not self.is_case(route, variable):
             return False
-        if self.kept[route.unchanged][variable].formula.op is Op.EQUAL:  # as in `IF x' = x`
+        if unchanged.op is Op.EQUAL:  # as in `IF x' = x`
             return True
         inside = {*self._leaves(route.branch)}
         outside = {*self._leaves(route.action)} - inside

@@ -4,14 +4,14 @@ It is an error if a conjunction has both, in all of its branches, and the value 
 excludes only some branches of another conjunct can be meant as a filter.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from quorate.source import Diagnostic, Severity
 from quorate.tla.errors import Refusal
-from quorate.tla.mistakes.changes import ChangeTest, Guard, combine
+from quorate.tla.mistakes.changes import ChangeTest, Guard, combine, is_same_term
 from quorate.tla.mistakes.flow import Flow, TooComplex
 from quorate.tla.mistakes.shapes import Shape
 from quorate.tla.resolve.closures import Closure
@@ -47,10 +47,11 @@ class _Conjunction:
 
 
 class _Branch(NamedTuple):
-    """An action, or None for one that allows each step, with the condition of its `IF`."""
+    """An action, or None for one that allows each step, with the condition of its `IF`. See `find_switches`."""
 
     action: Closure | None
     condition: tuple[Closure, bool] | None = None
+    has_switch: bool = False
 
 
 def find_conflicts(behaviour: Behaviour) -> list[Diagnostic]:
@@ -100,7 +101,8 @@ class _Walk:
             results = [self.visit(each, here) for each in choice]
             if causes is None and None not in results:
                 causes = [conflict for result in results for conflict in result or ()]
-        if causes and all(min(each.assignment.depth, each.unchanged.depth) >= here.depth for each in causes):
+        is_own = causes and all(min(each.assignment.depth, each.unchanged.depth) >= here.depth for each in causes)
+        if causes and is_own and not branch.has_switch:
             self.conflicts |= dict.fromkeys(causes, True)
         return causes
 
@@ -145,9 +147,12 @@ class _Walk:
                 body = Closure(formula.expr.args[1], {**formula.env, formula.expr.binds[0]: object()})
                 here.choices.append([_Branch(body), _Branch(None)])
             case Op.OR:
-                here.choices.append([*map(_Branch, parts)])
+                here.choices.append([_Branch(arm, None, bool(find_switches(arm, parts))) for arm in parts])
             case Op.IF:
-                here.choices.append([_Branch(parts[1], (parts[0], True)), _Branch(parts[2], (parts[0], False))])
+                test, *arms = parts
+                here.choices.append(
+                    [_Branch(arm, (test, arm is arms[0]), bool(find_switches(arm, arms))) for arm in arms]
+                )
             case Op.IMPLIES:
                 here.choices.append([_Branch(parts[1], (parts[0], True)), _Branch(None)])
             case Op.BOX:
@@ -159,6 +164,24 @@ class _Walk:
                 here.assignments += assigned.items()
                 here.unchanged |= kept
                 self._others += [formula] * (not (assigned or kept))
+
+
+def find_switches(arm: Closure, arms: Sequence[Closure]) -> list[Closure]:
+    """Return the conjuncts `UNCHANGED x` that are the only actions which this arm of a choice adds to another.
+
+    `IF P THEN A /\\ UNCHANGED x ELSE A` means `A /\\ (P => UNCHANGED x)`, so it excludes steps of A on purpose.
+    """
+    conjuncts = _action_conjuncts(arm)
+    switches = [part for part in conjuncts if read_use(part, 0)[1]]
+    shared = [part for part in conjuncts if not read_use(part, 0)[1]]
+    for others in map(_action_conjuncts, arms if switches and shared else ()):
+        if len(others) == len(shared) and all(map(is_same_term, shared, others)):
+            return switches
+    return []
+
+
+def _action_conjuncts(formula: Closure) -> list[Closure]:
+    return [part for part in (formula.parts if formula.op is Op.AND else [formula]) if part.primes]
 
 
 def unfold_action(formula: Closure) -> Closure | None:

@@ -16,7 +16,7 @@ _ADD_KEY = "`EXCEPT` never adds a key; correct it, test it with `\\in DOMAIN`, o
 
 
 def find_idle_updates(behaviour: Behaviour, formulas: Sequence[Closure], order: Order) -> Iterator[Diagnostic]:
-    """Yield an error for each field that no record of its `EXCEPT` has, and a warning for each other missing key."""
+    """Yield a warning for each key that is never in the domain. A search can confirm Q1150 as an error."""
     try:
         for flow in Flow(), Flow(constants=ConstantEvaluator(order)):  # the first is quicker
             flow.follow(behaviour)
@@ -35,8 +35,8 @@ def find_idle_updates(behaviour: Behaviour, formulas: Sequence[Closure], order: 
             continue
         function = join_all(update.function for update in updates)
         is_mistake = _has_fixed_fields(function) or field in function.part(Part.ENTRIES).fields
-        if field is not None and is_mistake and not all(update.is_guarded for update in updates):
-            yield _missing_field_error(field, function, span)
+        if field is not None and is_mistake:
+            yield _describe_missing_field(field, function, span)
         else:
             message = "this key is never in the domain, so the `EXCEPT` changes nothing"
             yield Diagnostic("Q1151", message, span, _ADD_KEY, severity=Severity.WARNING)
@@ -68,7 +68,7 @@ def _has_fixed_fields(function: Shape) -> bool:
     return not keys.has_strings and bool(function.fields or not keys.is_nothing)
 
 
-def _missing_field_error(field: str, function: Shape, span: Span) -> Diagnostic:
+def _describe_missing_field(field: str, function: Shape, span: Span) -> Diagnostic:
     fields = function.fields
     kind = "record" if fields else "function"
     message = f"this {kind} never has the field `{field}`, so the `EXCEPT` changes nothing"
@@ -80,4 +80,4 @@ def _missing_field_error(field: str, function: Shape, span: Span) -> Diagnostic:
     else:
         choice = f"use one of {named}, or give" if fields else "correct the key, or give"
         hint = did_you_mean(field, fields) or f"{choice} it this field where it is made"
-    return Diagnostic("Q1150", message, span, hint)
+    return Diagnostic("Q1150", message, span, hint, severity=Severity.WARNING)

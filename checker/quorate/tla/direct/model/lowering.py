@@ -71,13 +71,20 @@ class Lowering:
 
     `values` has the nodes of which TLC may evaluate other parts than Quorate, so they must have no `TLCSet`.
     `implications` has the place of each implication. The flags say that there is a `TLCGet("level")` or a
-    `\\cdot`. Without `effects`, it refuses their operators.
+    `\\cdot`. Without `effects`, it refuses their operators. An `EXCEPT` with one of the `traced_keys` has the place of
+    that key, and shares its node with no other.
     """
 
-    def __init__(self, model_values: Sequence[ModelValue], effects: EffectLowering | None = None) -> None:
+    def __init__(
+        self,
+        model_values: Sequence[ModelValue],
+        effects: EffectLowering | None = None,
+        traced_keys: Sequence[Span | None] = (),
+    ) -> None:
         self.graph = Graph()
         self.model_values = model_values
         self._effects = effects
+        self._traced_keys = traced_keys
         self.lazy_sets = LazySets(self.graph)
         self.statements = Statements(self.graph)
         self.implications: dict[Node, Span | None] = {}
@@ -299,7 +306,11 @@ class Lowering:
         if e.op is Op.EXCEPT:
             (old,) = self.fresh_names_for(e, env, 1)
             whole, key = (self.lower(each, env) for each in e.args[:2])
-            return g.node(Code.EXCEPT, old, whole, key, self.lower(e.args[2], {**env, e.binds[0]: old}))
+            new = self.lower(e.args[2], {**env, e.binds[0]: old})
+            if e.args[1].span not in self._traced_keys:
+                return g.node(Code.EXCEPT, old, whole, key, new)
+            g.span = e.args[1].span
+            return g.node(Code.EXCEPT, old, whole, key, new, detail=1 + self._traced_keys.index(g.span))
         bounds = [*zip(e.binds, e.args, strict=False)]
         body = e.args[-1]
         for inner in inner_quantifiers(e):

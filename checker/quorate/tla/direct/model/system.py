@@ -93,11 +93,13 @@ class System:
     other random values of the steps, which a search can repeat, but a walk must not.
     """
 
-    def __init__(self, model: Model, left_out: Collection[str], effects: EffectLowering) -> None:
+    def __init__(
+        self, model: Model, left_out: Collection[str], effects: EffectLowering, traced_keys: Sequence[Span | None] = ()
+    ) -> None:
         self.model, config, behaviour = model, model.config, model.behaviour()
         self._left_out, self.effects = left_out, effects
         model.check_constants()
-        self.lowering = lowering = Lowering(config.model_values(model.order), effects)
+        self.lowering = lowering = Lowering(config.model_values(model.order), effects, traced_keys)
         self.graph = g = lowering.graph
         self.variables = [*map(g.variable, model.variables)]
         self._initial = [*map(self._lower_initial, behaviour.inits)]
