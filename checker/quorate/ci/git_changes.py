@@ -3,11 +3,12 @@
 The paths can be directories: submodules, nested repositories, and symbolic links to directories.
 """
 
+import os
 from contextlib import suppress
 from pathlib import Path
 
 from quorate.source import SUFFIXES, Diagnostic, SpecError
-from quorate.support.cache_directory import is_tracked
+from quorate.support.cache_directory import is_tracked, work_tree
 from quorate.support.processes import run
 
 
@@ -52,11 +53,32 @@ def main_branch(root: Path) -> str:
 
 def is_ignored(directory: Path) -> bool:
     """Return whether git ignores a directory or its content, and tracks nothing in it. Its path must be absolute."""
+    return _matches_ignore_rule(directory) and not is_tracked(directory)
+
+
+def find_ignored_directories(directory: Path) -> set[Path]:
+    """Return the directories and links below a directory that git ignores, and in which it tracks nothing.
+
+    There are none if git ignores the directory itself, so that a search can start there.
+    """
+    real = directory.resolve()
+    if (root := work_tree(real)) is None or (real != root and is_ignored(real)):
+        return set()
+    try:
+        names = _run_git(real, "ls-files", "--others", "--ignored", "--exclude-standard", "--directory", "-z")
+    except SpecError:
+        return set()
+    paths = (directory / name for name in names.split("\0") if name and os.path.isdir(directory / name))
+    # Git also lists a directory in which it happens to ignore each file.
+    return {path for path in paths if path.is_symlink() or _matches_ignore_rule(path)}
+
+
+def _matches_ignore_rule(directory: Path) -> bool:
     try:
         _run_git(directory.parent, "check-ignore", "--quiet", "--", f"./{directory.name}/")
     except SpecError:
         return False
-    return not is_tracked(directory)
+    return True
 
 
 def is_affected(path: str | Path, changed: frozenset[Path]) -> bool:

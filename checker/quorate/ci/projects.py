@@ -19,6 +19,7 @@ from quorate.ci.spec_files import (
     files_in,
     is_derived,
     is_tla_file,
+    list_outward_links,
     list_unreadable_directories,
     modules_with_configuration,
     shown_path,
@@ -26,7 +27,8 @@ from quorate.ci.spec_files import (
 )
 from quorate.files import may_be_file
 from quorate.report.results import Result, invalid_result
-from quorate.source import Diagnostic, is_module
+from quorate.source import Diagnostic, Severity, is_module
+from quorate.support.checkout import ALLOW_VARIABLE
 from quorate.support.frozen import frozen_by_identity
 from quorate.tla.read.embedded import is_recorded_run
 from quorate.tla.request import Request
@@ -138,13 +140,18 @@ class Projects:
                 has_settings = owner.settings.file and _resolve_directory(file).is_relative_to(owner.settings.root)
                 if owner is searcher or not has_settings or owner.encloses(searcher):
                     pairs[file, searcher] = None
-                elif owner not in self.whole or not owner.settings.root.is_relative_to(place.resolve()):
+                elif owner not in self.whole or not _passes_root(place, file, owner.settings.root):
                     # The project's own `paths` decide only for a place that contains all of it.
                     pairs[file, owner] = None
         taken = {_resolve_directory(file) for file, project in pairs if project.settings.file}
-        return [
-            (file, project) for file, project in pairs if project.settings.file or _resolve_directory(file) not in taken
-        ]
+        # Links can give a file several names. Patterns in the settings expect the one without a link.
+        names: dict[tuple[Path, Project], str] = {}
+        for file, project in pairs:
+            real = _resolve_directory(file)
+            is_preferred = (real, project) not in names or real == Path(os.path.abspath(file))
+            if is_preferred and (project.settings.file or real not in taken):
+                names[real, project] = file
+        return [(file, project) for (_, project), file in names.items()]
 
     # --- their files --------------------------------------------------------------------------------
 
@@ -209,21 +216,43 @@ class Projects:
             ):
                 yield invalid_result([_unlisted_error(config, project.settings)], config), project
 
+    def describe_outward_links(self, project: Project) -> Iterator[Diagnostic]:
+        """Yield a warning for each link to a directory that the search does not follow, unless `skip` has it."""
+        for link, owner in self._outward_links:
+            if owner is project and not owner.settings.skips_directory(Path(os.path.abspath(link))):
+                message = (
+                    f"the symbolic link `{link}` is not searched: it leads to a hidden directory, or out of the project"
+                )
+                hint = f"allow its target with `{ALLOW_VARIABLE}`, or put the link into `.gitignore` or into `skip`"
+                yield Diagnostic("Q0726", message, hint=hint, severity=Severity.WARNING)
+
+    @cached_property
+    def _outward_links(self) -> list[tuple[str, Project]]:
+        links = (link for place, _ in self.places for link in list_outward_links(place))
+        return [*{shown_path(link): self.project_around(link.parent) for link in links}.items()]
+
     def skippable_files(self, project: Project) -> list[str]:
         """Return the files that the `skip` of a project can be meant for, even if they have no job."""
         specs = [file for file, owner in self.specs if owner is project]
         configs = [config for config, owner in self._configurations if owner is project]
         places = [place for place, owner in self.places if owner is project]
         inner = (str(file) for place in places for file in files_in(place, self._home.settings) if file.name in FILES)
-        unreadable = (
-            str(path) for place in places for each in list_unreadable_directories(place) for path in (each, each / "*")
-        )
-        return [*specs, *configs, *map(_module_of, configs), *inner, *unreadable]
+        unentered = [each for place in places for each in list_unreadable_directories(place)]
+        unentered += (Path(link) for link, owner in self._outward_links if owner is project)
+        directories = (str(path) for each in unentered for path in (each, each / "*"))
+        return [*specs, *configs, *map(_module_of, configs), *inner, *directories]
 
 
 def _model_directories(project: Project) -> list[Path]:
     requests = [model.request for model in project.listed]
     return sorted({Path(file).parent for request in requests for file in (request.path, request.config_path)})
+
+
+def _passes_root(place: Path, file: str, root: Path) -> bool:
+    """Return whether the way from a place down to a file leads through a root, perhaps by a link."""
+    start = Path(os.path.abspath(place))
+    way = (parent.resolve() for parent in Path(os.path.abspath(file)).parents if parent.is_relative_to(start))
+    return root.is_relative_to(place.resolve()) or root in way
 
 
 def is_within(file: str | Path, places: frozenset[Path]) -> bool:

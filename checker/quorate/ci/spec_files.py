@@ -9,11 +9,12 @@ from functools import partial
 from pathlib import Path
 
 from quorate.ci.digests import read_text_prefix
-from quorate.ci.git_changes import is_ignored
+from quorate.ci.git_changes import find_ignored_directories, is_ignored
 from quorate.ci.settings import ProjectSettings, find_settings
 from quorate.files import UnreadableFile, may_be_file, means_absent, unreadable_error
 from quorate.source import Diagnostic, Source, SpecError, has_spec_suffix, is_configuration, is_module
 from quorate.support.cache_directory import is_tracked
+from quorate.support.checkout import is_in_project
 
 _HEAD = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+spec[^\S\n]+[^\W\d]")
 _DECLARATION = re.compile(
@@ -104,13 +105,37 @@ def list_unreadable_directories(directory: Path) -> list[Path]:
     return [Path(error.filename) for error in errors if not means_absent(error)]
 
 
-def _walk(directory: Path, on_error: Callable[[OSError], None]) -> Iterator[Path]:
-    for here, directories, files in os.walk(directory, onerror=on_error):
-        place = Path(here)
-        directories[:] = sorted(
-            d for d in directories if not d.startswith(".") and d not in _SKIPPED and not _is_virtualenv(place / d)
-        )
-        yield from (place / name for name in sorted(files))
+def list_outward_links(directory: Path) -> list[Path]:
+    """Return the links that `files_in` does not follow: those to a hidden directory, or out of the project."""
+    links = list[Path]()
+    deque(_walk(directory, lambda _: None, links.append), maxlen=0)
+    return links
+
+
+def _walk(
+    directory: Path, on_error: Callable[[OSError], None], on_outward_link: Callable[[Path], None] = lambda _: None
+) -> Iterator[Path]:
+    """Yield the files below a directory. It enters each directory once, and by a link only if there is no other way."""
+    tops, entered, ignored = deque([directory]), set[str](), set[Path]()
+    while tops:
+        top = tops.popleft()
+        for here, names, files in os.walk(top, onerror=on_error):
+            place = Path(here)
+            if (real := os.path.realpath(here)) in entered:
+                names.clear()
+                continue
+            entered.add(real)
+            inner = [place / name for name in sorted(names) if not name.startswith(".") and name not in _SKIPPED]
+            if inner and (place == top or ".git" in (*names, *files)):
+                ignored |= find_ignored_directories(place)
+            inner = [path for path in inner if path not in ignored and not _is_virtualenv(path)]
+            names[:] = (path.name for path in inner)  # `os.walk` enters no link
+            for link in filter(Path.is_symlink, inner):
+                if is_in_project(link, directory):
+                    tops.append(link)
+                else:
+                    on_outward_link(link)
+            yield from (place / name for name in sorted(files))
 
 
 def _refuse_unreadable(error: OSError, settings: ProjectSettings | None) -> None:

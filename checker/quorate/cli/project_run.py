@@ -94,6 +94,7 @@ class ProjectRun:
                 plan_specs(settings, files, self.cache, own_changes)
                 + plan_models(settings, models, self.cache, touched or own_changes)
                 + JobPlan(refused=tuple(error for error, owner in unlisted if owner is project))
+                + JobPlan(warnings=tuple(projects.describe_outward_links(project)))
             )
         return plans
 

@@ -68,6 +68,12 @@ def is_in_directories(path: str | Path, directories: Iterable[Path]) -> bool:
     )
 
 
+def is_in_project(path: Path, place: Path) -> bool:
+    """Whether a path leads into the project of a place or into an allowed directory, and to nothing hidden there."""
+    roots = _distrusted[-1].roots if _distrusted else ()
+    return is_in_directories(path, [_project_root(place), *roots, *allowed_directories()])
+
+
 def why_forbidden(name: str) -> str:
     """The reason why a file must not be read, or an empty text."""
     checkout = _distrusted[-1] if _distrusted else Checkout()
