@@ -6,6 +6,7 @@ const TONES = { "1": "strong", "32;1": "good", "31;1": "bad", "33": "warn", "2":
 // The status line already names a failure, so a short run comes first, and the failing clause follows its last step.
 const EMBEDDED = `<base href="about:srcdoc"><style>
   .brand, #theme, .top:not(:has(.pick)) { display: none; }
+  .opening:not(:has(+ .run .what.good)) { display: none; }
   body :is(.top, main) { padding-block: .3rem; }
   body h1 { font-size: 1.05rem; }
   .run { display: flex; flex-direction: column; gap: .6rem; }

@@ -1,11 +1,13 @@
-"""The page of `ci` opens with a summary, and that of `infer` with the lemmas."""
+"""A page opens with its verdict: that of `ci` with a summary, and that of `infer` with the lemmas."""
 
+import re
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from quorate import loads
 from quorate.cli import run
-from quorate.report.html.page import html
+from quorate.report.html.page import html, page
 from quorate.report.results import Report, verdict_result
 from quorate.verdict.repair import ProofRepair
 
@@ -25,6 +27,42 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def page_of(*words: str) -> tuple[int, Reading]:
     return run([*words, "--html", "page.html"]), Reading(Path("page.html").read_text())
+
+
+def headline(text: str) -> tuple[str, str]:
+    """Return the tone and the text of the first heading of a page, which is also its title."""
+    tone, heading = re.search(r'class="what (\w+)".*?<h1>(.*?)</h1>', text, re.DOTALL).groups()
+    assert f"<title>{re.sub("</?code>", "`", heading)}</title>" in text
+    return tone, heading
+
+
+WITNESSED = LAMP.format("lit or not lit").replace("instance", "reachable Lit\n    lit\n{}instance")
+NEVER = "reachable Never\n    lit and not lit\n"
+
+
+@pytest.mark.parametrize(
+    ("words", "more", "tone", "start"),
+    [
+        ("check", "", "good", "holds"),
+        ("check", NEVER, "bad", "violated: Never is unreachable"),
+        ("check --depth 1", "state n: 0..9 = 0\naction up\n    n := (n + 1) % 9\n", "warn", "holds"),
+        ("check --continue", "invariant Off\n    not lit\n", "bad", "Off is violated"),
+        ("check wrong.spec", "", "bad", "unknown"),
+        pytest.param("hunt --time-limit 1s --jobs 1", NEVER, "warn", "unknown", marks=[pytest.mark.compiler, pytest.mark.slow]),
+        pytest.param("prove", "", "good", "proved", marks=pytest.mark.slow),
+    ],
+)
+def test_a_page_begins_with_its_verdict_and_not_with_a_witness(words, more, tone, start) -> None:
+    Path("lamp.spec").write_text(WITNESSED.format(more))
+    Path("wrong.spec").write_text("spec Wrong\nstate\n")
+    run([*words.split(), "lamp.spec", "--html", "page.html"])
+    found_tone, heading = headline(Path("page.html").read_text())
+    assert (found_tone, heading[: len(start)]) == (tone, start)
+
+
+def test_the_page_of_several_verdicts_begins_with_the_worst() -> None:
+    verdicts = [loads(WITNESSED.format(more)).check() for more in ("", NEVER)]
+    assert headline(page(verdicts)) == headline(page(verdicts[1:]))
 
 
 def test_a_known_violation_is_not_an_alarm() -> None:

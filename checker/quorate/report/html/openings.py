@@ -1,15 +1,18 @@
-"""The top of a page, before its runs: the summary of a project or a test, or the lemmas that a search has found."""
+"""The top of a page, before its runs: its verdict, with the results of a project or the lemmas of a search."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from quorate.report.findings import spec_warnings
 from quorate.report.results import PLAIN, Report, Result
-from quorate.report.text import program, repair, summary
+from quorate.report.text import conform, program, repair, summary
 from quorate.report.text.style import NBSP, printable
 from quorate.support.frozen import frozen
 from quorate.verdict import Outcome
+from quorate.verdict.check import COMPLETE
 from quorate.verdict.program import ProgramVerdict
 from quorate.verdict.repair import ProofRepair
+from quorate.verdict.words import Word, word_of_verdict
 
 TONES = ("bad", "warn", "expected", "plain", "good")
 """The tones of results and runs, in the order in which a page shows them."""
@@ -56,13 +59,54 @@ class PageHeader:
     listings: tuple[TextListing, ...] = ()
 
 
-def page_headers(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -> list[PageHeader]:
-    """The headers of a report. `runs` has the runs to link to, by the position of their result."""
+def page_headers(
+    report: Report, runs: Mapping[int, Sequence[tuple[str, str]]], *, has_counterexample: bool
+) -> list[PageHeader]:
+    """Return the headers of a report, the worst first. `runs` has the runs to link to, by the position of their result.
+
+    If the page `has_counterexample` of a check or a proof, the headline of that run is already the verdict.
+    """
     if report.is_project:
         return [_project_header(report, runs)]
-    if programs := [result.program for result in report.results if result.program is not None]:
-        return [*map(_program_header, programs)]
-    return [_repair_header(result, result.repair) for result in report.results if result.repair is not None]
+    headers, others = list[PageHeader](), dict[int, Result]()
+    for number, result in enumerate(report.results):
+        if result.program is not None:
+            headers.append(_program_header(result.program))
+        elif result.repair is not None:
+            headers.append(_repair_header(result, result.repair))
+        else:
+            others[number] = result
+    if others and (headers or not has_counterexample):
+        headers.append(_verdict_header(others, runs))
+    return sorted(headers, key=lambda header: TONES.index(header.tone))
+
+
+def answer_tone(result: Result) -> str:
+    """Return the tone of the first words of an answer. Unlike in a terminal, the notes after them do not change it."""
+    if result.log is not None:
+        return conform.answer(result.log)[1]
+    if result.outcome is not Outcome.PASSED or (verdict := result.verdict) is None:
+        return _OUTCOMES.get(result.outcome, "warn")
+    match word_of_verdict(verdict):
+        case Word.VIOLATED:
+            return "expected"
+        case Word.UNREACHABLE:
+            return "good"
+        case Word.PROVED | Word.HOLDS if verdict.assurance in COMPLETE and not verdict.assumes_view:
+            return "good"
+        case _:
+            return "warn"
+
+
+def _verdict_header(results: Mapping[int, Result], runs: Mapping[int, Sequence[tuple[str, str]]]) -> PageHeader:
+    """Return the answer of the worst result with its limits, and a row for each result if there are several."""
+    rows = [_result_row(n, result, runs.get(n, ())) for n, result in results.items()]
+    rows = [replace(row, tone=answer_tone(results[row.number])) for row in rows]
+    rows.sort(key=lambda row: (row.tone != "bad", results[row.number].outcome is Outcome.PASSED, TONES.index(row.tone)))
+    worst = rows[0]
+    title, *remarks = worst.answer.split("; ", 1)
+    sentences = (*remarks, *map(printable, summary.result_gaps(results[worst.number])), worst.title)
+    return PageHeader(title, worst.tone, sentences, tuple(rows) if len(rows) > 1 or worst.errors else ())
 
 
 def _project_header(report: Report, runs: Mapping[int, Sequence[tuple[str, str]]]) -> PageHeader:

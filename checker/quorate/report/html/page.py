@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any
 from quorate.report.arrivals import arrival_marks
 from quorate.report.explanation import RunExplanation, explain_run, key_steps
 from quorate.report.html.diagram import NOWHERE, Diagram, DiagramRow, build_diagram, empty_diagram
-from quorate.report.html.openings import TONES, PageHeader, page_headers
+from quorate.report.html.openings import TONES, PageHeader, answer_tone, page_headers
 from quorate.report.processes import infer_processes, is_of_module, read_messages
 from quorate.report.results import KNOWN_GAP, PLAIN, Report, Result, verdict_result
 from quorate.report.shared_runs import SharedRun, shared_runs, trace_length
@@ -51,7 +51,6 @@ from quorate.verdict import (
     InductionFailure,
     MapValue,
     ObligationResult,
-    Outcome,
     Place,
     PropertyResult,
     SeqValue,
@@ -62,12 +61,10 @@ from quorate.verdict import (
     Variable,
     Verdict,
 )
-from quorate.verdict.check import COMPLETE
 from quorate.verdict.folds import Fold
 from quorate.verdict.proof import UNPROVED_SUGGESTIONS
 from quorate.verdict.trace import LONG_RUN
 from quorate.verdict.values import sizes_text
-from quorate.verdict.words import Word, word_of_verdict
 
 if TYPE_CHECKING:
     from jinja2 import Environment
@@ -174,7 +171,8 @@ def html(report: Report) -> str:
         if run.tone != "good":
             links.setdefault(n, []).append((f"r{i}", run.title))
     summaries = [_summary(verdict, result) for verdict, result in verdicts if result.program is None]
-    return _render_page([run for _, run in runs], summaries, page_headers(report, links))
+    headers = page_headers(report, links, has_counterexample=any(run.tone == "bad" for _, run in runs))
+    return _render_page([run for _, run in runs], summaries, headers)
 
 
 def _verdict_or_placeholder(result: Result) -> Verdict:
@@ -388,7 +386,7 @@ def _subject_line(verdict: Verdict, result: PropertyResult | None = None) -> str
 
 
 def _summary(verdict: Verdict, result: Result) -> Summary:
-    line, tone = result_answer(result)[0], _tone(verdict, result)
+    line, tone = result_answer(result)[0], answer_tone(result)
     rows = []
     for p in verdict.properties:
         words, shade = status_cell(p, verdict) if result.log is None else conform.status_cell(p, result.log)
@@ -402,23 +400,6 @@ def _summary(verdict: Verdict, result: Result) -> Summary:
     gaps = tuple(map(printable, verdict.not_covered))
     notes = tuple(map(printable, (*exploration.idle_action_notes(verdict), *exploration.remarks(verdict))))
     return Summary(_subject_line(verdict), printable(line), tone, tuple(rows), gaps, notes, details)
-
-
-def _tone(verdict: Verdict, result: Result) -> str:
-    """The tone of the first words of an answer. Unlike in a terminal, the notes after them do not change it."""
-    if result.log is not None:
-        return conform.answer(result.log)[1]
-    if result.outcome is Outcome.KNOWN:
-        return "expected"
-    match word_of_verdict(verdict):
-        case Word.VIOLATED:
-            return "expected" if verdict.outcome is Outcome.PASSED else "bad"
-        case Word.UNREACHABLE:
-            return "good"
-        case Word.PROVED | Word.HOLDS if verdict.assurance in COMPLETE and not verdict.assumes_view:
-            return "good"
-        case _:
-            return "warn"
 
 
 # --- one run ----------------------------------------------------------------------------------------
