@@ -32,7 +32,7 @@ def page_of(*words: str) -> tuple[int, Reading]:
 def headline(text: str) -> tuple[str, str]:
     """Return the tone and the text of the first heading of a page, which is also its title."""
     tone, heading = re.search(r'class="what (\w+)".*?<h1>(.*?)</h1>', text, re.DOTALL).groups()
-    assert f"<title>{re.sub("</?code>", "`", heading)}</title>" in text
+    assert f"<title>{re.sub('</?code>', '`', heading)}</title>" in text
     return tone, heading
 
 
@@ -48,7 +48,9 @@ NEVER = "reachable Never\n    lit and not lit\n"
         ("check --depth 1", "state n: 0..9 = 0\naction up\n    n := (n + 1) % 9\n", "warn", "holds"),
         ("check --continue", "invariant Off\n    not lit\n", "bad", "Off is violated"),
         ("check wrong.spec", "", "bad", "unknown"),
-        pytest.param("hunt --time-limit 1s --jobs 1", NEVER, "warn", "unknown", marks=[pytest.mark.compiler, pytest.mark.slow]),
+        pytest.param(
+            "hunt --time-limit 1s --jobs 1", NEVER, "warn", "unknown", marks=[pytest.mark.compiler, pytest.mark.slow]
+        ),
         pytest.param("prove", "", "good", "proved", marks=pytest.mark.slow),
     ],
 )

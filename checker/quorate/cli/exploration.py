@@ -102,7 +102,7 @@ class Exploration:
             except (SpecError, Stopped, KeyboardInterrupt) as reason:
                 results.append(self._failure_result(reason, path, instance))
             else:
-                self.print_verdict(verdict, first=not any(each.verdict for each in results))
+                self.print_verdict(verdict, first=all(each.verdict is None for each in results))
                 results.append(verdict_result(verdict, path))
             if results[-1].outcome is Outcome.INTERRUPTED:
                 break
