@@ -104,7 +104,7 @@ def test_the_wider_verdict_stays_unless_the_configured_set_proves_more(claim, is
 @pytest.mark.slow
 @pytest.mark.parametrize(("claim", "assurance"), [(">= 0", Assurance.PROVED), ("<= 2", Assurance.VIOLATED)])
 def test_the_wider_proof_leaves_time_for_the_configured_set_and_a_hunt(claim, assurance, tmp_path, monkeypatch):
-    def attempt(proof, options, *_):
+    def attempt(proof, options, *_, **__):
         if proof.has_identifier_sorts:
             assert options.total.seconds <= 500
             raise Stopped("time")
@@ -117,8 +117,8 @@ def test_the_wider_proof_leaves_time_for_the_configured_set_and_a_hunt(claim, as
 
 
 def test_a_run_counts_even_if_the_wider_proof_is_then_cut(tmp_path, monkeypatch):
-    def attempt(proof, *arguments):
-        return replace(PROVE(proof, *arguments), cut="time" if proof.has_identifier_sorts else "")
+    def attempt(proof, *arguments, **keywords):
+        return replace(PROVE(proof, *arguments, **keywords), cut="time" if proof.has_identifier_sorts else "")
 
     monkeypatch.setattr(ModuleTranslation, "prove", attempt)
     assert prove_with_algorithm(ModuleTranslation(Request(written(tmp_path, COUNT))), OPTIONS).violations

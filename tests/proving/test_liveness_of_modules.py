@@ -3,8 +3,10 @@
 import re
 from pathlib import Path
 from random import Random
+from unittest.mock import Mock
 
 import pytest
+import quorate as api
 from quorate.cli import run
 from quorate.prove.options import TRIAL, ProofOptions
 from quorate.proving import module_rankings
@@ -285,6 +287,60 @@ def test_a_search_that_is_cut_short_loses_no_ranking_and_is_not_cached(quorate, 
     assert code == 2 and "it has a ranking for `Live`" in said and Path("MainProved.tla").read_text() == saved
     assert quorate("infer Main.tla --write --jobs 1")[0] == 0
     assert "LiveRanking" in Path("MainProved.tla").read_text()
+
+
+POOL = r"""CONSTANT Proc
+VARIABLES pc, free, last
+vars == <<pc, free, last>>
+Init == pc = [p \in Proc |-> "wait"] /\ free = TRUE /\ last = {}
+Enter(p) == /\ pc[p] = "wait" /\ free /\ (p \notin last \/ Proc = {p})
+            /\ pc' = [pc EXCEPT ![p] = "in"] /\ free' = FALSE /\ last' = {p}
+Leave(p) == pc[p] = "in" /\ pc' = [pc EXCEPT ![p] = "wait"] /\ free' = TRUE /\ UNCHANGED last
+Next == \E p \in Proc : Enter(p) \/ Leave(p)
+Spec == Init /\ [][Next]_vars /\ \A p \in Proc : WF_vars(Enter(p)) /\ WF_vars(Leave(p))
+Mutex == \A p, q \in Proc : pc[p] = "in" /\ pc[q] = "in" => p = q
+Served == \A p \in Proc : pc[p] = "wait" ~> pc[p] = "in"
+-- SPECIFICATION Spec INVARIANT Mutex PROPERTY Served CONSTANT Proc = {a, b}
+"""
+UNFAIR = redefined(PAIR, r"Spec == Init /\ [][Next]_<<x, y>>")
+
+
+def test_infer_saves_safety_but_fails_for_liveness_that_is_false_with_more_processes(quorate):
+    code, said = quorate("infer Main.tla --write --jobs 1", POOL)
+    assert code == 4 and "MainProved.tla now has 1 new lemma; still not proved: Served" in said
+    code, said = quorate("prove MainProved.tla --jobs 1")
+    assert code == 0 and "not proved: Served" in said
+
+
+@pytest.mark.parametrize(
+    ("text", "options"),
+    [
+        (UNFAIR, ""),
+        (UNFAIR, "--lemma x>5"),
+        (UNFAIR, "--guesses guesses.tla"),
+        (redefined(PAIR, "Live == WF_<<x, y>>(Next)"), ""),
+        (redefined(UNFAIR.replace(r"ASSUME N \in Nat", ""), "Inv == x >= 0"), ""),
+    ],
+    ids=["a lemma", "a false lemma", "guesses", "an unsupported form", "an assumption"],
+)
+def test_infer_passes_only_if_no_liveness_is_left(text, options, quorate):
+    Path("guesses.tla").write_text("Same == x = y\n")
+    code, said = quorate(f"infer Main.tla --write --jobs 1 {options}", text)
+    assert code == 4 and "still not proved: Live" in said
+    assert quorate("infer MainProved.tla --jobs 1")[0] == 4
+    assert quorate("infer MainProved.tla --write --jobs 1 --without Live")[0] == 0
+
+
+def test_a_repair_without_a_ranking_is_not_proved_in_the_api(tmp_path):
+    repair = api.load(written(tmp_path, UNFAIR)).infer(jobs=1)
+    assert repair.lemmas and not repair.proved and repair.outcome is Outcome.UNKNOWN
+    assert {"Inv", "Live"} & {row.name for row in repair.proved_properties} == {"Inv"}
+
+
+def test_a_search_that_is_cut_short_saves_safety_and_does_not_pass(quorate, monkeypatch):
+    monkeypatch.setattr(module_rankings._PropertySearch, "run", Mock(side_effect=Stopped("time")))
+    code, said = quorate("infer Main.tla --write --jobs 1 --no-cache", PAIR)
+    assert code == 4 and "still not proved: Live" in said and Path("MainProved.tla").exists()
 
 
 def test_a_fair_step_can_write_into_a_sequence(tmp_path):

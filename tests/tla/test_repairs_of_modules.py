@@ -3,10 +3,12 @@
 import json
 import re
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import quorate as api
 from quorate.cli import run
+from quorate.prove import prove
 from quorate.prove.options import ProofOptions
 from quorate.proving.scopes import prove_with_algorithm
 from quorate.proving.translation import ModuleTranslation
@@ -90,6 +92,21 @@ def test_infer_assumes_only_what_is_needed_and_does_not_prove_a_mutant(text, ass
     assert not mutant.proved and mutant.verdict.violations
 
 
+@pytest.mark.parametrize(
+    ("text", "imports", "proofs"),
+    [(RING, 3, 2), (LOCK, 4, 4), (replaced(LOCK, ("{a, b}", '{"a", "b"}')), 5, 5)],
+    ids=["only assumptions", "a lemma", "strings"],
+)
+def test_infer_imports_each_text_once(text, imports, proofs, quorate, monkeypatch):
+    """A text is the module alone, with its configured sets, with the proposals, with the repair, or as saved."""
+    imported, proved = Mock(wraps=importer.Import), Mock(wraps=prove._run_proof)
+    monkeypatch.setattr("quorate.proving.translation.Import", imported)
+    monkeypatch.setattr(prove, "_run_proof", proved)
+    assert quorate("infer Main.tla --write --no-cache", text)[0] == 0
+    requests = [repr(call.args[0]) for call in imported.call_args_list]
+    assert (len(requests), len(set(requests)), proved.call_count) == (imports, imports, proofs)
+
+
 def test_a_module_that_needs_no_assumption_gets_none(quorate):
     code, said = quorate("infer Main.tla --write", replaced(SEATS, (r"taken \in 0..Capacity", "taken >= 0")))
     assert code == 0 and "proved for every size; nothing to add" in without_usual_remarks(said) and "assume" not in said
@@ -132,7 +149,7 @@ def test_a_saved_proof_keeps_the_options_and_leaves_out_liveness(quorate, capfd)
     text = replaced(LOCK, ("INVARIANT Inv", "INVARIANTS Inv Free PROPERTY Live")) + "\nFree == free\nLive == <>~free"
     Path(written(Path.cwd(), text)).with_suffix(".cfg").rename("two-nodes.cfg")
     options = ["--config=two-nodes.cfg", "--without=Free", r"--lemma=held \subseteq Node", "--write", "--json"]
-    assert run(["infer", "Main.tla", *options]) == 0
+    assert run(["infer", "Main.tla", *options]) == 4
     (repair,) = json.loads(capfd.readouterr().out)["repairs"]
     assert (repair["file"], repair["assumptions"]) == ("MainProved_two_nodes.tla", ["Checked = TRUE"])
     code, said = quorate("prove MainProved_two_nodes.tla")

@@ -233,7 +233,7 @@ class _ModuleSearch(_FileSearch):
         from quorate.proving.saving import additions_to_save
 
         own, path = self.prover.request, saved.saved_path(self.prover.request)
-        if not (found.proved or found.rankings or (found.is_unfinished and (own.is_saved or not path.exists()))):
+        if not (_is_safety_proved(found) or (found.is_unfinished and (own.is_saved or not path.exists()))):
             return "", found
         false = {self.prover.translation.module.lemma_texts[lemma.name] for lemma in found.false_lemmas}
         if not false.issubset(self.request.choice.lemmas):  # it is in a file, from which nothing is deleted
@@ -278,14 +278,20 @@ class _ModuleSearch(_FileSearch):
             return super().advice(found)
         if found.is_unfinished:
             return self._search_on(found, str(saved.saved_path(own)), "--write")
-        if (found.false_lemmas and (self.request.write or not found.proved)) or (found.rankings and self.request.write):
+        is_safe = _is_safety_proved(found)
+        if (is_safe and self.request.write) or (found.false_lemmas and not is_safe):
             return None
-        if (found.proved or found.rankings) and not own.invariants:
+        if is_safe and not own.invariants:
             return NextCommand("save this in a module that extends yours", command_line.arguments_with("--write"))
         added = [("--lemma", each.name) for each in found.lemmas]
         pairs = (*(("--invariant", x) for x in own.invariants), *(("--lemma", x) for x in own.lemmas), *added)
         words = ["prove", *own.command_arguments, *(word for pair in pairs for word in pair)]
         return NextCommand("prove the module after you have added this text", words)
+
+
+def _is_safety_proved(found: ProofRepair) -> bool:
+    """Whether the repair proves all but liveness properties without a ranking."""
+    return found.proved or needs_only_rankings(found) or bool(found.final_verdict.unprovable)
 
 
 def _require_rankings_kept(path: Path, liveness: Iterable[str], found: ProofRepair) -> None:

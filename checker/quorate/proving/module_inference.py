@@ -36,7 +36,7 @@ def infer_with_algorithm(
     def decide(subject: ModuleTranslation, total: Budget) -> ProofRepair:
         return infer_widest(subject, replace(options, total=total), search)
 
-    repair = decide_with_algorithm(translation.module, translation, translation.for_algorithm, decide, options.total)
+    repair = decide_with_algorithm(translation.module, translation, translation.for_request, decide, options.total)
     if repair.repaired is None or not is_stale:
         return repair
     with observer.stage("proving", options.total):

@@ -97,31 +97,39 @@ class ModuleLemmaSearch:
         if false:
             with observer.stage("checking", options.total):
                 proof = proof.without_lemmas(false)
-        lines = assumed.verdict_translator().printer.conjunction(clauses)
+        bodies, hints = print_lemma_bodies(clauses, assumed), HintCache(directory() if options.cache else None)
+        lemmas = tuple(define_lemmas(proof, bodies, ()))
         of_lemmas = replace(options, effort=TRIAL) if repair.proved else options
-        prover = _LemmaProver(proof, lines, of_lemmas, observer, bool(repair.proofs), used)
+        brief = replace(of_lemmas, timeout=min(options.timeout, _TRIAL_SECONDS), explore=0.0).without_explanations()
+
+        def prove_text(assumptions: Sequence[str], limits: ProofOptions) -> Verdict:
+            text = proof.with_formulas(assumptions=assumptions, lemmas=[*used, *bodies])
+            return text.prove(limits, observer=observer, hints=hints, derives=bool(repair.proofs))
+
         verdict, assumptions = None, assumed.request.assumptions
         if repair.repaired is not None and repair.is_unfinished:
             with suppress(Stopped, SpecError), observer.stage("proving", options.total):
-                verdict = prover.prove(assumptions, partial_proof_options(options))
+                verdict = prove_text(assumptions, partial_proof_options(options))
             if verdict is not None and is_refuted(verdict):
                 return replace(unrepaired, verdict=verdict)
-            if verdict is None or not has_proved_lemmas(verdict, prover.lemmas):
+            if verdict is None or not has_proved_lemmas(verdict, lemmas):
                 return unrepaired
             verdict = replace(verdict, cut=repair.verdict.cut or verdict.cut)
             texts = tuple(map(assumed.verdict_translator().formula_in_tla, repair.proved_clauses))
-            return replace(_with_repair(unrepaired, verdict, prover.lemmas, assumptions), proved_clauses=texts)
+            return replace(_with_repair(unrepaired, verdict, lemmas, assumptions), proved_clauses=texts)
         with suppress(Stopped, SpecError), observer.stage("weakening", options.total):
-            choices = propose_weaker_assumptions(assumed, repair, proposals, prover.brief, prover.hints, observer.tick)
-            for weaker in choices:
-                if (verdict := prover.try_assumptions(weaker)) is not None:
-                    assumptions = weaker
-                    break
+            for weaker in propose_weaker_assumptions(assumed, repair, proposals, brief, hints, observer.tick):
+                with suppress(SpecError):
+                    if (trial := prove_text(weaker, brief)).cut == "interrupted":
+                        raise KeyboardInterrupt
+                    if is_safety_proved(trial):
+                        verdict, assumptions = trial, weaker
+                        break
         with observer.stage("proving", options.total):
             if verdict is None and repair.repaired is None and not self.guesses:
                 verdict = assumed.convert_proof(repair.verdict, options, observer)
             try:
-                verdict = prover.prove(assumptions, prover.options) if verdict is None else verdict
+                verdict = prove_text(assumptions, of_lemmas) if verdict is None else verdict
             except SpecError as error:
                 if not clauses:
                     raise
@@ -129,9 +137,9 @@ class ModuleLemmaSearch:
                 return replace(unrepaired, candidates=texts, unreadable=error.diagnostics[0].message)
         if is_refuted(verdict):
             return replace(unrepaired, verdict=verdict)
-        if not (prover.lemmas or assumptions or false or used):
+        if not (lemmas or assumptions or false or used):
             return replace(unrepaired, verdict=verdict, candidates=())
-        return _with_repair(unrepaired, verdict, prover.lemmas, assumptions)
+        return _with_repair(unrepaired, verdict, lemmas, assumptions)
 
     def _search_in_translation(self, assumed: ModuleTranslation, options: ProofOptions) -> ProofRepair:
         """Search in the translation, and again if its comparison with the module corrects it."""
@@ -227,46 +235,10 @@ def new_clauses(repair: ProofRepair, assumed: ModuleTranslation) -> list[ir.Expr
     return [clause for claim in properties if claim.name in names for clause in claim.clauses]
 
 
-class _LemmaProver:
-    """Proves a module with new lemmas, under different choices of assumptions.
-
-    `lines`: the conjunction of the lemmas, in TLA+.
-    `derives`: whether an invariant may follow from others, without an induction of its own.
-    `guesses`: the names of further lemmas.
-    """
-
-    def __init__(
-        self,
-        proof: ModuleTranslation,
-        lines: Sequence[str],
-        options: ProofOptions,
-        observer: Observer,
-        derives: bool,
-        guesses: Sequence[str],
-    ) -> None:
-        self.options = options
-        self._proof = proof
-        self._observer = observer
-        self._derives = derives
-        self._guesses = guesses
-        self._bodies = ["\n".join(f"    {line}" for line in lines)] if lines else []
-        self.lemmas = tuple(define_lemmas(proof, self._bodies, ()))
-        self.hints = HintCache(directory() if options.cache else None)
-        self.brief = replace(options, timeout=min(options.timeout, _TRIAL_SECONDS), explore=0.0).without_explanations()
-
-    def prove(self, assumptions: Sequence[str], options: ProofOptions) -> Verdict:
-        """Return the verdict with the lemmas and these assumptions. It leaves out liveness unless both are empty."""
-        proof = self._proof.with_formulas(assumptions=assumptions, lemmas=[*self._guesses, *self._bodies])
-        return proof.prove(options, observer=self._observer, hints=self.hints, derives=self._derives)
-
-    def try_assumptions(self, assumptions: Sequence[str]) -> Verdict | None:
-        """Return the verdict of a `brief` proof with these assumptions, if it succeeds."""
-        with suppress(SpecError):
-            if (verdict := self.prove(assumptions, self.brief)).cut == "interrupted":
-                raise KeyboardInterrupt
-            if is_safety_proved(verdict):
-                return verdict
-        return None
+def print_lemma_bodies(clauses: Sequence[ir.Expr], assumed: ModuleTranslation) -> list[str]:
+    """Return the conjunction of the clauses as the body of one definition in TLA+, or no body if there are none."""
+    lines = assumed.verdict_translator().printer.conjunction(clauses)
+    return ["\n".join(f"    {line}" for line in lines)] if lines else []
 
 
 def define_lemmas(proof: ModuleTranslation, bodies: Sequence[str], taken: Sequence[str]) -> Iterator[NewLemma]:

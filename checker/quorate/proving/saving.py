@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from quorate.prove.options import ProofOptions
 from quorate.proving.module_lemmas import define_lemmas, has_proved_lemmas, partial_proof_options
+from quorate.proving.module_rankings import with_open_liveness
 from quorate.proving.modules import ModuleProver
 from quorate.proving.prover import Observer
 from quorate.proving.translation import ModuleTranslation
@@ -29,26 +30,16 @@ class SavedProofFails(Exception):
 def prove_saved_module(request: Request, repair: ProofRepair, options: ProofOptions, observer: Observer) -> Verdict:
     """Return the verdict of the module in which `repair` was saved. Raises SavedProofFails, SpecError and Stopped.
 
-    After an unfinished search, only the lemmas must be proved. Liveness that the repair leaves open stays open.
+    After an unfinished search, only the lemmas must be proved. Liveness without a ranking is undecided.
     """
     with observer.stage("proving", options.total):
         prover = ModuleProver(with_saved_options(replace(request, is_saved=False)))
         verdict = prover.prove(partial_proof_options(options) if repair.is_unfinished else options, observer=observer)
     if verdict.assurance is Assurance.PROVED:
-        return _with_open_liveness(verdict, repair)
+        return with_open_liveness(verdict, repair.final_verdict)
     if repair.is_unfinished and has_proved_lemmas(verdict, repair.lemmas):
         return replace(verdict, cut=repair.verdict.cut or verdict.cut)
     raise SavedProofFails(verdict.reason)
-
-
-def _with_open_liveness(saved: Verdict, repair: ProofRepair) -> Verdict:
-    """Return the verdict of a saved proof with what the search says about the properties that this leaves out."""
-    found = saved if repair.repaired is None else repair.repaired
-    if repair.rankings and not repair.proved:
-        return found
-    names = {item.name for item in saved.left_out}
-    reasons = (note for note in found.notes if note.partition(" ")[0] in names)
-    return replace(saved, notes=tuple(dict.fromkeys((*saved.notes, *reasons))))
 
 
 def additions_to_save(proof: ModuleTranslation, repair: ProofRepair, choice: ModuleOptions) -> Additions:

@@ -3,14 +3,14 @@
 A set of strings or numbers, such as `Node = {1, 2}`, is first made a sort, so that the *wide* proof covers any number
 of nodes. If that fails, the *narrow* proof keeps the configured set. A narrow proof could hide a bug that needs a third
 node, so `_refute_narrow_proof` hunts for such a run, whatever `Diagnosis` the caller has chosen.
+`try_scopes` has that rule for proofs, and for the searches for lemmas and rankings.
 
-A proof and a search for lemmas share that rule. They differ in their use of time, since a search takes minutes.
-
-Both keep the other sets, the functions and the operators of the configuration. So `_try_free_constants` comes first,
-with all values that the assumptions allow. Authors rarely write all assumptions, so only its success is a verdict.
+Both proofs keep the other sets, the functions and the operators of the configuration. So `_try_free_constants` comes
+first, with all values that the assumptions allow. Authors rarely write all of these, so only its success is a verdict.
 """
 
-from contextlib import suppress
+from collections.abc import Callable
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -22,12 +22,50 @@ from quorate.source import SpecError
 from quorate.support.budget import Budget, Stopped, Stopwatch, cause_of
 from quorate.tla.errors import Difference
 from quorate.tla.proofs.free_constants import describe_failed_attempt, find_freeable_values, propose_limits_of_sets
-from quorate.verdict import Cut, Verdict
+from quorate.verdict import Assurance, Cut, Verdict
 from quorate.verdict.check import UNSUPPORTED
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
     from quorate.proving.module_lemmas import ModuleLemmaSearch
+
+
+class Scope(NamedTuple):
+    """The translation for one attempt, whether a weaker one can follow, and the open result of a wider one."""
+
+    translation: ModuleTranslation
+    has_weaker: bool
+    wider: ProofRepair | None
+
+
+def try_scopes(
+    widest: ModuleTranslation, attempt: Callable[[Scope], tuple[ProofRepair, bool]], *, hunt: ProofOptions | None
+) -> ProofRepair:
+    """Return the first result that `attempt` calls final, or else the widest one that was not cut short.
+
+    A narrow proof gets the cut of the wide one, so that no cache keeps it. `hunt` has the options for refuting it.
+    """
+    wider: ProofRepair | None = None
+    cut: Cut = ""
+    for keeps_sets in (False, True):
+        has_weaker = widest.has_identifier_sorts and not keeps_sets
+        is_only_chance = wider is None and not has_weaker
+        with nullcontext() if is_only_chance else suppress(SpecError):
+            result, is_final = attempt(
+                Scope(widest.with_configured_sets() if keeps_sets else widest, has_weaker, wider)
+            )
+            if is_final or is_only_chance:
+                break
+            if has_weaker and not (cut := result.verdict.cut):
+                wider = result
+    else:
+        assert wider is not None
+        return wider
+    if hunt is None or (wider is None and not cut) or not is_safety_proved(result.final_verdict):
+        return result
+    if (refuted := _refute_narrow_proof(widest, hunt)) is not None:
+        return ProofRepair(refuted, result.text)
+    return replace(result, verdict=replace(result.verdict, cut=cut)) if cut else result
 
 
 def prove_with_algorithm(
@@ -41,7 +79,7 @@ def prove_with_algorithm(
     def decide(subject: ModuleTranslation, total: Budget) -> Verdict:
         return _prove_widest(subject, replace(options, total=total), diagnosis, observer)
 
-    return decide_with_algorithm(translation.module, translation, translation.for_algorithm, decide, options.total)
+    return decide_with_algorithm(translation.module, translation, translation.for_request, decide, options.total)
 
 
 def _prove_widest(
@@ -103,38 +141,25 @@ def _with_half_the_time(options: ProofOptions) -> ProofOptions:
 def _prove_sizes(
     translation: ModuleTranslation, options: ProofOptions, diagnosis: Diagnosis, observer: Observer
 ) -> Verdict:
-    """Return the verdict of the wide proof, or else of the narrow one if that proves more and hides no run.
+    """Return the verdict of the wide proof, which gets half of the time, or of the narrow one if that proves more."""
 
-    The wide proof gets half of the time. If it is stopped and the narrow one succeeds, the verdict has its cut, so that
-    no cache keeps it.
-    """
-    if not translation.has_identifier_sorts:
-        return translation.prove(options, diagnosis, observer, shows_failures=True)
-    wide = None
-    cut: Cut = ""
-    try:
-        wide = translation.prove(_with_half_the_time(options), replace(diagnosis, hunt=True), observer)
-        cut = wide.cut
-    except Stopped as stop:
-        cut = cause_of(stop)
-    except SpecError:
-        pass
-    if wide is not None and (cut == "interrupted" or is_refuted(wide) or is_safety_proved(wide)):
-        return wide
-    if wide is None or cut:
-        narrow = translation.with_configured_sets().prove(options, diagnosis, observer)
-        if cut and is_safety_proved(narrow):
-            refuted = _refute_narrow_proof(translation, options)
-            return replace(narrow, cut=cut) if refuted is None else refuted
-        return narrow
-    with suppress(SpecError, Stopped):
-        narrow = translation.with_configured_sets().prove(replace(options, explore=0.0), diagnosis, observer)
-        if narrow.cut == "interrupted":
-            return narrow
-        if is_safety_proved(narrow):
-            refuted = _refute_narrow_proof(translation, options)
-            return narrow if refuted is None else refuted
-    return wide
+    def attempt(scope: Scope) -> tuple[ProofRepair, bool]:
+        limits = options if scope.wider is None else replace(options, explore=0.0)
+        try:
+            if scope.has_weaker:
+                verdict = translation.prove(_with_half_the_time(options), replace(diagnosis, hunt=True), observer)
+            else:
+                verdict = scope.translation.prove(
+                    limits, diagnosis, observer, shows_failures=scope.translation is translation
+                )
+        except Stopped as stop:
+            if scope.wider is None and not scope.has_weaker:
+                raise
+            verdict = Verdict("", "", "prover", Assurance.INCONCLUSIVE, (), cut=cause_of(stop))
+        is_decided = is_safety_proved(verdict) or (scope.has_weaker and is_refuted(verdict))
+        return ProofRepair(verdict, ""), is_decided or verdict.cut == "interrupted"
+
+    return try_scopes(translation, attempt, hunt=options).verdict
 
 
 def infer_widest(translation: ModuleTranslation, options: ProofOptions, search: ModuleLemmaSearch) -> ProofRepair:
@@ -161,36 +186,32 @@ def _infer_for_sizes(translation: ModuleTranslation, options: ProofOptions, sear
 
     The narrow proof gets a search of its own only if the wide one has a false lemma, is refused, or is abstracted.
     """
-    if not translation.has_identifier_sorts:
-        return search.run(translation, options)
     observer, text = search.observer, translation.sources[0].text
     clock = Stopwatch()
-    with observer.stage("checking", options.total), suppress(SpecError):
-        if translation.with_configured_sets().is_evidently_inductive(options, observer):
-            return ProofRepair(_prove_sizes(translation, options, NO_DIAGNOSIS, observer), text, seconds=clock.seconds)
-    try:
-        wide = search.run(translation, options)
-    except SpecError:
-        return search.run(translation.with_configured_sets(), options)
-    is_enough = is_safety_proved(wide.final_verdict) and not wide.false_lemmas
-    if is_refuted(wide.verdict) or wide.verdict.cut or is_enough:
-        return wide
-    is_refused = any(result.code == UNSUPPORTED and result.kind != "liveness" for result in wide.verdict.properties)
-    with suppress(SpecError, Stopped):
-        if wide.verdict.violations or is_refused or translation.runs.translation.abstracted:
-            narrow = search.run(translation.with_configured_sets(), options)
-        else:
-            with observer.stage("proving", options.total):
-                trial = replace(options, explore=0.0, effort=TRIAL)
-                narrow = ProofRepair(translation.with_configured_sets().prove(trial, observer=observer), text)
-        if narrow.false_lemmas and wide.proved:
-            return wide
-        is_proved = is_safety_proved(narrow.final_verdict)
-        if is_proved and (refuted := _refute_narrow_proof(translation, options)) is not None:
-            return ProofRepair(refuted, text, seconds=clock.seconds)
-        if is_proved or (narrow.verdict.cut and wide.repaired is None):
-            return replace(narrow, seconds=clock.seconds)
-    return wide
+    if translation.has_identifier_sorts:
+        with observer.stage("checking", options.total), suppress(SpecError):
+            if translation.with_configured_sets().is_evidently_inductive(options, observer):
+                verdict = _prove_sizes(translation, options, NO_DIAGNOSIS, observer)
+                return ProofRepair(verdict, text, seconds=clock.seconds)
+
+    def attempt(scope: Scope) -> tuple[ProofRepair, bool]:
+        if (wide := scope.wider) is None:
+            repair = search.run(scope.translation, options)
+            is_enough = is_safety_proved(repair.final_verdict) and not repair.false_lemmas
+            return repair, is_enough or is_refuted(repair.verdict) or bool(repair.verdict.cut)
+        is_refused = any(row.code == UNSUPPORTED and row.kind != "liveness" for row in wide.verdict.properties)
+        with suppress(Stopped):
+            if wide.verdict.violations or is_refused or translation.runs.translation.abstracted:
+                repair = search.run(scope.translation, options)
+            else:
+                with observer.stage("proving", options.total):
+                    trial = replace(options, explore=0.0, effort=TRIAL)
+                    repair = ProofRepair(scope.translation.prove(trial, observer=observer), text)
+            is_better = is_safety_proved(repair.final_verdict) or bool(repair.verdict.cut and wide.repaired is None)
+            return repair, is_better and not (repair.false_lemmas and wide.proved)
+        return wide, False
+
+    return replace(try_scopes(translation, attempt, hunt=options), seconds=clock.seconds)
 
 
 def _refute_narrow_proof(wide: ModuleTranslation, options: ProofOptions) -> Verdict | None:
@@ -201,9 +222,8 @@ def _refute_narrow_proof(wide: ModuleTranslation, options: ProofOptions) -> Verd
     names = [claim.name for claim in wide.spec.properties if claim.kind in ("invariant", "step")]
     with suppress(SpecError, Stopped), wide.errors_in_module():
         searches = ShortSearches(wide.spec, options.seed, options.jobs, None)
-        if (
-            found := find_refutation(searches, names, options.total.sub_budget(MAX_HUNT_SECONDS), or_undefined=True)
-        ) is not None:
+        found = find_refutation(searches, names, options.total.sub_budget(MAX_HUNT_SECONDS), or_undefined=True)
+        if found is not None:
             verdict = wide.convert_refutation(found, options)
             return verdict if is_refuted(verdict) else None
     return None

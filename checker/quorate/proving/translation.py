@@ -85,6 +85,7 @@ class ModuleTranslation:
         self._notes: tuple[str, ...] = ()
         self._signed_variables: set[str] = set()
         self._prepared: PreparedSpec | None = None
+        self._variants: dict[tuple[str, bool], ModuleTranslation] = {}
         if request.is_saved:
             require_matching_config(request)
         try:
@@ -129,21 +130,23 @@ class ModuleTranslation:
     def warnings(self) -> tuple[Diagnostic, ...]:
         return self._import.warnings
 
-    def for_algorithm(self, request: Request) -> ModuleTranslation:
-        """Return the translation for the `algorithm_request` of its module."""
-        return ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
+    def for_request(self, request: Request, *, may_have_liveness: bool = True) -> ModuleTranslation:
+        """Return the translation for a changed request. Each is imported and compared with the module only once."""
+        has_liveness = self.has_liveness and may_have_liveness
+        if (key := (repr(request), has_liveness)) not in self._variants:
+            self._variants[key] = ModuleTranslation(request, self._watches, has_liveness=has_liveness)
+        return self._variants[key]
 
     def with_formulas(self, *, assumptions: Sequence[str] = (), lemmas: Sequence[str] = ()) -> ModuleTranslation:
         """Return the translation with these formulas of TLA+. Like a saved proof, it then leaves liveness out."""
         if not (assumptions or lemmas):
             return self
-        request = replace(self.request, lemmas=(*self.request.lemmas, *lemmas))
-        request = replace(request, assumptions=(*request.assumptions, *assumptions))
-        return ModuleTranslation(request, self._watches, has_liveness=False)
+        lemmas, assumptions = (*self.request.lemmas, *lemmas), (*self.request.assumptions, *assumptions)
+        return self.for_request(replace(self.request, lemmas=lemmas, assumptions=assumptions), may_have_liveness=False)
 
     def without_lemmas(self, names: Collection[str]) -> ModuleTranslation:
         """Return the translation without the lemmas of these names. Like a saved proof, it leaves liveness out."""
-        return ModuleTranslation(self.module.request_without_lemmas(names), self._watches, has_liveness=False)
+        return self.for_request(self.module.request_without_lemmas(names), may_have_liveness=False)
 
     @property
     def has_identifier_sorts(self) -> bool:
@@ -152,8 +155,7 @@ class ModuleTranslation:
 
     def with_configured_sets(self) -> ModuleTranslation:
         """Return the translation that is only about the configured value of each set of strings or numbers."""
-        request = replace(self.request, purpose=ForProof(keeps_sets=True))
-        return ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
+        return self.for_request(replace(self.request, purpose=ForProof(keeps_sets=True)))
 
     def with_free_constants(self, assumptions: Sequence[str] = ()) -> ModuleTranslation | None:
         """Return a translation that fixes fewer sets, functions and operators, and nothing else. None if none does."""
@@ -202,7 +204,7 @@ class ModuleTranslation:
         if options.only or not (obstacles := self._find_obstructing_lemmas(verdict)):
             return verdict
         request = replace(self.request, without=(*self.request.without, *obstacles))
-        without = ModuleTranslation(request, self._watches, has_liveness=self.has_liveness)
+        without = self.for_request(request)
         return without.prove(options, diagnosis, observer, hints=hints, derives=derives, shows_failures=shows_failures)
 
     def list_obligations(self, options: ProofOptions) -> list[Obligation]:
