@@ -101,7 +101,7 @@ def answer_tone(result: Result) -> str:
 def _verdict_header(results: Mapping[int, Result], runs: Mapping[int, Sequence[tuple[str, str]]]) -> PageHeader:
     """Return the answer of the worst result with its limits, and a row for each result if there are several."""
     rows = [_result_row(n, result, runs.get(n, ())) for n, result in results.items()]
-    rows = [replace(row, tone=answer_tone(results[row.number])) for row in rows]
+    rows = [replace(row, tone=answer_tone(results[row.number]), time="") for row in rows]  # equal in each run
     rows.sort(key=lambda row: (row.tone != "bad", results[row.number].outcome is Outcome.PASSED, TONES.index(row.tone)))
     worst = rows[0]
     title, *remarks = worst.answer.split("; ", 1)
