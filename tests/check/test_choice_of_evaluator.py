@@ -9,7 +9,6 @@ import quorate
 from quorate.cli import run
 from quorate.native import build
 from quorate.tla.direct.evaluator.interface import NoValue
-from quorate.tla.direct.search.stages import Searches
 from quorate.verdict import Outcome
 
 from tests.entry_points import WAYS, exit_code, run_through
@@ -101,7 +100,7 @@ def test_a_failure_of_the_evaluator_is_not_hidden_by_the_translation(search, mon
     def fail(*_):
         raise NoValue
 
-    monkeypatch.setattr(Searches, "open_runtime", fail)
+    monkeypatch.setattr("quorate.tla.direct.evaluator.interface.Runtime.load_model", fail)
     module = quorate.load(written(Path(), COUNTER))
     verdict = {"decide": module.check, "hunt": module.hunt, "simulate": module.simulate}[search]()
     assert verdict.outcome is Outcome.UNKNOWN and "the evaluator has failed" in verdict.reason

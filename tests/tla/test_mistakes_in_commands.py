@@ -255,13 +255,16 @@ def test_lint_takes_each_way_in_which_a_variable_can_get_a_value(first, tmp_path
     assert "Q1150" not in output_of(capsys)
 
 
-def test_a_search_under_a_view_calls_no_action_disabled(tmp_path: Path, capsys):
-    text = r"""VARIABLES x, n
+@pytest.mark.parametrize("symmetry", ["", "-- SYMMETRY Same"])
+def test_a_search_under_a_view_calls_no_action_disabled(symmetry, tmp_path: Path, capsys):
+    text = r"""CONSTANT Node
+VARIABLES x, n
 Init == x = 0 /\ n = 0
 Next == (n < 3 /\ n' = n + 1 /\ UNCHANGED x) \/ (x' = (IF n = 3 THEN x ELSE 1) /\ UNCHANGED <<x, n>>)
 Inv == x = 0
 View == x
--- INVARIANT Inv VIEW View
+Same == Permutations(Node)
+-- CONSTANT Node = {a, b} INVARIANT Inv VIEW View
 """
-    assert run(["check", written(tmp_path, text)]) == 0
+    assert run(["check", written(tmp_path, text + symmetry)]) == 0
     assert "Q1152" not in output_of(capsys)

@@ -1,6 +1,10 @@
-"""The reductions with which the search of a module begins, for its features and its options."""
+"""The reductions with which the search of a module begins, and those with which it starts again."""
 
-from dataclasses import replace
+from contextlib import suppress
+from dataclasses import fields, replace
+from graphlib import TopologicalSorter
+from itertools import product
+from pathlib import Path
 
 import pytest
 from quorate.native.disk.storage import Storage
@@ -11,7 +15,8 @@ from quorate.tla.direct.evaluator.interface import Runtime
 from quorate.tla.direct.results.stuck import StuckStates
 from quorate.tla.direct.search import safety
 from quorate.tla.direct.search.orbits import Orbits
-from quorate.tla.direct.search.ties import Ties
+from quorate.tla.direct.search.plan import HeapFull, Restart, SearchPlan, next_plan
+from quorate.tla.direct.search.ties import TieRule, Ties
 from quorate.tla.errors import Refusal
 from quorate.tla.request import Request
 
@@ -107,3 +112,29 @@ def test_the_first_search_of_each_model_and_option(choices, golden, tmp_path):
         lines.append(f"{model:20}{usual}")
         lines += (f"  {use:18}{row}" for use, row in zip(_USES[1:], others, strict=True) if row != usual)
     golden("search_plans", "\n".join(lines) + "\n")
+
+
+def test_each_chain_of_plans_ends():
+    """Each plan, with each reason, leads to a plan that takes back nothing, or is refused. So there is no cycle."""
+    weakening = {  # the values of each field, with the strongest first
+        "symmetry": ["declared", "found", "none"],
+        "ties": sorted(TieRule, reverse=True),
+        "storage": [Storage(Path("states"), resume=True), Storage(Path("states")), None],
+        "uses_view": [True, False],
+        "counts_twins": [True, False],
+        "may_seek_stuck_states": [True, False],
+        "heap_unit": [2, 4, 8, 16, 32],
+    }
+    assert [*weakening] == [each.name for each in fields(SearchPlan)]
+    reasons = [*Restart, *map(HeapFull, (2, 4, 32, 64))]
+    following = {SearchPlan(*values): set() for values in product(*weakening.values())}
+    answered = set()
+    for plan, reason in product(following, reasons):
+        with suppress(AssertionError):
+            following[plan].add(next_plan(plan, reason))
+            answered.add(reason)
+    assert answered == {*Restart, HeapFull(4), HeapFull(32)}
+    for plan, later in following.items():
+        for weaker, (name, values) in product(later, weakening.items()):
+            assert values.index(getattr(weaker, name)) >= values.index(getattr(plan, name)), (plan, weaker)
+    assert {*TopologicalSorter(following).static_order()} == {*following}

@@ -15,7 +15,7 @@ from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.disk import checkpoints, search
 from quorate.tla.direct.evaluator import acceleration
 from quorate.tla.direct.evaluator.acceleration import CompileMode
-from quorate.tla.direct.search import orbits, stages
+from quorate.tla.direct.search import once, orbits
 from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH
@@ -240,14 +240,14 @@ def test_a_violation_that_only_added_steps_reach_does_not_count(tmp_path):
 
 
 def test_added_steps_do_not_make_a_search_endless(tmp_path, monkeypatch):
-    monkeypatch.setattr(stages, "_FIRST_PROBE", 100)
+    monkeypatch.setattr(once, "_FIRST_PROBE", 100)
     verdict = direct_verdict_of(written(tmp_path, STEADY), Options(threads=1, states=100_000))
     assert result_of(verdict) == "2" and was_repeated(verdict)
 
 
 @pytest.mark.slow
 def test_a_search_whose_added_steps_fill_the_memory_is_repeated(tmp_path, monkeypatch):
-    monkeypatch.setattr(stages, "_FIRST_PROBE", 1 << 40)
+    monkeypatch.setattr(once, "_FIRST_PROBE", 1 << 40)
     options = Options(threads=1, budget=Budget(None, memory_used() + 2**25))
     verdict = direct_verdict_of(written(tmp_path, STEADY), options)
     assert result_of(verdict) == "2" and was_repeated(verdict)

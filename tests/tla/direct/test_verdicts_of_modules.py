@@ -8,7 +8,7 @@ from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.model import lowering
 from quorate.tla.direct.model.graph import Code
 from quorate.tla.direct.results.replay import Replay
-from quorate.tla.direct.search import stages
+from quorate.tla.direct.search import safety
 from quorate.tla.errors import Difference, Undefined, Unsupported
 from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
@@ -217,12 +217,12 @@ def test_a_function_of_another_form_than_a_set_gets_a_warning(value, among, warn
 
 
 def test_an_ignored_deadlock_is_not_read(tmp_path, monkeypatch):
-    read, run_to = [], stages.FinishedSearch.run_to
+    read, run_to = [], safety.FinishedSearch.run_to
     monkeypatch.setattr(
-        stages.FinishedSearch, "run_to", lambda search, finding: read.append(finding) or run_to(search, finding)
+        safety.FinishedSearch, "run_to", lambda search, finding: read.append(finding) or run_to(search, finding)
     )
     direct_verdict_of(written(tmp_path, "VARIABLE x\nInit == x = 0\nNext == x = 0 /\\ x' = 1"))
-    assert read and stages.DEADLOCK not in read
+    assert read and safety.DEADLOCK not in read
 
 
 @pytest.mark.parametrize(

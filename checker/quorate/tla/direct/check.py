@@ -19,13 +19,12 @@ from quorate.support.budget import Stopwatch
 from quorate.support.resource_limits import strict_guard
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
 from quorate.tla.direct.evaluator.interface import FlaggedPlaces, Kernel, NodeFlag, NoValue, open_runtime
-from quorate.tla.direct.evaluator.widening import repeat_with_wider_heap
 from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
 from quorate.tla.direct.model.registers import refuse_updates_in_several_modules, refuse_updates_in_values
 from quorate.tla.direct.model.system import System
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, no_initial_state_error, undecided_result
-from quorate.tla.direct.results.verdicts import as_random_sample, as_timed_sample, mark_if_violated, with_violations_of
+from quorate.tla.direct.results.verdicts import as_random_sample, as_timed_sample, mark_if_violated
 from quorate.tla.direct.search.by_reference import OrderedSearch
 from quorate.tla.direct.search.stages import Searches
 from quorate.tla.direct.search.views import with_tested_view
@@ -179,10 +178,7 @@ class DirectCheck:
                 return further
 
             with host.repeating_draws(self._model.variables) if system.draws and not ordered else nullcontext():
-                if storage or keep:  # the first search has the directory, or has handed over its states
-                    verdict = decide()
-                else:
-                    verdict = repeat_with_wider_heap(decide, with_violations_of, stop_at_first=options.stop_at_first)
+                verdict = decide()
                 if self._effects.volatile and not ordered and self._model.config.symmetry:
                     verdict = replace(verdict, notes=(*verdict.notes, _WITHOUT_SYMMETRY))
                 if self._request.replaces_tlc:

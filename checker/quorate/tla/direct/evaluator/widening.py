@@ -1,19 +1,17 @@
-"""Repeats a search whose values have outgrown the heap, while memory is left.
+"""Chooses a larger heap for a search whose values have outgrown theirs, while memory is left.
 
 A value is the number of a unit of the heap, and has 31 bits. With units of 8 bytes, a heap ends at 16 GiB. Larger units
 waste some bytes after each value, and need another compilation of the evaluator. So only such a search gets them.
 """
 
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
-from quorate.search.capabilities import Unavailable
-from quorate.support.budget import Budget, Stopped
+from quorate.support.budget import Budget
 from quorate.support.machine import memory_used
 from quorate.tla.direct.encoding.image import UNIT
-from quorate.verdict import Verdict
 
 MAX_UNIT = 32  # words, for a heap of 256 GiB
 _MIN_GROWTH = 1.25  # of the memory in use. The larger units would take the gain of a smaller one
@@ -36,19 +34,8 @@ class HeapPlan:
 heap_plan: ContextVar[HeapPlan | None] = ContextVar("heap_plan", default=None)
 
 
-def repeat_with_wider_heap(
-    search: Callable[[], Verdict], merge: Callable[[Verdict, Verdict], Verdict], *, stop_at_first: bool
-) -> Verdict:
-    """Return the verdict of the first `search` whose heap is large enough. `merge` also gets the one before."""
-    planning = heap_plan.set(plan := HeapPlan())
-    try:
-        verdict = search()
-        with suppress(Unavailable, Stopped):  # without a compiler, or without the time for it
-            while plan.wanted_unit > plan.unit and verdict.cut == "memory" and not (stop_at_first and verdict.failures):
-                plan.unit = plan.wanted_unit
-                note = f"the search was repeated with a larger heap of values after {verdict.census.states:,} states"
-                verdict = merge(search(), verdict)
-                verdict = replace(verdict, notes=(*verdict.notes, note))
-    finally:
-        heap_plan.reset(planning)
-    return verdict
+@contextmanager
+def use_heaps(unit: int) -> Iterator[HeapPlan]:
+    """Give this unit to each heap that is opened in a `with` block. Yield the plan that learns if one is outgrown."""
+    with heap_plan.set(plan := HeapPlan(unit, unit)):
+        yield plan

@@ -256,6 +256,11 @@ class System:
         return ""
 
     @property
+    def has_view(self) -> bool:
+        """Whether a search merges states by a `VIEW`, or those that differ only in their level."""
+        return self.model.config.view is not None or self.has_level
+
+    @property
     def has_hidden_variable(self) -> bool:
         """Whether the view is not a tuple with all variables."""
         return not {*map(self.graph.variable, self.model.variables)} <= {*self.view}

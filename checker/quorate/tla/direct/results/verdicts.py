@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from quorate.search.answer import End
 from quorate.search.extent import Extent
 from quorate.tla.direct.model.possible import REACHABLE_KIND
 from quorate.tla.direct.model.system import ClaimLevel, System
@@ -22,6 +23,10 @@ _DEADLOCK_ADVICE = "if the deadlock is an intended end, add `CHECK_DEADLOCK FALS
 
 def was_resumed(verdict: Verdict) -> bool:
     return any(note.startswith(RESUMED) for note in verdict.notes)
+
+
+def has_all_states(verdict: Verdict, end: End) -> bool:
+    return end is End.COMPLETE and not any(each.is_error for each in verdict.properties)
 
 
 def extent_after_errors(reach: Extent, results: Sequence[PropertyResult]) -> Extent:
