@@ -67,6 +67,13 @@ def test_the_page_of_several_verdicts_begins_with_the_worst() -> None:
     assert headline(page(verdicts)) == headline(page(verdicts[1:]))
 
 
+def test_an_expected_violation_is_the_headline_only_if_all_results_pass() -> None:
+    expected = loads(LAMP.format("not lit") + "    expect violated Dark\n").check()
+    failed = loads(WITNESSED.format(NEVER)).check()
+    assert headline(page([expected])) == ("expected", "Dark is violated after 1 step, as expected")
+    assert headline(page([expected, failed])) == headline(page([failed]))
+
+
 def test_a_known_violation_is_not_an_alarm() -> None:
     code, page = page_of("ci")
     assert code == 0 and "Passed, with known violations" in page.text

@@ -60,11 +60,12 @@ class PageHeader:
 
 
 def page_headers(
-    report: Report, runs: Mapping[int, Sequence[tuple[str, str]]], *, has_counterexample: bool
+    report: Report, runs: Mapping[int, Sequence[tuple[str, str]]], first_run_tone: str
 ) -> list[PageHeader]:
     """Return the headers of a report, the worst first. `runs` has the runs to link to, by the position of their result.
 
-    If the page `has_counterexample` of a check or a proof, the headline of that run is already the verdict.
+    A check or a proof needs none if the headline of the first run is its verdict: a violation, or an expected one if
+    all results pass.
     """
     if report.is_project:
         return [_project_header(report, runs)]
@@ -76,7 +77,9 @@ def page_headers(
             headers.append(_repair_header(result, result.repair))
         else:
             others[number] = result
-    if others and (headers or not has_counterexample):
+    have_passed = all(result.outcome is Outcome.PASSED for result in others.values())
+    is_run_verdict = first_run_tone == "bad" or (first_run_tone == "expected" and have_passed)
+    if others and (headers or not is_run_verdict):
         headers.append(_verdict_header(others, runs))
     return sorted(headers, key=lambda header: TONES.index(header.tone))
 

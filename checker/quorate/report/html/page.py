@@ -171,7 +171,7 @@ def html(report: Report) -> str:
         if run.tone != "good":
             links.setdefault(n, []).append((f"r{i}", run.title))
     summaries = [_summary(verdict, result) for verdict, result in verdicts if result.program is None]
-    headers = page_headers(report, links, has_counterexample=any(run.tone == "bad" for _, run in runs))
+    headers = page_headers(report, links, runs[0][1].tone if runs else "")
     return _render_page([run for _, run in runs], summaries, headers)
 
 
