@@ -114,6 +114,16 @@ KINDS = {
     "subset of strings": (FAULTY, r"Faulty \in SUBSET Node", (r" /\ Leader \notin Faulty", "")),
 }
 
+UNSTATED = {
+    "quorums of strings": "it assumes Voter # {}",
+    "quorums of numbers": r"it assumes Voter \in SUBSET Int",
+    "function": "it assumes Node # {} and Key # {}",
+    "function on numbers": r"it assumes Node \in SUBSET Int",
+    "operator": "it assumes Job # {}",
+    "predicate": "it assumes Node # {}",
+    "operator on numbers": r"it assumes Node \in SUBSET Int",
+}
+
 
 def prove(directory, text):
     return prove_with_algorithm(ModuleTranslation(Request(written(directory, text))), OPTIONS)
@@ -123,7 +133,7 @@ def prove(directory, text):
 def test_a_constant_is_free_as_its_assumption_describes_it(kind, tmp_path):
     text, covered, _ = KINDS[kind]
     verdict = prove(tmp_path, text)
-    assert verdict.assurance is Assurance.PROVED and not verdict.size_limit
+    assert verdict.assurance is Assurance.PROVED and verdict.size_limit == UNSTATED.get(kind, "")
     assert covered in " ".join(verdict.scope.sizes)
 
 
@@ -309,10 +319,10 @@ def test_the_type_of_the_configured_value_excludes_no_allowed_violation(kind, tm
         (r"Quorum \subseteq SUBSET (Node \cup Witness)", r"\A Q \in Quorum : Q \subseteq Node", False),
         (r"\A Q \in Quorum : Q \subseteq Node \cup Witness", r"\A Q \in Quorum : Q \subseteq Node", False),
         (r"Leader \in Node /\ Leader # Nil", r"Leader \in Node", True),
-        (r"\A P, Q \in Quorum : P \cap Q # {}", r"\A Q \in Quorum : Q # {}", True),
+        (r"\A P, Q \in Quorum : P \cap Q # {}", r"\A Q \in Quorum : Q # {}", False),
     ],
 )
-def test_a_constant_that_may_leave_its_sort_stays_as_configured(assumption, claim, is_free, tmp_path):
+def test_a_constant_that_may_leave_its_sort_limits_the_proof(assumption, claim, is_free, tmp_path):
     text = f"""CONSTANTS Node, Witness, Nil, Leader, Quorum
 ASSUME {assumption}
 VARIABLE x
@@ -325,9 +335,9 @@ Inv == x \\in 0..1 /\\ (x = 1 => {claim})
 
 
 @pytest.mark.parametrize("others", ["BOOLEAN", r"(Nat \X Nat)"])
-def test_a_set_of_numbers_that_may_have_other_values_stays_as_configured(others, tmp_path):
+def test_a_set_of_numbers_that_may_have_other_values_is_proved_only_for_numbers(others, tmp_path):
     text = replaced(NUMBERS, (r"\A n \in Node : n > 0", rf"Node \subseteq (Nat \ {{0}}) \cup {others}"))
-    assert "Node_is_as" in prove(tmp_path, text).size_limit
+    assert r"Node \in SUBSET Int" in prove(tmp_path, text).size_limit
 
 
 def test_a_function_on_any_range_is_free(tmp_path):
@@ -386,7 +396,7 @@ def test_the_lemmas_of_infer_are_tried_with_free_constants(tmp_path):
         ("spent >= 0", "copy <= spent /\\ copy # -1"),
     )
     found = api.load(written(tmp_path, text)).infer(jobs=1)
-    assert found.proved and not found.final_verdict.size_limit
+    assert found.proved and found.final_verdict.size_limit == UNSTATED["operator"]
 
 
 def test_a_setting_that_is_a_formula_of_other_constants_is_printed(tmp_path, capsys):

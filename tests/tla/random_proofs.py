@@ -1,5 +1,6 @@
 """Random modules with free constants, whose invariants are often inductive. A search checks them in small instances."""
 
+import re
 from random import Random
 
 from tests.tla.direct.random_modules import RandomTerms
@@ -169,3 +170,55 @@ def random_module_to_abstract(seed):
     claims = "".join(f"I{number} == {claim}\n" for number, claim in enumerate(chance.sample(_CLAIMS, 3)))
     config = "-- CONSTANTS Node = {a, b} Home = a INVARIANTS I0 I1 I2"
     return f"{_ABSTRACTED_START}Init == {start}\nNext == {steps}\n{claims}{config}"
+
+
+_ASSUMED_FORMS = {
+    "T": [  # true of the configuration
+        "Lead \\in <A>", "Lead \\in <A> \\cup <S>", "Lead \\notin B", "Lead # Nil", "Sub \\subseteq <A> \\cup <S>",
+        "Sub \\subseteq <A>", "Sub \\in SUBSET <A>", "(\\A $ \\in Sub : $ \\in <A>)",
+        "<A> # {}", "B # {}", "IsFiniteSet(<S>)",
+        "Cardinality(<A>) >= 0", "Cardinality(B) > 0", "<A> \\cap B = {}", "Sub \\cap B = {}", "Nil \\notin <A>",
+        "Nil \\notin B", "Nil # Gone", "Nil \\notin Nat", "Nil \\notin Int", "(\\A $ \\in <A> : $ \\notin B)",
+        "(\\A $ \\in B : $ # Nil)", "N \\in Nat", "N \\in Nat \\cup {Nil}", "N # 0", "Flag \\in BOOLEAN",
+        "Flag # FALSE",
+        "Within(Sub, <A>)", "(<T> /\\ <T>)", "(<T> \\/ <B>)", "(<B> \\/ <T>)", "(<B> => <T>)", "(\\A $ \\in <S> : <T>)",
+        "(\\E $ \\in <A> : <T>)", "(IF <B> THEN <T> ELSE <T>)",
+    ],
+    "A": ["A", "A", "(A \\cup Sub)", "(A \\ B)"],
+    "S": ["A", "B", "Sub", "{Nil}", "{Lead}", "{}"],
+    "B": ["Lead = Nil", "Lead \\in <S>", "N = Nil", "Flag = Nil", "Nil \\in <S>", "<S> = {}", "Nil = Gone"],
+}  # fmt: skip
+_TYPED_CLAIMS = [
+    "v \\in A \\cup {Nil}", "v \\notin B", "v # Gone", "v \\notin Int", "Lead # Nil", "Lead \\in A", "Sub \\subseteq A",
+    "A # {}", "B # {}", "A \\cap B = {}", "Nil \\notin A", "N \\in Int", "Flag \\in BOOLEAN", "Nil \\notin B",
+]  # fmt: skip
+_TYPED_SETTINGS = "A = {a1, a2} B = {b1} Sub = {a1} Lead = a1 Nil = Nil Gone = Gone N = 2 Flag = TRUE"
+OTHER_TYPES = [
+    ("A", "{}"), ("A", "{a1, b1}"), ("A", "{a1, Nil}"), ("A", "{a1, 0}"), ("B", "{}"), ("B", "{a2}"), ("B", "{Nil}"),
+    ("Sub", "{b1}"), ("Sub", "{Nil}"), ("Lead", "Nil"), ("Lead", "b1"), ("Nil", "a1"), ("Nil", "b1"), ("Nil", "0"),
+    ("Nil", "Gone"), ("N", "Nil"), ("Flag", "Nil"),
+]  # fmt: skip
+"""Settings that each break something that a translation takes from the configuration of the next function."""
+
+
+def random_module_with_assumptions(seed):
+    """A text for `written`, and the names in its assumption. `Assumed` is that, and `True0` says whether `I0` holds."""
+    terms = RandomTerms(chance := Random(seed), _ASSUMED_FORMS)
+    assumed = " /\\ ".join(terms.term("T", 2) for _ in range(3))
+    head = "CONSTANTS A, B, Sub, Lead, Nil, Gone, N, Flag\n"
+    formula = f"Within(S, T) == S \\subseteq T\nAssumed == {assumed}\n"
+    stated, other = chance.choice(
+        [
+            (f"{formula}ASSUME Assumed\n", ""),
+            (f"{formula}AXIOM Assumed\n", ""),
+            ("INSTANCE Base\n", f"\n++ Base\nEXTENDS Integers, FiniteSets\n{head}{formula}ASSUME Assumed"),
+        ]
+    )
+    start = chance.choice(["{Lead}", "A", "Sub \\cup {Nil}", "A \\cup {Nil}"])
+    claims = "".join(
+        f"Claim{i}(v) == {claim}\nI{i} == Claim{i}(x)\nTrue{i} == \\A v \\in Start : Claim{i}(v)\n"
+        for i, claim in enumerate(chance.sample(_TYPED_CLAIMS, 4))
+    )
+    steps = f"VARIABLE x\nStart == {start}\nInit == x \\in Start\nNext == x' \\in Start\n"
+    config = f"-- CONSTANTS {_TYPED_SETTINGS} INVARIANTS I0 I1 I2 I3"
+    return f"{head}{stated}{steps}{claims}{config}{other}", set(re.findall(r"\w+", assumed))

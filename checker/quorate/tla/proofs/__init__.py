@@ -1,7 +1,8 @@
 """Proofs of modules in the user's terms. The prover sees only the translation, and these files undo it.
 
 `instances` gives the states of a counterexample their constants and replays its run, `verdicts` puts a whole verdict
-into the module's words, `scope` says what a proof covers, and `gaps` what it does not know.
+into the module's words, `scope` says what a proof covers, and `gaps` what it does not know. Its limits include the
+`needed_facts` about constants that are not among the `implied_facts` of the assumptions.
 
 `printer` writes formulas and rankings as TLA+. Before that, `expansion` removes what the module has no name for,
 quantifiers get `finite_domains`, and `options` become `module_terms` in the module's `notations`.

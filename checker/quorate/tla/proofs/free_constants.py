@@ -2,7 +2,7 @@
 
 The model of that proof has only the *value* of such a setting, and not its definition. So the translation cannot read
 more of it than of `N = 3`, and each use of the value is recorded in the same way. The value gives the constant its
-type, and `stated_types` checks that the assumptions imply it. So the proof covers all finite values that they allow.
+type, and `needed_facts` checks that the assumptions imply it. So the proof covers all finite values that they allow.
 The configured value is that of the spec's instance, in which the spec is compared with the module.
 
 An operator `F(_)` becomes a function on the set over which an assumption quantifies its argument. A proof shows that
@@ -15,7 +15,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import cast
 
-from quorate.tla.proofs.stated_types import find_unstated_settings
+from quorate.tla.proofs.needed_facts import find_unstated_settings
 from quorate.tla.resolve.closures import Closure, closure_of_value
 from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Definition, Expr, walk_reachable

@@ -47,9 +47,10 @@ def _split_conjunction(formula: Closure) -> list[Closure]:
 
 
 def _translate_conjunct(part: Closure, formulas: Formulas, numbers: InfiniteSetChecker) -> Term | None:
-    """Return the formula for a conjunct, or None after undoing what the attempt has recorded."""
+    """Return the formula for a conjunct, or None. Unless a proof uses it, this undoes what the attempt has recorded."""
     ty, parameters = formulas.ty, formulas.parameters
     fixed, helpers, refusals = parameters.fixed.copy(), ty.helpers.copy(), ty.refusals.copy()
+    meetings, result = ty.meetings.copy(), None
     with suppress(Refusal):
         settings = sorted(part.settings, key=lambda x: (-len(x.facts.settings), x.name))  # `{n1}` before its `n1`
         has_parameter = any(map(parameters.term, settings))
@@ -58,7 +59,9 @@ def _translate_conjunct(part: Closure, formulas: Formulas, numbers: InfiniteSetC
         is_exact = not (part.expr.facts.recursions and term.can_fail)  # a fold can fail where its recursion does not
         is_supported = term.type and ty.refusals == refusals and not UnsupportedTerms(ty).names_in(term)
         if is_exact and is_supported and parameters.fixed.keys() == fixed.keys():
-            return term
-    parameters.fixed, ty.helpers, ty.refusals = fixed, helpers, refusals
+            if term is not TRUE:
+                return term
+            result = TRUE
+    parameters.fixed, ty.helpers, ty.refusals, ty.meetings = fixed, helpers, refusals, meetings
     formulas.calls.clear_caches()  # a cached term would hide that it fixes a setting
-    return None
+    return result

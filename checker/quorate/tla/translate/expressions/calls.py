@@ -109,7 +109,7 @@ class CallTranslator:
         value = self._parameters.values.value(closure)
         if value is None or len(repr(value)) > 20 * _MAX_LITERAL_SIZE:
             return None
-        self._parameters.fix(closure.settings)
+        self._parameters.fix_evaluated(closure.settings)
         return self._parameters.literal(value)
 
     def _named_body(self, definition: Definition, body: Closure) -> Term:

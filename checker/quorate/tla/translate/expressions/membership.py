@@ -97,6 +97,7 @@ def _membership_of_one_kind(formulas: Context, item: Term, among: Closure) -> Te
             return logic.comparison(">=", item, number(0))
         case Op.STRINGS, Enum():
             others = [logic.atom(ty, atom) for atom in ty.atoms(kind) if not isinstance(atom, str)]
+            ty.meetings.add((kind, None))
             return logic.negation(sets.contains(ty, sets.enumeration(ty, others), item))
         case Op.SUBSETS, SetOf() if parts[0].is_lazy_set():
             return sets.for_all(item, inside(0))
@@ -125,5 +126,6 @@ def _membership_of_one_kind(formulas: Context, item: Term, among: Closure) -> Te
             ty.mark_inspected(key)
         case Op.NAT | Op.INT | Op.STRINGS, _:
             ty.mark_inspected(item.type)
+    ty.meetings.add((kind, Integer() if among.op in (Op.NAT, Op.INT) else None))
     ty.has_mixed_tests |= kind_of(ty, kind) is not None
     return FALSE

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import partial, reduce
+from itertools import combinations
 from typing import Any
 
 from quorate.tla.resolve.closures import Closure
@@ -9,11 +10,23 @@ from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op, walk_reachable
 from quorate.tla.resolve.limits import find_bounds_of_settings, is_fresh_value_setting
 from quorate.tla.resolve.model import Model
-from quorate.tla.translate.expressions.wider_constants import may_leave_sort
 from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Local, Name, Term, boolean, number
-from quorate.tla.translate.typed.types import BOOL, INT, Elements, Integer, Interval, Map, Seq, SetOf, Sort, Type, Types
+from quorate.tla.translate.typed.types import (
+    BOOL,
+    INT,
+    Elements,
+    Enum,
+    Integer,
+    Interval,
+    Map,
+    Seq,
+    SetOf,
+    Sort,
+    Type,
+    Types,
+)
 from quorate.tla.values.forms import Function, ModelValue, Value, entries
 
 
@@ -57,16 +70,6 @@ class Parameters:
         self.fix(setting for setting in self._settings if not self.find_parameter(setting))
         bounds = {*find_bounds_of_settings(model)} if for_proof else set()
         self.fix(setting for setting, value in self._settings.items() if setting in bounds and type(value) is int)
-        self.fix(setting for setting in self._settings if for_proof and self._may_leave_its_sort(setting))
-
-    def _may_leave_its_sort(self, setting: Definition) -> bool:
-        parameter, type_ = self.find_parameter(setting), self._type_from_sorts(self._settings[setting])
-        if not (type_ and parameter and parameter.form is Form.CONSTANT):
-            return False
-        while isinstance(member := type_[0], SetOf):
-            type_ = member.item
-        assert isinstance(member, Sort)
-        return may_leave_sort(setting, frozenset(self._ty.sorts[member.name]), self._model.assumptions)
 
     @property
     def configured_numbers(self) -> list[int]:
@@ -207,8 +210,15 @@ class Parameters:
     def evaluate_and_fix(self, closure: Closure) -> Value | None:
         """Return the value of a constant expression, and fix the constants that it depends on."""
         if (value := self.values.value(closure)) is not None:
-            self.fix(closure.settings)
+            self.fix_evaluated(closure.settings)
         return value
+
+    def fix_evaluated(self, settings: Collection[Definition]) -> None:
+        """Fix the settings of an expression that is replaced by its value, which may have compared them in any way."""
+        self.fix(settings)
+        sorts = (Sort(x.name) for x in settings if x in self._sort_named)
+        lone = (Enum(ModelValue(name)) for name in self.lone_values if any(x.name == name for x in settings))
+        self._ty.meetings.update(combinations([*sorts, *lone, None], 2))
 
     def fixed_formulas(self) -> list[Term]:
         """Return the formulas that a proof assumes and lists, for each fixed setting and each replaced definition."""

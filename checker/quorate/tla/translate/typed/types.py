@@ -7,7 +7,7 @@ strings represents its records as such functions.
 
 from collections.abc import Hashable, Iterator
 from dataclasses import field
-from itertools import pairwise
+from itertools import combinations, pairwise
 from typing import Any
 
 from quorate.source import Span
@@ -193,6 +193,9 @@ class Types:
         """The sorts with an element of which the module asks more than whether it equals another value."""
         self.sorts_beside_numbers: set[str] = set()
         """The sorts that have been joined with numbers, or with Booleans, which Python takes for numbers."""
+        self.meetings: set[tuple[Member | None, Member | None]] = set()
+        """The members that share a union or a test, which takes their values as different. None stands for any set,
+        function or string. Atoms meet by sharing an enum."""
         self.names: dict[Record, set[str]] = {}
         self._enums: dict[Atom, list[Atom]] = {}
         self._table: dict[Hashable, Type] = {}
@@ -223,6 +226,7 @@ class Types:
                 del members[kind_key(record)]
         if any(isinstance(member, Integer | Boolean) for member in members.values()):
             self.sorts_beside_numbers.update(member.name for member in members.values() if isinstance(member, Sort))
+        self.meetings.update(combinations(members.values(), 2))
         return tuple(members[key] for key in sorted(members))
 
     def overlap(self, first: Type, second: Type) -> bool:

@@ -1,0 +1,153 @@
+"""The last line of a proof names each fact about a constant that the proof needs and no assumption implies."""
+
+import json
+from contextlib import suppress
+
+import pytest
+from quorate.cli import run
+from quorate.prove.options import ProofOptions
+from quorate.proving.translation import ModuleTranslation
+from quorate.source import SpecError
+from quorate.tla.loading import LoadedModule
+from quorate.tla.proofs.scope import describe_size_limit
+from quorate.tla.request import Request
+from quorate.verdict import Status
+
+from tests.catalogue import THOROUGH
+from tests.tla.importing import written
+from tests.tla.random_proofs import OTHER_TYPES, random_module_with_assumptions
+
+pytestmark = pytest.mark.slow
+
+CONSTANTS = "CONSTANTS Node, Key, Lead, Some, Quorum, Nil, Gone, N, Flag, a, b\n"
+SETTINGS = (
+    "Node = {a, b} Key = {k} Lead = a Some = {a} Quorum = {{a, b}} Nil = Nil Gone = Gone N = 2 Flag = TRUE a = a b = b"
+)
+LEAD, SOME, QUORUM = r"Lead \in Node", r"Some \in SUBSET Node", r"Quorum \in SUBSET (SUBSET Node)"
+NUMBER, FILLED, APART = r"N \in Int", "Node # {}", r"Key \cap Node = {}"
+
+
+def module(statements, claim, others=""):
+    steps = f"VARIABLE x\nInit == x = 0\nNext == x' = 1 - x\nInv == x = 1 => ({claim})\n"
+    return f"{CONSTANTS}{statements}\n{steps}-- CONSTANTS {SETTINGS} INVARIANT Inv\n{others}"
+
+
+def limits_of(directory, text):
+    proof = ModuleTranslation(Request(written(directory, text)))
+    printer = proof.verdict_translator().printer
+    limit = describe_size_limit("", proof.spec, proof.runs, printer, proof.module, is_saved=False)
+    parts = limit.removeprefix("it assumes ").split(" and ") if limit else []
+    return [part[1:-1] if part.startswith("(") else part for part in parts]
+
+
+@pytest.mark.parametrize(
+    ("assumption", "claim", "limit"),
+    [
+        (r"N \in Nat \cup {Nil}", "N # Nil", NUMBER),
+        (r"N = Nil \/ N > 0", "N # Nil", NUMBER),
+        (r"Flag => N \in Nat", r"N \in Int", NUMBER),
+        (r"\A n \in Some : N \in Nat", r"N \in Int", NUMBER),
+        (r"Flag \in BOOLEAN \cup {Nil}", "Flag # Nil", r"Flag \in BOOLEAN"),
+        (r"Lead \in Node \cup {-1}", LEAD, LEAD),
+        (r"Lead \in Node \cup {<<>>}", LEAD, LEAD),
+        (r"Lead \in Node \cup STRING", LEAD, LEAD),
+        (r"Lead \in Node \/ Lead = 0", LEAD, LEAD),
+        (r"Lead \in Some /\ Some \subseteq {Lead}", LEAD, LEAD),
+        (r"Some \subseteq Node \cup Key", r"Some \subseteq Node", SOME),
+        (r"\A P, Q \in Quorum : P \cap Q # {}", r"UNION Quorum \subseteq Node", QUORUM),
+        (r"a # b", r"a \in Node", r"a \in Node"),
+        (r"{a, b} \subseteq Node", "a # b", "a # b"),
+        ("IsFiniteSet(Node)", FILLED, FILLED),
+        (r"Some \subseteq Node", FILLED, FILLED),
+        (r"N \in Nat /\ Cardinality(Node) >= N", FILLED, FILLED),
+        (r"\A Q \in Quorum : Q \subseteq Node /\ Q # {}", FILLED, FILLED),
+        (r"Node # {} \/ Key # {}", FILLED, FILLED),
+        (r"Node # {} /\ Key # {}", r"\A n \in Node : n \notin Key", APART),
+        (r"Some \subseteq Node /\ Some \cap Key = {}", APART, APART),
+        (r"\E n \in Node : n \notin Key", APART, APART),
+        (FILLED, r"Nil \notin Node", r"Nil \notin Node"),
+        (FILLED, r'"none" \notin Node', r'"none" \notin Node'),
+        (FILLED, r"\A n \in Node : n \notin Nat", r"Node \cap Int = {}"),
+        (FILLED, r"<<>> \notin Node", "Node has only model values"),
+        (r"Nil \notin Key", "Nil # Gone", "Gone # Nil"),
+        (r"Nil \notin Nat", "Nil # -1", r"Nil \notin Int"),
+        (r"Nil # Gone", r"Nil \notin Seq(Nat)", "Nil is a model value"),
+    ],
+)
+def test_a_fact_that_no_assumption_implies_is_a_limit(assumption, claim, limit, tmp_path):
+    assert limit in limits_of(tmp_path, module(f"ASSUME {assumption}", claim))
+
+
+@pytest.mark.parametrize(
+    ("assumption", "claim"),
+    [
+        ("TRUE", rf"{LEAD} /\ {APART} /\ N # Nil"),
+        (r"N > 0 /\ Flag", r"N \in Int /\ Flag"),
+        (r"(N = 2 \/ N \in {3, 4}) /\ Flag = TRUE", r"N \in Int /\ Flag"),
+        (r"Cardinality(Node) = N /\ N \in Nat \ {0}", "N > 0"),
+        (r"N \in Nat /\ 2 * Cardinality(Node) > N", FILLED),
+        (r"Lead \in Some /\ Some \subseteq Node", LEAD),
+        (r"Quorum # {} /\ \A P, Q \in Quorum : Q \subseteq Node /\ P \cap Q # {}", r"{} \notin Quorum"),
+        (r"LET Has(S, e) == e \in S IN Has(Node, Lead)", LEAD),
+        (r"Node # {} /\ Key # {}", r"[k \in Key |-> Node] # [k \in Key |-> {}]"),
+        (r"Node # {} /\ Key # {} /\ Node \cap Key = {}", APART),
+        (r"Node # {} /\ Key # {} /\ \A n \in Node, k \in Key : n # k", APART),
+        (r"Node # {} /\ Key # {} /\ Nil \notin Node \cup Key", r"Nil \notin Node /\ Nil \notin Key"),
+        (r"a \in Node /\ b \in Node /\ Cardinality({a, b}) = 2", "a # b"),
+        (r'Nil \notin Int \cup {"x"}', r'Nil # 0 /\ Nil # "x"'),
+    ],
+)
+def test_a_fact_that_the_assumptions_imply_is_no_limit(assumption, claim, tmp_path):
+    assert limits_of(tmp_path, module(f"ASSUME {assumption}", claim)) == []
+
+
+@pytest.mark.parametrize(("among", "limits"), [("S", []), (r"S \cup {0}", [LEAD])])
+@pytest.mark.parametrize(
+    "statements",
+    [
+        "AXIOM Lead \\in Among(Node)",
+        "ASSUMPTION Typed == Lead \\in Among(Node)",
+        "INSTANCE Base WITH All <- Node, One <- Lead",
+        "Part == INSTANCE Base WITH All <- Node \\cup {}, One <- Lead\nASSUME Part!Used",
+    ],
+)
+def test_each_kind_of_assumption_is_read(statements, among, limits, tmp_path):
+    base = f"++ Base\nCONSTANTS All, One\nUsed == TRUE\nASSUME LET S == All IN One \\in {among}"
+    found = limits_of(tmp_path, module(f"Among(S) == {among}\n{statements}", LEAD, base))
+    assert [limit for limit in found if "Int" not in limit] == limits
+
+
+def test_an_assumption_that_cannot_be_read_may_name_each_constant(tmp_path):
+    assert LEAD in limits_of(tmp_path, module(r"AXIOM \E v : Lead = v", LEAD))
+
+
+def test_the_last_line_and_json_have_the_limit(tmp_path, capsys):
+    path = written(tmp_path, module(r"ASSUME Lead \in Node \cup {Nil} /\ Nil \notin Node", LEAD))
+    assert run(["prove", path, "--jobs=1"]) == 0
+    assert f"proved, but it assumes {LEAD};" in capsys.readouterr().out
+    assert run(["prove", path, "--jobs=1", "--json"]) == 0
+    assert json.dumps(f"it assumes {LEAD}") in capsys.readouterr().out
+
+
+def value_with(path, setting, formula):
+    """The value of a formula with one other setting, or None if an assumption is false or it has no value."""
+    with suppress(SpecError):
+        loaded = LoadedModule(Request(path, overrides=dict([setting])), is_reloaded=True)
+        return loaded.reference.value(loaded.define_expression("test", formula).text, {})
+    return None
+
+
+@pytest.mark.parametrize("first", range(0, 200 if THOROUGH else 8, 4))
+def test_no_configuration_within_the_limits_violates_what_is_proved_about_a_random_module(first, tmp_path):
+    options, excluded = ProofOptions(jobs=1, explore=0.0, cache=False).without_explanations(), 0
+    for seed in range(first, first + 4):
+        text, named = random_module_with_assumptions(seed)
+        verdict = ModuleTranslation(Request(path := written(tmp_path, text))).prove(options)
+        proved = [x.name for x in verdict.properties if x.kind == "invariant" and x.status is Status.HOLDS]
+        holds = " /\\ ".join(["TRUE", *(name.replace("I", "True") for name in proved)])
+        limits = verdict.size_limit.removeprefix("it assumes ").replace(" and ", " /\\ ") or "TRUE"
+        for setting in (setting for setting in OTHER_TYPES if setting[0] in named):
+            if value_with(path, setting, f"Assumed => {holds}") is False:
+                assert value_with(path, setting, limits) is False, (seed, setting, verdict.size_limit, text)
+                excluded += 1
+    assert excluded
