@@ -86,6 +86,20 @@ def test_a_search_does_not_pass_with_a_false_property(formula, tmp_path):
     assert verdict is None or verdict.outcome is api.Outcome.UNKNOWN
 
 
+@pytest.mark.parametrize(
+    ("claim", "section"), [("Inv == x # 5 /\\ A # B", "INVARIANT"), ("Inv == <>(x = 3 /\\ A # B)", "PROPERTY")]
+)
+def test_a_search_names_the_model_values_that_the_assumptions_let_be_equal(claim, section, tmp_path):
+    text = replaced(
+        DIAL,
+        ("VARIABLE", "CONSTANTS A, B, C\nASSUME A # C\nVARIABLE"),
+        ("Inv == x # 5", f"Spec == Init /\\ [][Next]_x /\\ WF_x(Next)\n{claim}"),
+        ("INVARIANT", f"SPECIFICATION Spec CONSTANTS A = A B = B C = C {section}"),
+    )
+    limit = searched(tmp_path, text).size_limit
+    assert "A # B" in limit and "A # C" not in limit
+
+
 def test_a_search_names_what_it_does_not_prove(tmp_path):
     text = replaced(DIAL, ("Inv ==", "Ends == <>(x = 7)\nInv =="), ("INVARIANT", "PROPERTY Ends INVARIANTS Low"))
     verdict = searched(tmp_path, text, without=["Low"])

@@ -15,6 +15,7 @@ from quorate.support.plurals import count
 from quorate.tla.loading import LoadedModule, read_configuration
 from quorate.tla.mistakes import MISTAKE_CODES
 from quorate.tla.proofs.fixed_constants import has_search_sections
+from quorate.tla.proofs.needed_facts import describe_unstated_facts
 from quorate.tla.reporting.weak_claims import with_weak_claims
 from quorate.tla.request import ForCheck
 from quorate.tla.values.forms import ModelValue
@@ -106,6 +107,10 @@ def _as_proof(searched: Verdict, instance: ModuleInstance, proof: ModuleTranslat
         (*[f"{names}: different from all other values"] * bool(names), "CHOOSE and CASE decide as in TLC"),
         (*proof.module.dropped_checks, *sorted(module.checked_names.intersection(instance.request.without))),
     )
+    translation = proof.runs.translation
+    if any(result.kind == "liveness" for result in searched.properties):  # the translation has not seen its comparisons
+        translation.parameters.fix_evaluated(translation.model.settings)
+    unstated = " and ".join(describe_unstated_facts(translation, {}))
     return Verdict(
         searched.spec,
         "every size",
@@ -117,4 +122,5 @@ def _as_proof(searched: Verdict, instance: ModuleInstance, proof: ModuleTranslat
         notes=searched.notes,
         agenda=(*(Item(Topic.PROPERTY, x.name, x.place) for x in searched.properties), WHOLE_PROOF),
         scope=scope,
+        size_limit=unstated and f"it assumes {unstated}",
     )
