@@ -145,7 +145,7 @@ def run_case(source: Source, name: str) -> None:
         timeout = float(proof.words[2]) if proof.words[1:] else 10.0
         assert_answer(source, partial(proved, source, timeout), proof)
     elif name == "prover":
-        if verdict := unless_refused(partial(proved, source, 0.5)):
+        if (verdict := unless_refused(partial(proved, source, 0.5))) is not None:
             false = having("violated", search) - {"Deadlock"}
             assert verdict.assurance is not Assurance.PROVED
             assert not false & {result.name for result in verdict.properties if result.status is Status.HOLDS}

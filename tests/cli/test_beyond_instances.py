@@ -99,7 +99,7 @@ def no_open_runs(monkeypatch):
 
 def look_of(text, **options):
     verdict = quorate.loads(text).check("small", threads=1, **options or {"look": True})
-    assert verdict.outcome is (quorate.Outcome.VIOLATED if verdict.larger else quorate.Outcome.PASSED)
+    assert verdict.outcome is (quorate.Outcome.PASSED if verdict.larger is None else quorate.Outcome.VIOLATED)
     return verdict.look
 
 

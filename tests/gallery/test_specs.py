@@ -59,7 +59,8 @@ def _explore(path: Path, name: str) -> Verdict:
     """The verdict of `quorate ci`, from its cache if it has run with the same spec and program."""
     cache, settings = VerdictCache.default(), find_settings(ROOT)
     (job,) = (job for job in plan_specs(settings, specs_at([path], settings), cache).jobs if job.name == name)
-    return cache.load_verdict(job.key) or perform_job(job).verdict
+    verdict = cache.load_verdict(job.key)
+    return perform_job(job).verdict if verdict is None else verdict
 
 
 @pytest.mark.parametrize(("path", "name"), INSTANCES, ids=[f"{_name(p)}-{n}" for p, n in INSTANCES])

@@ -21,8 +21,9 @@ from tests.native.on_disk import without_ray
 def disks_agree(case: Case) -> Finding | None:
     """A search on two shards, which is on disk from its first state, has the results of the interpreter."""
     whole = case.whole if case.spec.liveness else None
-    options = replace(ALL_FINDINGS, depth=None if whole else case.depth, threads=1, budget=Budget(memory=2 << 30))
-    reference = whole or check(case.spec, case.decl, replace(options, budget=UNLIMITED))
+    depth = case.depth if whole is None else None
+    options = replace(ALL_FINDINGS, depth=depth, threads=1, budget=Budget(memory=2 << 30))
+    reference = check(case.spec, case.decl, replace(options, budget=UNLIMITED)) if whole is None else whole
     with TemporaryDirectory() as directory, pytest.MonkeyPatch.context() as patch:
         without_ray(patch, ["one", "other"])
         patch.setattr(os, "fsync", lambda _: None)

@@ -64,7 +64,7 @@ def cleared_views_hide_nothing(case: Case) -> Finding | None:
         viewed = _checked(case.variant(_with_view(case.text, f"without {name}")), Engine.INTERPRETER)
         if case.whole is None and not viewed.assumes_view and not any(p.is_error for p in viewed.properties):
             return Finding("cleared_views_hide_nothing", "error", f"`{viewed.view}` hides an error")
-        for said in _differences(case.whole, viewed) if case.whole else ():
+        for said in _differences(case.whole, viewed) if case.whole is not None else ():
             return Finding("cleared_views_hide_nothing", "results", said)
     return None
 
