@@ -21,8 +21,8 @@ from quorate.tla.direct.search.ties import Ties, list_tied_actions
 def safety_goals(task: SearchTask, *, may_resume: bool = False) -> tuple[list[Goal], Stop]:
     """Return the goals for the properties, and whether a deadlock ends the search.
 
-    The first goals are the violation of each claim of safety, and then a witness of each `_POSSIBLE`. A search that
-    `may_resume` misses no finding, because it can get other options then.
+    The first goals are the violation of each claim of safety, and then a witness of each `_POSSIBLE`.
+    `may_resume`: record all findings, because a later command can continue the search with other options.
     """
     system, g, options = task.system, task.system.graph, task.options
     has_deadlock = DEADLOCK_RESULT in task.verdict.properties

@@ -25,7 +25,8 @@ from quorate.verdict import Census
 from quorate.verdict.coverage import Coverage
 
 _FIRST_PROBE, _PROBE_SHARE = 1 << 12, 16
-"""Added steps can lead to endless states. From so many on, a search tests whether it ends with a share of them."""
+"""The steps that ties add can make a search endless. So from `_FIRST_PROBE` states on, a short search without them
+tests whether the module has only a small share of the states so far."""
 
 
 def search_once(task: SearchTask, plan: SearchPlan) -> SearchResult:

@@ -75,7 +75,8 @@ def first_plan(task: SearchTask, storage: Storage | None = None, *, uses_view: b
 def next_plan(plan: SearchPlan, reason: Restart | HeapFull) -> SearchPlan:
     """Return a strictly weaker plan, so that each chain of plans ends.
 
-    A stored search belongs to its plan. A broken one is replaced. After any other, the search is in memory.
+    The files of a search fit only its plan. The next search replaces them after a broken symmetry. Otherwise it runs in
+    memory, and leaves them for `--resume`.
     """
     replacing = plan.storage and replace(plan.storage, resume=False)
     match reason:

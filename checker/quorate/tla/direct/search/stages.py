@@ -142,7 +142,7 @@ def _decide_once(task: SearchTask, liveness: LivenessCheck, tests: UnfinishedTes
         verdict = replace(verdict, cut="")
     verdict = tests.add_violations(verdict)
     is_full = verdict.cut == "memory" and heaps.wanted_unit > heaps.unit
-    # The search may have the directory, or have handed over its states.
+    # A search cannot be repeated once it has written to a directory, or has handed over its states.
     is_final = plan.storage or task.keep or (options.stop_at_first and verdict.failures)
     return SearchResult(verdict, result.end, HeapFull(heaps.wanted_unit) if is_full and not is_final else None)
 
