@@ -10,7 +10,6 @@ import quorate as api
 from quorate.cli import run
 
 from tests.ci.projects import good, unlisted
-from tests.tla.importing import force_translation
 
 pytest_plugins = ["pytester"]
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
@@ -346,8 +345,7 @@ def test_an_expected_run_takes_its_actions_and_tests_its_implication(quorate):
 
 
 @pytest.mark.parametrize("option", ["", "--no-liveness"])
-def test_a_translated_module_names_only_the_liveness_that_is_skipped(option, quorate, monkeypatch):
-    force_translation(monkeypatch)
+def test_a_module_names_only_the_liveness_that_is_skipped(option, quorate):
     write("ring/Ring.tla", RING.replace(" /\\ Extra", ""))
     write("ring/Ring.cfg", "SPECIFICATION Spec INVARIANT Low PROPERTY Live_2")
     code, out, _ = quorate(f"check ring/Ring.tla {option}")

@@ -4,16 +4,9 @@ import signal
 import subprocess
 import sys
 import weakref
-from dataclasses import replace
 
 import pytest
-from quorate.check.instance import check_instance
 from quorate.prove.validation import cross_check
-from quorate.search.options import Options
-from quorate.tla.importing.importer import Import
-from quorate.tla.request import Request
-
-from tests.tla.importing import written
 
 PROGRAM = """
 import ctypes, signal, sys, weakref
@@ -56,20 +49,6 @@ def test_a_limit_that_is_reached_in_a_callback_prints_no_traceback():
 def test_another_error_in_a_callback_is_still_printed():
     printed, errors = output_of("1 / 0", "Noisy()")
     assert not printed and "ZeroDivisionError" in errors
-
-
-@pytest.mark.slow
-def test_an_interrupted_search_of_a_module_is_not_repeated_with_a_wider_range(tmp_path):
-    module = Import(Request(written(tmp_path, "VARIABLE x\nInit == x = 0\nNext == x' = x + 1")))
-    searches = []
-
-    def search(spec, decl):
-        assert not searches
-        searches.append(check_instance(spec, decl, Options(threads=1), None, engine="interpreter"))
-        return replace(searches[0], cut="interrupted")
-
-    with pytest.raises(KeyboardInterrupt):
-        module.run_search(search)
 
 
 def test_the_time_limit_of_a_cross_check_is_not_lost_when_a_term_is_freed(monkeypatch):

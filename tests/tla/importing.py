@@ -1,16 +1,21 @@
 """Writes small models, and checks them as the command does."""
 
 import re
+from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 from quorate.check.instance import check_instance
+from quorate.language.ir import InstanceDecl, Spec
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
+from quorate.tla.importing.comparison import TranslationMismatch
 from quorate.tla.importing.importer import Import
+from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.request import Request
-from quorate.verdict import Assurance, Verdict
+from quorate.verdict import Assurance, Status, Verdict
 
 
 class Model(NamedTuple):
@@ -36,17 +41,41 @@ def written(directory: Path, text: str) -> str:
     return str(directory / "Main.tla")
 
 
+def run_search(module: Import, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
+    """Search the translation, as an oracle for what proofs rely on. Repeat that if a guess was wrong.
+
+    The verdict has the module's words, and the reference has replayed each of its violations.
+    """
+    while True:
+        with module._errors_in_module():
+            verdict = search(module.loaded.spec, module.loaded.spec.instances[0])
+        with module._explaining_failures():
+            try:
+                return _confirmed(module.runs, verdict)
+            except TranslationMismatch as mismatch:
+                module._correct_guess(mismatch)
+                module._write_until_agreement()
+
+
+def _confirmed(runs: VerdictMapper, verdict: Verdict) -> Verdict:
+    results = [runs.confirm_violation(each) if each.status is Status.VIOLATED else each for each in verdict.properties]
+    doubts = [new.message for old, new in zip(verdict.properties, results, strict=True) if new.status is not old.status]
+    verdict = replace(verdict, properties=tuple(map(runs.with_module_name, results)))
+    if doubts and not verdict.violations:
+        verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=doubts[0])
+    return runs.rename_part(verdict)
+
+
 def verdict_of(path: str, engine: str = "auto", **request: object) -> Verdict:
+    """The verdict of a search of the translation."""
     module = Import(Request(path, **request))
-    options = Options(symmetry=module._model.config.symmetry is not None, threads=1)
-    return module.run_search(
-        lambda spec, decl: check_instance(spec, decl, module.search_options(options), None, engine=engine)
-    )
+    options = Options(symmetry=module.module.model.config.symmetry is not None, threads=1)
+    return run_search(module, lambda spec, decl: check_instance(spec, decl, options, None, engine=engine))
 
 
-def force_translation(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let all searches of modules use the translation, as they do without a C compiler."""
-    monkeypatch.setattr("quorate.check.modules.find_compiler_fault", lambda _: "there is no C compiler")
+def remove_compiler(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the reference evaluator run all searches of modules, as it does without compiled code."""
+    monkeypatch.setattr("quorate.tla.direct.check.find_compiler_fault", lambda _: "there is no C compiler")
 
 
 def direct_verdict_of(path: str, options: Options | None = None, **request: object) -> Verdict:

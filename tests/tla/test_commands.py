@@ -13,6 +13,7 @@ from quorate.report.text.state_changes import brief_text
 from quorate.source import SpecError
 from quorate.tla.importing import importer
 from quorate.tla.importing.comparison import Difference
+from quorate.tla.importing.verdict_mapping import advise_for_module
 from quorate.tla.reporting.shown import to_shown
 from quorate.tla.request import ForImport
 from quorate.tla.values.forms import Function, ModelValue, Order
@@ -20,7 +21,7 @@ from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
 
 from tests.edits import replaced
-from tests.tla.importing import force_translation, verdict_of, written
+from tests.tla.importing import verdict_of, written
 
 LOCK = r"""Notes before the module: "(*
 ---- MODULE Lock ----
@@ -295,12 +296,11 @@ def test_settings_with_one_name_in_two_modules_stay_apart(tmp_path):
         ("<>[](x = 1)", "[](x # 2)", 1),
     ],
 )
-def test_a_finite_run_decides_a_derived_property_only_if_it_can_go_on(conjunct, formula, code, tmp_path, monkeypatch):
+def test_a_finite_run_decides_a_derived_property_only_if_it_can_go_on(conjunct, formula, code, tmp_path):
     text = f"VARIABLE x\nNext == x = 0 /\\ x' \\in 1..2\nSpec == x = 0 /\\ [][Next]_x /\\ {conjunct}\nP == {formula}"
     path = written(tmp_path, text + "\n-- SPECIFICATION Spec PROPERTY P CHECK_DEADLOCK FALSE")
     assert run(["check", path]) == (0 if code == 4 else code)
-    force_translation(monkeypatch)
-    assert run(["check", path]) == code
+    assert bool(verdict_of(path).violations) == (code == 1)
 
 
 def test_strings_keep_their_blanks(tmp_path):
@@ -427,12 +427,12 @@ def test_a_constant_can_be_set(quorate):
     assert "all 3 reachable states" in quorate("check Lock.tla --set Most=1 --set Client={a}")[1]
 
 
-def test_a_property_without_a_translation_is_left_out_only_by_name(quorate, monkeypatch):
-    force_translation(monkeypatch)
-    code, output = quorate("check Lock.tla", config="INVARIANT Bounded PROPERTY Nested")
+def test_a_property_without_a_translation_is_left_out_only_by_name(quorate):
+    code, output = quorate("import Lock.tla", config="INVARIANT Bounded PROPERTY Nested")
     assert code == 2 and "Q1104" in output and "Lock.tla:24" in output and "--without Nested" in output
     code, output = quorate("check Lock.tla --without Nested", config="INVARIANT Bounded PROPERTY Nested")
     assert code == 0 and "`Nested` of the module is left out" in output
+    assert quorate("import Lock.tla --without Nested", config="INVARIANT Bounded PROPERTY Nested")[0] == 0
 
 
 @pytest.mark.parametrize(
@@ -599,18 +599,14 @@ Done == <>(x = "done")
     assert "`fair" not in output and "`strongly" not in output
 
 
-def test_a_module_gets_each_fact_of_a_note_but_no_advice_for_specs(tmp_path):
+def test_a_module_gets_each_fact_of_a_note_but_no_advice_for_specs():
     text = pickle.loads(pickle.dumps(note_text(Note(NoteKind.FAIRNESS, "a; b", "any wording"), "", "c")))
     assert text == "a; b; any wording; c"
 
-    def search(spec, decl):
-        result = PropertyResult("P", "liveness", Status.UNKNOWN, message=prefix_fact("why: ", text))
-        verdict = Verdict(spec.name, decl.name, "native", Assurance.INCONCLUSIVE, (result,), notes=(text, "d; e"))
-        assert verdict_from_json(verdict_to_json(verdict)) == verdict
-        return verdict
-
-    verdict = importer.Import(importer.Request(written(tmp_path, _COUNTER))).run_search(search)
-    assert (verdict.notes, verdict.properties[0].message) == (("a; b; c", "d; e"), "why: a; b; c")
+    result = PropertyResult("P", "liveness", Status.UNKNOWN, message=prefix_fact("why: ", text))
+    verdict = Verdict("M", "model", "native", Assurance.INCONCLUSIVE, (result,), notes=(text, "d; e"))
+    assert verdict_from_json(verdict_to_json(verdict)) == verdict
+    assert [*map(advise_for_module, (*verdict.notes, result.message))] == ["a; b; c", "d; e", "why: a; b; c"]
 
 
 @pytest.mark.parametrize(

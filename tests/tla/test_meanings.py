@@ -20,7 +20,7 @@ from quorate.tla.translate.behaviour.initial import _Extremes
 from quorate.tla.values.forms import Function, Order, is_same
 from quorate.verdict import Verdict
 
-from tests.tla.importing import direct_verdict_of, result_of, verdict_of, written
+from tests.tla.importing import direct_verdict_of, result_of, run_search, verdict_of, written
 
 COUNTER = "VARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\n"
 
@@ -88,18 +88,11 @@ def test_a_premise_is_vacuous_only_without_its_step(formula: str, is_vacuous: bo
     ("x = 7 ~> x = 0", True), (r"[](x # 7 \/ <>(x = 0))", True), ("1 > 2 => <>(x = 7)", True),
     (r"\A n \in 7..8 : x = n ~> x = 0", True), (r"~<>(x = 8) /\ (x = 7 ~> x = 0)", True),
 ])  # fmt: skip
-@pytest.mark.parametrize("check", [verdict_of, pytest.param(direct_verdict_of, marks=pytest.mark.compiler)])
-def test_only_a_property_with_a_false_premise_is_vacuous(formula: str, is_vacuous: bool, check, tmp_path: Path) -> None:
+@pytest.mark.compiler
+def test_only_a_property_with_a_false_premise_is_vacuous(formula: str, is_vacuous: bool, tmp_path: Path) -> None:
     text = f"{COUNTER}Spec == Init /\\ [][Next]_x /\\ WF_x(Next)\nP == {formula}\n-- SPECIFICATION Spec PROPERTY P"
-    verdict = check(written(tmp_path, text))
+    verdict = direct_verdict_of(written(tmp_path, text))
     assert (result_of(verdict), any(each.vacuous for each in verdict.properties)) == ("3", is_vacuous)
-
-
-def test_a_translation_calls_a_property_vacuous_if_no_run_has_its_assumption(tmp_path: Path) -> None:
-    text = f"{COUNTER}Spec == Init /\\ [][Next]_x /\\ WF_x(Next)\nP == []<>(x = 7) => []<>(x = 0)\n"
-    assert any(
-        each.vacuous for each in verdict_of(written(tmp_path, f"{text}-- SPECIFICATION Spec PROPERTY P")).properties
-    )
 
 
 # --- conjuncts of the specification -----------------------------------------------------------------
@@ -534,7 +527,7 @@ def test_one_search_widens_the_ranges_that_later_steps_need(tmp_path: Path) -> N
         verdicts.append(check_instance(spec, decl, Options(threads=1), None))
         return verdicts[-1]
 
-    assert (result_of(module.run_search(search)), len(verdicts)) == ("81", 2)
+    assert (result_of(run_search(module, search)), len(verdicts)) == ("81", 2)
 
 
 @pytest.mark.parametrize(("condition", "states"), [("TRUE", "15"), ("Len(s) = 3 /\\ s[3] = 9", "4")])

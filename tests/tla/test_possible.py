@@ -8,7 +8,7 @@ from quorate.cli import run
 from quorate.verdict import Status
 
 from tests.entry_points import WAYS, run_through
-from tests.tla.importing import force_translation, written
+from tests.tla.importing import remove_compiler, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
@@ -125,13 +125,11 @@ def test_random_values_leave_a_missing_witness_unknown(more, quorate):
         assert [quorate(line, f"_POSSIBLE {name}", module)[0] for line in ("check Main.tla", "tlc Main")] == expected
 
 
-def test_a_translation_decides_states_and_refuses_steps(quorate, monkeypatch):
-    force_translation(monkeypatch)
+def test_the_conditions_are_decided_without_a_compiler(quorate, monkeypatch):
+    remove_compiler(monkeypatch)
     configs = ("Full", "Overfull", "Full CONSTRAINT Low", "Fails", "Fails CONSTRAINT Low")
     assert [quorate("check Main.tla", f"_POSSIBLE {each}")[0] for each in configs] == [0, 1, 1, 1, 0]
-    for config, name in (("Wraps", "Wraps"), ("Full ACTION_CONSTRAINT Slow", "Full")):
-        code, output = quorate("check Main.tla", f"_POSSIBLE {config}")
-        assert code == 2 and f"`--without {name}`" in output
+    assert quorate("check Main.tla", "_POSSIBLE Wraps")[0] == 0
 
 
 def test_an_import_has_reachable(quorate):

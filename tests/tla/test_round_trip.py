@@ -16,6 +16,7 @@ from tests.catalogue import instance, loaded, one_in
 from tests.export.test_tla import BY_NAME, LARGE, SMALL
 from tests.fuzz.case import check_few
 from tests.fuzz.generate import spec_text
+from tests.tla.importing import run_search
 
 _ALL = Options(stop_at_first=False, symmetry=False)
 _LIVE = [("two_phase_commit_liveness", None, {}), ("ticket_lock_liveness", None, {})]
@@ -28,7 +29,7 @@ def assert_same(spec, decl, verdict, directory):
         (directory / name).write_text(text)
     config = str(directory / next(iter(module.configurations)))
     request = Request(str(directory / f"{module.name}.tla"), config)
-    imported = Import(request).run_search(lambda spec, decl: check(spec, decl, _ALL))
+    imported = run_search(Import(request), lambda spec, decl: check(spec, decl, _ALL))
     return min(same_results(verdict, each) for each in (imported, DirectCheck(request).check(_ALL)))
 
 

@@ -15,7 +15,7 @@ from quorate.report.html.page import page
 from quorate.report.processes import infer_processes
 
 from tests.edits import replaced
-from tests.tla.importing import direct_verdict_of, force_translation, written
+from tests.tla.importing import direct_verdict_of, remove_compiler, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
@@ -266,17 +266,14 @@ Back == []<>(x = 1)
 """
 
 
-@pytest.mark.parametrize("is_translated", [False, True])
-def test_an_expression_has_the_names_of_the_module(quorate, is_translated, monkeypatch):
-    if is_translated:
-        force_translation(monkeypatch)
+@pytest.mark.parametrize("lacks_compiler", [False, True])
+def test_an_expression_has_the_names_of_the_module(quorate, lacks_compiler, monkeypatch):
+    if lacks_compiler:
+        remove_compiler(monkeypatch)
     assert quorate("check --invariant Ok_ --watch 'x = 1'", "SPECIFICATION Spec", module=NAMESAKES)[0] == 1
 
 
-@pytest.mark.parametrize("is_translated", [False, True])
-def test_a_property_that_is_left_out_stays_a_part_of_the_specification(quorate, is_translated, monkeypatch):
-    if is_translated:
-        force_translation(monkeypatch)
+def test_a_property_that_is_left_out_stays_a_part_of_the_specification(quorate):
     assert quorate("check --without Fair", "SPECIFICATION Spec PROPERTY Fair Back", module=NAMESAKES)[0] == 0
 
 

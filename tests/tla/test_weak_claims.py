@@ -6,7 +6,7 @@ import pytest
 import quorate as api
 from quorate.cli import run
 
-from tests.tla.importing import force_translation, written
+from tests.tla.importing import remove_compiler, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
@@ -54,10 +54,10 @@ def test_each_command_warns_about_a_state_formula_under_property(command, quorat
     assert code == 0 and "Q1140" in output and "`INVARIANT P`" in output
 
 
-@pytest.mark.parametrize("is_translated", [False, True])
-def test_the_row_and_the_answer_of_a_check_name_the_initial_states(is_translated, quorate, monkeypatch):
-    if is_translated:
-        force_translation(monkeypatch)
+@pytest.mark.parametrize("lacks_compiler", [False, True])
+def test_the_row_and_the_answer_of_a_check_name_the_initial_states(lacks_compiler, quorate, monkeypatch):
+    if lacks_compiler:
+        remove_compiler(monkeypatch)
     _, output = quorate("check Main.tla", with_property(ACCOUNT, "Solvent"))
     assert "P initial holds, but only for the initial states" in output
     assert "exhaustive for this instance; P: only for the initial states" in output
@@ -153,11 +153,6 @@ def test_a_premise_that_is_true_where_it_is_read_is_not_vacuous(formula, quorate
 def test_one_vacuous_conjunct_is_named(quorate):
     _, output = quorate("check Main.tla", with_property(MAIL, r"Answer(1) /\ <>(sent # {})"))
     assert f"P: partly {VACUOUS}8:14 " in output and not api.load("Main.tla").check().properties[-1].vacuous
-
-
-def test_a_translation_has_the_same_vacuity(quorate, monkeypatch):
-    force_translation(monkeypatch)
-    assert f"instance; P: {VACUOUS}" in quorate("check Main.tla", with_property(MAIL, "Answer(1)"))[1]
 
 
 @pytest.mark.parametrize(("formula", "expected"), [("Answer(1)", 4), ("mode = 3 => [](got # {})", 0)])

@@ -15,7 +15,7 @@ from quorate.language.analyses.liveness import checked_liveness
 from quorate.language.load import requested_invariants
 from quorate.language.passes.pipelines import prepare_for_instance, prepare_for_safety
 from quorate.search.answer import DEADLOCK, Answer, End
-from quorate.search.capabilities import Unavailable
+from quorate.search.capabilities import Unavailable, needs_compiler_error
 from quorate.search.check import to_verdict
 from quorate.search.extent import Extent, search_extent
 from quorate.search.interpreted.declared import replay_declared
@@ -27,7 +27,6 @@ from quorate.search.problem import Problem, problem
 from quorate.search.progress import OnProgress
 from quorate.search.reporting.terminal_advice import terminal_advice
 from quorate.search.reporting.unchecked import with_unchecked_liveness
-from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import Budget
 from quorate.verdict import Assurance, Status, Verdict
 
@@ -90,7 +89,7 @@ def run_hunt(
                 answer = with_excluded_starts(problem, options, lambda: run_rounds(problem, plan, options, progress))
                 results = LivenessResults(())
         except Unavailable as reason:
-            raise needs_compiler_error(reason) from None
+            raise needs_compiler_error("a hunt", reason) from None
         verdict = verdict_of(problem, answer, plan, options, results)
         replay_declared(spec, (*verdict.properties, *verdict.open_runs))
     notes = (*answer.notes, *results.notes, *unchecked_history_notes(spec, decl, problem.interpreter.spec))
@@ -103,12 +102,6 @@ def run_hunt(
     if checked.liveness and verdict.assurance is Assurance.SAMPLED and not verdict.violations:
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason="this hunt does not check liveness")
     return with_unchecked_liveness(verdict, checked), results
-
-
-def needs_compiler_error(reason: Unavailable) -> SpecError:
-    """The error for a hunt without compiled code."""
-    hint = "`quorate check` also works without it, but is much slower"
-    return SpecError([Diagnostic("Q0714", f"a hunt needs compiled code, but {reason}", hint=hint)])
 
 
 def instance_problem(

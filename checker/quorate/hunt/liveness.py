@@ -12,9 +12,8 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from random import Random
 
-from quorate.hunt.fair_walker import FairRound, FairWalker
+from quorate.hunt.fair_walker import IDLE_ROUNDS, ROUNDS_PER_TURN, UNDEFINED, FairRound, FairWalker, plan_round
 from quorate.hunt.rounds import (
-    GROWTH_ROUNDS,
     MAX_STARTS,
     ROUND_MEMORY,
     SAMPLED_STARTS,
@@ -22,7 +21,7 @@ from quorate.hunt.rounds import (
     WAIT_FACTOR,
     Hunt,
 )
-from quorate.hunt.strategies import draw_strategy, single_field_views, usual_strategy
+from quorate.hunt.strategies import draw_strategy, single_field_views
 from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import Interpreter, State
 from quorate.interpret.witness import bindings
@@ -52,15 +51,6 @@ from quorate.support import machine
 from quorate.support.budget import STOPS, Stopwatch
 from quorate.verdict import PropertyResult, Status
 
-ROUNDS_PER_TURN = 4
-"""The rounds of a turn. They can run at the same time."""
-
-SHORT_ROUNDS = 5
-"""The first rounds for a property have a half, a quarter, and so on of the steps, because most bugs are shallow."""
-
-IDLE_ROUNDS = 8
-"""After so many rounds in a row have run out of new states, a property has nothing more to offer."""
-
 BEYOND_ROUNDS = 12
 """After so many rounds, the interpreter looks once near the initial states for a run that the bounds hide."""
 
@@ -72,8 +62,6 @@ LONGER_WORK_FACTOR = 8
 
 MAX_RUNS = 16
 """The runs of a round, after one was not confirmed. They keep such runs from hiding the others."""
-
-_UNDEFINED = "not checked in all states: a liveness formula is undefined in one. `quorate check` shows the run to it"
 
 type _Outcome = tuple[WalkResult, list[tuple[ir.LeadsTo, FoundRun]], list[TruncatedRun]]
 
@@ -310,10 +298,7 @@ class LivenessHunt:
         if not starts or not any(graph.goals.choices[id(clause)] for clause in property_.clauses):
             return None
         walker = graph.walker(starts)
-        steps = self.plan.steps * (GROWTH_ROUNDS + number) // GROWTH_ROUNDS >> max(1, SHORT_ROUNDS - number)
-        choose_views = self.plan.portfolio[number % len(self.plan.portfolio)]
-        facts = walker.facts
-        strategy = draw_strategy(choose_views, facts, rng) if choose_views else usual_strategy(facts, rng)
+        steps, strategy = plan_round(self.plan, number, walker.facts, rng)
         task = WalkTask(starts, rng.getrandbits(64), steps, memory)
         is_last = number % ROUNDS_PER_TURN == ROUNDS_PER_TURN - 1
         with_truncated = self.plan.follows_leads and is_last and graph.confirmation.unbounded.can_search(property_)
@@ -328,7 +313,7 @@ class LivenessHunt:
             self._record_round(hunted, *future.result()[:2])
             raise
         if walking.is_undefined:
-            hunted.result = hunted.result or undecided_result(hunted.property_, _UNDEFINED)
+            hunted.result = hunted.result or undecided_result(hunted.property_, UNDEFINED)
         hunted.truncated += truncated
         return self._record_round(hunted, result, runs)
 

@@ -102,7 +102,9 @@ def run_rounds(
 
 
 @frozen
-class _Round:
+class Round:
+    """A round that has been given to a thread."""
+
     walker: NoveltyWalks
     walking: WalkSearch
     strategy: Strategy | None
@@ -122,7 +124,7 @@ class Hunter(ABC):
         self.clock, self.threads = Stopwatch(), options.threads or machine.cores()
         self.number = 0
         """The number of rounds whose results are counted."""
-        self.pending: deque[_Round] = deque()
+        self.pending: deque[Round] = deque()
         """The rounds after these that have started, in order."""
         self.found: dict[int, tuple[NoveltyWalks, Strategy | None, LabelledRun]] = {}
         """The first run to each subject, with the walker and the strategy that found it."""
@@ -183,13 +185,13 @@ class Hunter(ABC):
                 self.stop_rounds()
         if end in (End.TIME, End.INTERRUPTED):
             for each in self.pending:
-                self._record_round(each)
+                self.record_round(each)
         return End.FOUND if self.has_enough() and end is not End.INTERRUPTED else end
 
     def _advance(self) -> End | None:
         """Count the next round, or else start rounds and wait a little. The result is why the hunt ends, if it does."""
         if self.pending and self.pending[0].future.done():
-            end = self._end_after_round(self._record_round(self.pending.popleft()))
+            end = self.end_after_round(self.record_round(self.pending.popleft()))
             return End.FOUND if end is None and self.after_round(self.number) else end
         if self.number == self.plan.rounds or self.offers >= self.plan.offers:
             return End.STATES
@@ -211,16 +213,16 @@ class Hunter(ABC):
         decided = any(each.future.done() and each.future.result().ending is SearchEnd.FOUND for each in self.pending)
         may_begin = not decided and self.may_begin_round()
         while len(running) < self.threads and may_begin and self.number + len(self.pending) != self.plan.rounds:
-            walking, used = self._make_round(self.number + len(self.pending))
+            walking, used = self.make_round(self.number + len(self.pending))
             try:
-                self.pending.append(_Round(self.walker, walking, used, self.pool.submit(walking.run)))
+                self.pending.append(Round(self.walker, walking, used, self.pool.submit(walking.run)))
             except BaseException:
                 walking.stop()
                 raise
             running.append(self.pending[-1].future)
         return running
 
-    def _make_round(self, number: int) -> tuple[WalkSearch, Strategy | None]:
+    def make_round(self, number: int) -> tuple[WalkSearch, Strategy | None]:
         rng = random.Random(f"{self.plan.seed} {number}")
         seed = rng.getrandbits(64)
         task = WalkTask(
@@ -235,7 +237,7 @@ class Hunter(ABC):
     def _starts(self, seed: int) -> Sequence[State]:
         return self.starts or self.sample_starts(random.Random(seed))
 
-    def _record_round(self, done: _Round) -> WalkResult:
+    def record_round(self, done: Round) -> WalkResult:
         result = done.future.result()
         self.number += 1
         self.steps += result.steps
@@ -250,7 +252,7 @@ class Hunter(ABC):
             self.found.setdefault(subject, (done.walker, done.strategy, labelled))
         return result
 
-    def _end_after_round(self, result: WalkResult) -> End | None:
+    def end_after_round(self, result: WalkResult) -> End | None:
         if self.has_enough():
             return End.FOUND
         if result.ending is SearchEnd.COMPLETE and self.starts:

@@ -34,7 +34,9 @@ class CStrategy(ctypes.Structure):
 
 
 class CTarget(ctypes.Structure):
-    _fields_ = tuple((name, c_uint32) for name in ("premise", "goal", "initial", "again"))
+    _fields_ = tuple(
+        (name, c_uint32) for name in ("premise", "goal", "initial", "again", "first_assumed", "assumed_count")
+    )
 
 
 class CHuntedProperty(ctypes.Structure):
@@ -43,7 +45,7 @@ class CHuntedProperty(ctypes.Structure):
         ("observed", POINTER(c_uint64)),
         *((name, c_char_p) for name in ("fair", "strong", "excluded", "loses", "faults")),
         ("undefined", POINTER(c_uint32)),
-        *((name, c_uint32) for name in ("target_count", "first_assumed", "assumed_count")),
+        *((name, c_uint32) for name in ("target_count", "shortening_work", "barred")),
     )
 
 

@@ -5,6 +5,8 @@ The choice of an engine and the wording of its verdicts follow from these values
 
 from enum import Flag, auto
 
+from quorate.source import Diagnostic, SpecError
+
 
 class Preserves(Flag):
     """What the answers of an engine can be relied on for, besides the violations that they show."""
@@ -30,3 +32,9 @@ class Accepts(Flag):
 
 class Unavailable(Exception):
     """An engine cannot solve a problem. The message gives the reason in one clause."""
+
+
+def needs_compiler_error(purpose: str, reason: Unavailable | str) -> SpecError:
+    """Return the error for a command or an option that does not work without compiled code."""
+    hint = "a plain `quorate check` also works without it, but is much slower"
+    return SpecError([Diagnostic("Q0714", f"{purpose} needs compiled code, but {reason}", hint=hint)])

@@ -51,8 +51,6 @@ class Options:
     """Whether a larger instance violates a liveness property. A long attempt to prove it beyond the bounds asks."""
     proved: frozenset[str] = frozenset()
     """The liveness properties that a proof of the same spec has shown for every size."""
-    assumes_premises: bool = False
-    """Whether each `assuming` is a premise of its property, as in a translation. The property then holds vacuously."""
 
     @property
     def inspects_states(self) -> bool:

@@ -5,8 +5,8 @@ A `request` says what is wanted, and `loading` takes the first two steps of this
 1. `read/` parses the files, and `pluscal/` translates an algorithm.
 2. `resolve/` makes one tree of them, in which `mistakes/` finds what checks less than it seems to.
 3. `direct/` runs that tree as a model of the kernels in `native/`, and `reporting/` completes the verdict.
-4. For an import, `translate/` gives the tree types and statements, `write/` prints the spec, and `importing/` joins
-   the two. The elaborator then checks that text like any other.
+4. For an import or a proof, `translate/` gives the tree types and statements, `write/` prints the spec, and
+   `importing/` joins the two. The elaborator then checks that text like any other.
 5. `proofs/` turns the prover's answers about such a spec back into TLA+.
 
 None of these is trusted. `reference/` evaluates the module on its syntax tree, with its own resolution of names, and
@@ -21,6 +21,6 @@ neither.
 
 **Guesses cause errors, and not verdicts.** The importer guesses ranges, that arguments are defined, and that no
 `CHOOSE` has a tie. A wrong guess makes the spec undefined in a state. If the reference evaluator has a value there, the
-importer corrects the guess, and searches again. The translator and the evaluator share only the parser, the library of
-modules, and the values with their rule for comparisons (`values/incomparable.py`).
+importer corrects the guess, and translates again. The translator and the evaluator share only the parser, the library
+of modules, and the values with their rule for comparisons (`values/incomparable.py`).
 """

@@ -11,7 +11,7 @@ from quorate.tla.direct.search import views
 from quorate.verdict import Outcome, Status
 
 from tests.entry_points import WAYS, exit_code, run_through, write_project
-from tests.tla.importing import direct_verdict_of, force_translation
+from tests.tla.importing import direct_verdict_of, remove_compiler
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
@@ -125,7 +125,7 @@ def test_a_doubt_fails_in_the_api(fault):
 @pytest.mark.parametrize("fault", [fault for fault in FAULTS if fault != "number"])
 def test_a_doubt_fails_with_each_search(fault, option, check, monkeypatch):
     if not option:
-        force_translation(monkeypatch)
+        remove_compiler(monkeypatch)
     module, config, code, _ = FAULTS[fault]
     assert check(module, config, f"check {option}")[0] == code
 

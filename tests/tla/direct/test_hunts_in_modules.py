@@ -1,19 +1,14 @@
-"""A hunt in a module needs no translation, finds what a check finds, and never says that a property holds."""
-
-from dataclasses import replace
+"""A hunt in a module finds the violations of safety that a check finds, and never says that a property holds."""
 
 import pytest
-from quorate.check import translated_modules
-from quorate.check.modules import ModuleInstance
 from quorate.hunt.rounds import Hunt
 from quorate.search.options import Options
-from quorate.support.budget import Stopped
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator.interface import Runtime
 from quorate.tla.direct.walks import hunting
-from quorate.tla.errors import TooLarge, Undefined
+from quorate.tla.errors import TooLarge
 from quorate.tla.request import Request
-from quorate.verdict import Assurance, Status, Verdict
+from quorate.verdict import Status
 
 from tests.tla.direct.random_modules import random_module
 from tests.tla.importing import direct_verdict_of, result_of, written
@@ -100,12 +95,6 @@ def test_a_value_with_too_many_parts_is_refused(tmp_path):
         hunted(written(tmp_path, text))
 
 
-def test_a_sample_of_fair_runs_is_left_to_the_translation(tmp_path):
-    module = ModuleInstance(Request(written(tmp_path, _COUNTER + "P == <>(x = 1)\n-- PROPERTY P")))
-    notes = module.sample(1, Options(threads=1)).notes
-    assert any("translation was searched, because it has a liveness property" in note for note in notes)
-
-
 def test_it_agrees_with_the_check_of_random_modules(tmp_path):
     violated = set()
     for seed in range(25):
@@ -119,51 +108,3 @@ def test_it_agrees_with_the_check_of_random_modules(tmp_path):
         assert checked.violations or not hunted(path, Hunt(seed, 2, 300, Hunt().portfolio[1:])).violations, seed
         violated.add(bool(found.violations))
     assert violated == {True, False}
-
-
-_RELAY = """VARIABLE x
-Init == x = 0
-Next == x' = (x + 1) % 7
-Spec == Init /\\ [][Next]_x /\\ WF_x(Next)
-Low == x < LIMIT
-Live == FORMULA
--- SPECIFICATION Spec INVARIANT Low PROPERTY Live
-"""
-_UNTRANSLATABLE = "[](x = 1 => <>(x = 3 /\\ <>(x = 4 \\/ [](x > 0))))"
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    ("limit", "formula", "violated"),
-    [(5, _UNTRANSLATABLE, ["Low"]), (9, _UNTRANSLATABLE, []), (9, "<>(x = 9)", ["Live"])],
-)
-def test_only_a_hunt_for_fair_runs_needs_the_translation(tmp_path, limit, formula, violated):
-    path = written(tmp_path, _RELAY.replace("LIMIT", str(limit)).replace("FORMULA", formula))
-    verdict = ModuleInstance(Request(path)).hunt(Hunt(1, 4, 3000), Options(threads=1))
-    assert [result.name for result in verdict.violations] == violated
-    assert {result.status for result in verdict.properties if result.name not in violated} == {Status.UNKNOWN}
-    assert any("liveness was not hunted" in note for note in verdict.notes) == (not violated)
-
-
-@pytest.mark.parametrize("error", [Stopped("time"), MemoryError(), KeyboardInterrupt(), Undefined("no state", None)])
-def test_a_failed_translation_loses_no_violation_of_safety(tmp_path, monkeypatch, error):
-    def fail(*_):
-        raise error
-
-    monkeypatch.setattr(translated_modules, "import_as_fallback", fail)
-    path = written(tmp_path, _RELAY.replace("LIMIT", "5").replace("FORMULA", "<>(x = 9)"))
-    verdict = ModuleInstance(Request(path)).hunt(Hunt(1, 4, 3000), Options(threads=1, stop_at_first=False))
-    assert [result.name for result in verdict.violations] == ["Low"]
-    assert any("liveness was not hunted" in note for note in verdict.notes)
-
-
-def test_each_half_of_a_hunt_keeps_its_violation(tmp_path, monkeypatch):
-    def hunt_without_safety(self, plan, options, progress):
-        results = self.undecided_results(options)
-        results = [replace(each, status=Status.VIOLATED) if each.kind == "liveness" else each for each in results]
-        return Verdict("M", "model", "hunt", Assurance.VIOLATED, tuple(results), ())
-
-    monkeypatch.setattr(translated_modules.TranslatedCheck, "hunt", hunt_without_safety)
-    path = written(tmp_path, _RELAY.replace("LIMIT", "5").replace("FORMULA", "<>(x = 9)"))
-    verdict = ModuleInstance(Request(path)).hunt(Hunt(1, 4, 3000), Options(threads=1, stop_at_first=False))
-    assert [result.name for result in verdict.violations] == ["Low", "Live"]

@@ -17,7 +17,7 @@ from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
 from tests.export.tlc import is_violated, needs_tlc, tlc
-from tests.tla.importing import direct_verdict_of, force_translation, result_of, written
+from tests.tla.importing import direct_verdict_of, remove_compiler, result_of, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
@@ -152,10 +152,10 @@ def test_an_assumption_with_a_missing_operator_of_the_library_leaves_the_result_
     assert [each.code for each in module.warnings] == ["Q1109"]
 
 
-@pytest.mark.parametrize("is_translated", [False, True])
-def test_a_false_assertion_is_called_that(is_translated, tmp_path, monkeypatch):
-    if is_translated:
-        force_translation(monkeypatch)
+@pytest.mark.parametrize("lacks_compiler", [False, True])
+def test_a_false_assertion_is_called_that(lacks_compiler, tmp_path, monkeypatch):
+    if lacks_compiler:
+        remove_compiler(monkeypatch)
     path = written(tmp_path, _COUNTER.replace("x < 3", 'Assert(x < 2, "too high")'))
     verdict = ModuleInstance(Request(path)).check(Options(threads=1)).verdict
     assert answer(verdict)[0] == "violated: failed assertion after 2 steps"
@@ -196,14 +196,13 @@ def test_the_run_to_an_undefined_constraint_ends_where_it_is_undefined(section, 
     assert len(error_of(verdict).trace.steps) == 2
 
 
-def test_a_refusal_has_the_first_reason(tmp_path):
+def test_a_property_needs_no_form_that_a_spec_has(tmp_path):
     text = f"{_COUNTER}P == ~(x = 1 ~> x = 0)\n-- PROPERTY P\n"
     with pytest.raises(Refusal, match="would not have TLC's value"):
         checked(tmp_path, text + 'Idle == TLCGet("queue") = 0\n-- CONSTRAINT Idle')
     module = ModuleInstance(Request(written(tmp_path, text)))
     assert result_of(module.check(Options(threads=1)).verdict) == "violated"
-    with pytest.raises(Refusal, match="needs a translation, because it has a liveness property"):
-        module.sample(1, Options(threads=1))
+    assert result_of(module.sample(1, Options(threads=1))) == "violated"
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,6 @@ from quorate.cli import run
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
 from quorate.proving.translation import ModuleTranslation
-from quorate.search.capabilities import Unavailable
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration
@@ -24,7 +23,7 @@ from quorate.tla.request import Request
 from quorate.verdict import Assurance, Status
 
 from tests.tla.direct.random_modules import random_module
-from tests.tla.importing import direct_verdict_of, written
+from tests.tla.importing import direct_verdict_of, remove_compiler, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
 
@@ -260,10 +259,7 @@ def test_an_update_that_tlc_compares_with_an_old_number_is_refused_in_a_rare_sta
 
 
 def test_a_watermark_needs_no_compiler(monkeypatch):
-    def refuse(*_):
-        raise Unavailable("no compiler")
-
-    monkeypatch.setattr("quorate.tla.direct.check.open_runtime", refuse)
+    remove_compiler(monkeypatch)
     text = f"{COUNTER}ASSUME TLCSet(1, 0)\nNext == Step /\\ (x > TLCGet(1) => TLCSet(1, x))\nPost == TLCGet(1) = 2\n"
     verdict = verdict_of(text + "-- POSTCONDITION Post")
     assert (verdict.engine, statuses(verdict)) == ("interpreter", {"Post": Status.HOLDS})

@@ -8,11 +8,11 @@ from random import Random
 
 from quorate.check.steering.route import Route, follow_route
 from quorate.check.steering.searches import Solve
-from quorate.hunt.hunt import conclude_hunt, hunt_problem, needs_compiler_error
+from quorate.hunt.hunt import conclude_hunt, hunt_problem
 from quorate.hunt.rounds import Hunt, run_rounds
 from quorate.language import ir
 from quorate.search.answer import Answer
-from quorate.search.capabilities import Unavailable
+from quorate.search.capabilities import Unavailable, needs_compiler_error
 from quorate.search.options import Options
 from quorate.search.problem import Problem
 from quorate.search.progress import OnProgress
@@ -35,7 +35,7 @@ def hunt_along(
             spec, decl, route, attempts, options, progress, partial(hunt_problem, witnesses=witnesses)
         )
     except Unavailable as reason:
-        raise needs_compiler_error(reason) from None
+        raise needs_compiler_error("a hunt", reason) from None
     verdict = replace(verdict, seed=plan.seed)
     return conclude_hunt(verdict, spec, decl) if verdict.violations else verdict
 

@@ -167,10 +167,7 @@ def _search(
         return check_with_metadir(model, options, progress, arguments, console)
     number = ENDLESS if arguments.walks is None else arguments.walks * (arguments.workers or 1)
     walks = Walks(number, arguments.walk_length, arguments.seed)
-    verdict = model.simulate(walks, options, progress)
-    if not (verdict.failures or verdict.cut):
-        model.refuse_translation("-simulate", budget)  # whose walks test only the steps that they take
-    return ModuleCheck(verdict)
+    return ModuleCheck(model.simulate(walks, options, progress))
 
 
 def _print_error(

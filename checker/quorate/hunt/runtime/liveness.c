@@ -17,7 +17,6 @@
 #define MOST_RANDOM_STEPS 24 /* before a walk, to make a goal pending */
 #define SHORT_WALK 250       /* steps; some walks are longer, because a protocol can take long to settle */
 #define LONG_WALK 4000
-#define SHORTENING_WORK 4000000
 #define MOST_FAILURES 5 /* attempts in a row that find no shorter run */
 
 /* A fair run: its states, the place at which its loop begins, and the target that it violates. See `forget_lasso`.
@@ -195,7 +194,7 @@ static void read_stem(Round *r)
         const Edge *edge = g->edges + g->first[g->path[place]];
         while (edge->target != g->path[place + 1]) edge++;
         go_to_vertex(s, g->path[place]);
-        PUSH(walk, r->stem, label_between(s, edge->target, action_of_edge(*edge)));
+        PUSH(walk, r->stem, label_between(s, edge->target, action_of_edge(*edge) % BARRED_STEP));
     }
 }
 
@@ -221,7 +220,7 @@ static void vary_stem(Round *r, uint32_t start, uint32_t target, uint64_t most)
 static void shorten(Round *r, uint32_t target)
 {
     Subgraph *s = &r->subgraph;
-    uint64_t most = s->work + SHORTENING_WORK;
+    uint64_t most = s->work + s->hunted->shortening_work;
     for (uint32_t failures = 0; failures < MOST_FAILURES && may_work(r, most, MEMORY_SHARE - 1);) {
         uint32_t before = s->graph.loop_from;
         read_stem(r);

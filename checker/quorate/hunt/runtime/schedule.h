@@ -67,14 +67,16 @@ static const Move *next_move(Subgraph *s, Schedule *plan, uint32_t *after)
     uint8_t avoided = s->hunted->targets[plan->target].again ? 0 : GOAL;
     expand_fair_steps(s);
     add_unfair_moves(s, plan, assumed);
-    FOR_EACH_ITEM(move, s->moves)
-        move->rank = assumed && s->hunted->excluded[move->label.action] ? UINT64_MAX : rank_of(s, plan, move);
+    FOR_EACH_ITEM(move, s->moves) {
+        bool excluded = assumed && s->hunted->excluded[kind_of_step(s, move->label.action, state_after(s, move))];
+        move->rank = excluded ? UINT64_MAX : rank_of(s, plan, move);
+    }
     for (;;) {
         Move *best = NULL;
         FOR_EACH_ITEM(move, s->moves)
             if (move->rank < (best ? best->rank : UINT64_MAX)) best = move;
         if (!best) return NULL;
-        *after = vertex_of(s, s->successors.items + (uint64_t)(best - s->moves.items) * walk_of(s)->words);
+        *after = vertex_of(s, state_after(s, best));
         uint8_t formulas = formulas_at(s, *after, plan->target);
         if (!(formulas & avoided) && (formulas & ASSUMED || !assumed)) return best;
         best->rank = UINT64_MAX;

@@ -8,6 +8,7 @@
 #define SUBGRAPH_H
 
 #define GROUP_BITS 18
+#define BARRED_STEP 4096 /* more than each action */
 
 #include "liveness/fair_graph.h"
 #include "liveness/fair_search.h"
@@ -17,8 +18,9 @@
 /* A clause for one choice of its names. Formulas are given as findings. */
 typedef struct {
     uint32_t premise, goal;
-    uint32_t initial; /* the run begins in its first state */
-    uint32_t again;   /* the goal need only be false again and again */
+    uint32_t initial;                      /* the run begins in its first state */
+    uint32_t again;                        /* the goal need only be false again and again */
+    uint32_t first_assumed, assumed_count; /* these formulas are true from some point on */
 } Target;
 
 /* What a round looks for: a fair run that violates one property. */
@@ -27,7 +29,9 @@ typedef struct {
     const uint64_t *observed;                                 /* as in `FairGraph` */
     const uint8_t *fair, *strong, *excluded, *loses, *faults; /* for each action */
     uint32_t *undefined; /* set if a formula or a `fair where` has no value in a state */
-    uint32_t target_count, first_assumed, assumed_count;
+    uint32_t target_count;
+    uint32_t shortening_work; /* the most that is spent on a shorter run */
+    uint32_t barred;          /* 0, or the finding of a step that is `excluded` as its action plus BARRED_STEP */
 } HuntedProperty;
 
 enum { PREMISE = 1, GOAL = 2, ASSUMED = 4 }; /* the formulas of a target that are true in a state */
@@ -54,8 +58,8 @@ typedef struct {
     Novelty novelty; /* first, because it begins with the walk */
     const HuntedProperty *hunted;
     FairGraph graph;
-    Worker judge;  /* evaluates the formulas */
-    uint64_t work; /* the computed states */
+    Worker judge, step_judge; /* evaluate the formulas, and the `barred` one */
+    uint64_t work;            /* the computed states */
 
     HashTable numbers, linked; /* the number of each state, from 1; the arcs of `link_to` */
     VECTOR(Vertex) vertices;
@@ -99,12 +103,26 @@ static void add_formulas(Subgraph *s, const uint64_t *state)
     w->state = state;
     w->dropped = 0;
     walk_of(s)->model->check_start(w);
-    bool assumed = true, defined = !w->dropped && !is_hit(w, ERROR);
+    bool defined = !w->dropped && !is_hit(w, ERROR);
     *hunted->undefined |= is_hit(w, ERROR);
-    for (uint32_t i = 0; i < hunted->assumed_count; i++) assumed &= is_hit(w, hunted->first_assumed + i);
-    for (const Target *t = hunted->targets; t < hunted->targets + hunted->target_count; t++)
+    for (const Target *t = hunted->targets; t < hunted->targets + hunted->target_count; t++) {
+        bool assumed = true;
+        for (uint32_t i = 0; i < t->assumed_count; i++) assumed &= is_hit(w, t->first_assumed + i);
         PUSH(walk_of(s), s->formulas,
              defined ? PREMISE * is_hit(w, t->premise) | GOAL * is_hit(w, t->goal) | ASSUMED * assumed : GOAL);
+    }
+}
+
+/* The entry of `excluded` for a step of an action from the current state. An edge has it in place of the action. */
+static uint32_t kind_of_step(Subgraph *s, uint32_t action, const uint64_t *next)
+{
+    Worker *w = &s->step_judge;
+    if (!s->hunted->barred) return action;
+    w->state = walk_of(s)->state;
+    w->next = (uint64_t *)next;
+    w->dropped = 0;
+    walk_of(s)->model->check(w);
+    return action + (w->hit_count || w->dropped ? BARRED_STEP : 0);
 }
 
 /* The vertex of a state, which may be new. */
@@ -133,6 +151,9 @@ static void prepare_subgraph(Subgraph *s)
     s->judge.hits = allocate(walk, findings * sizeof *s->judge.hits);
     s->judge.wanted = memset(allocate(walk, findings), 1, findings);
     s->judge.goals = UINT64_MAX;
+    uint8_t *only_barred = allocate(walk, findings);
+    only_barred[s->hunted->barred] = true;
+    s->step_judge = (Worker){.wanted = only_barred, .goals = UINT64_MAX, .touched = UINT64_MAX, .hits = s->judge.hits};
     s->graph.strong = s->hunted->strong;
     s->graph.groups = allocate(walk, GROUPS * sizeof *s->graph.groups);
     for (uint32_t start = 0; start < walk->task->start_count; start++) vertex_of(s, start_state(walk, start));
@@ -148,9 +169,10 @@ static void go_to_vertex(Subgraph *s, uint32_t vertex)
 /* Keep a step from the current state as one that need not be taken. */
 static void link_to(Subgraph *s, uint32_t vertex, uint32_t action)
 {
-    Arc arc = {s->vertices.items[vertex].hash, s->here, action << GROUP_BITS};
-    if (vertex != s->here && is_new(walk_of(s), &s->linked, mix(arc.target, (uint64_t)arc.source << 32 | action)))
-        PUSH(walk_of(s), s->arcs, arc);
+    uint64_t hash = s->vertices.items[vertex].hash;
+    if (vertex == s->here || !is_new(walk_of(s), &s->linked, mix(hash, (uint64_t)s->here << 32 | action))) return;
+    Arc arc = {hash, s->here, kind_of_step(s, action, state_at(s, vertex)) << GROUP_BITS};
+    PUSH(walk_of(s), s->arcs, arc);
 }
 
 /* --- the fair steps of a state ------------------------------------------------------------------------------------ */
@@ -171,6 +193,11 @@ static void add_arc(Subgraph *s, uint64_t target, uint32_t action)
     PUSH(walk_of(s), s->arcs, (Arc){target, s->here, action << GROUP_BITS | group});
 }
 
+static const uint64_t *state_after(Subgraph *s, const Move *move)
+{
+    return s->successors.items + (uint64_t)(move - s->moves.items) * walk_of(s)->words;
+}
+
 static void visit_fair_step(Worker *w)
 {
     Subgraph *s = (Subgraph *)w;
@@ -179,7 +206,8 @@ static void visit_fair_step(Worker *w)
     if (w->group & UNDEFINED_GROUP) *s->hunted->undefined = w->has_error = true;
     if (!changed || !w->group) return;
     add_move(s, group_key(w), true);
-    if (!s->vertices.items[s->here].expanded) add_arc(s, hash_state(walk_of(s), w->next) | 1, w->label.action);
+    if (s->vertices.items[s->here].expanded) return;
+    add_arc(s, hash_state(walk_of(s), w->next) | 1, kind_of_step(s, w->label.action, w->next));
 }
 
 static void visit_cut_step(Worker *w)

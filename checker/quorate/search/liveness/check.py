@@ -351,16 +351,14 @@ class _PropertyChecker:
         if stopped and not self.over_approx.has_headroom(property_.name, self.runs.states):
             used_up = self.diagnosis.find_used_up(self.property_, stopped[1])
             return undecided_result(property_, note_text(describe_used_up(used_up, self.confirmation.command)))
-        why = missing_run_reason(self.runs, self.confirmation.steps.interpreter.spec, property_)
-        if why and not (self.options.assumes_premises and why == NO_FAIR_RUN):
+        if why := missing_run_reason(self.runs, self.confirmation.steps.interpreter.spec, property_):
             if not self.has_all_runs_itself() and (bound := self.diagnosis.find_vacuous(property_, self.runs)):
                 why = note_text(why, describe_obstacle([property_.name], bound, self.confirmation.command))
             return undecided_result(property_, why)
-        vacuous = vacuity_reason(self.runs, property_) or (why and f"vacuous: {why}")
-        if vacuous:
+        if vacuous := vacuity_reason(self.runs, property_):
             return self.vacuous_result(vacuous)
         interpreter = self.confirmation.steps.interpreter
-        if not self.options.assumes_premises and (stuck := stuck_state_reason(self.runs, interpreter, property_)):
+        if stuck := stuck_state_reason(self.runs, interpreter, property_):
             spec, name = self.over_approx.spec, property_.name
             if unfair := self.holding_result_in(without_excluded_fairness(spec, name)):
                 all_runs &= not unfair.only_within_bounds

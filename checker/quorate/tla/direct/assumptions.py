@@ -20,7 +20,10 @@ def check_long_assumptions(module: LoadedModule, flagged: FlaggedPlaces, budget:
 
     Raises Undefined if one is false.
     """
-    module.unchecked = module.reference.check_assumptions(known_true=_true_assumptions(module, flagged, budget))
+    known_true = set[Span]()
+    with suppress(Unavailable):  # without a compiler, the reference does all the work
+        known_true = _true_assumptions(module, flagged, budget)
+    module.unchecked = module.reference.check_assumptions(known_true=known_true)
 
 
 def refuse_false_assumptions(module: LoadedModule) -> None:

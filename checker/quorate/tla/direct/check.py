@@ -9,27 +9,32 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from quorate.interpret.spans import span_place
-from quorate.native.build import compiler_notes
-from quorate.search.capabilities import Unavailable
+from quorate.native.build import compiler_notes, find_compiler_fault
+from quorate.search.capabilities import Unavailable, needs_compiler_error
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress, stage_progress
 from quorate.search.walks import ENDLESS, Walks
 from quorate.source import Diagnostic
-from quorate.support.budget import Stopwatch
+from quorate.support.budget import Budget, Stopwatch
 from quorate.support.resource_limits import strict_guard
 from quorate.tla.direct.assumptions import BRIEF_WORK, check_long_assumptions
 from quorate.tla.direct.evaluator.interface import FlaggedPlaces, Kernel, NodeFlag, NoValue, open_runtime
 from quorate.tla.direct.model.effects import EffectLowering, refuse_uses
 from quorate.tla.direct.model.registers import refuse_updates_in_several_modules, refuse_updates_in_values
-from quorate.tla.direct.model.system import System
+from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.results.postconditions import POSTCONDITION_KIND, Postconditions
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT, no_initial_state_error, undecided_result
-from quorate.tla.direct.results.verdicts import as_random_sample, as_timed_sample, mark_if_violated
+from quorate.tla.direct.results.verdicts import (
+    as_random_sample,
+    as_timed_sample,
+    mark_if_violated,
+    without_compiled_code,
+)
 from quorate.tla.direct.search.by_reference import OrderedSearch
 from quorate.tla.direct.search.stages import Searches
 from quorate.tla.direct.search.views import with_tested_view
 from quorate.tla.direct.walks.stepping import ModuleStepper
-from quorate.tla.errors import UncheckedEffect, Unsupported, nothing_to_leave_out_error
+from quorate.tla.errors import Unsupported, nothing_to_leave_out_error
 from quorate.tla.loading import CompatibilityWarning, LoadedModule, allow_deep_calls
 from quorate.tla.request import Request
 from quorate.tla.resolve.expressions import Op
@@ -67,7 +72,8 @@ class DirectCheck:
             if host.has_exited and self.module.has_behaviour:
                 raise Unsupported('`TLCSet("exit", TRUE)` is not supported in an `ASSUME`', None, "delete it there")
             if host.may_set_registers:
-                self._check_updates_in_assumptions()
+                refuse_updates_in_values(assumption.body for assumption in self._model.assumptions)
+                refuse_updates_in_several_modules(self._model.assumptions)
             self._effects = effects = EffectLowering(self._model, self.module.reference, host)
             needs_search = named or (self.module.has_behaviour and not _is_placeholder(self._model))
             self._system = System(self._model, request.without, effects) if needs_search else None
@@ -78,14 +84,6 @@ class DirectCheck:
             )
         self._ordered = [*self._system.ordered, *self._system.draws] if self._system else []  # for walks
         self.name = self._model.modules.root.name
-
-    def _check_updates_in_assumptions(self) -> None:
-        """Raise a Refusal if TLC may set other registers. In TLC's place, no translation may then ignore them."""
-        try:
-            refuse_updates_in_values(assumption.body for assumption in self._model.assumptions)
-            refuse_updates_in_several_modules(self._model.assumptions)
-        except Unsupported as error:
-            raise UncheckedEffect.from_error(error) if self._request.replaces_tlc else error from None
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
@@ -100,14 +98,12 @@ class DirectCheck:
             ),
         )
 
-    def needs_compiler(self) -> bool:
-        """Return whether a check needs C code, because the reference evaluator cannot take its place."""
-        return bool(self.module.unchecked) or (self._system is not None and not self._effects.volatile)
-
-    def find_obstacle_to_disk(self) -> str:
-        """Return the part of the module that a stored search cannot repeat, or an empty text."""
+    def find_obstacle_to_disk(self, budget: Budget) -> str:
+        """Return what keeps the states in memory, such as a part that no search can repeat, or an empty text."""
         if self._system is None:
             return "a module that has only assumptions"
+        if find_compiler_fault(budget):
+            return "a machine without a C compiler"
         for use in (*self._effects.volatile, *self._effects.exits, *self._effects.inputs):
             return f"`{use.effect.value}`"
         return "a `POSTCONDITION`" if self._postconditions.results else "a random value" * self._host.has_drawn
@@ -147,13 +143,17 @@ class DirectCheck:
         TooLarge or Unavailable.
         """
         post = copy(self._postconditions)
-        if storage and (obstacle := self.find_obstacle_to_disk()):
+        if storage and (obstacle := self.find_obstacle_to_disk(options.budget)):
             raise Unsupported(f"{obstacle} is not supported with `--disk`", None, "remove `--disk`")
         if liveness and self._system and self._system.liveness_claims:
             refuse_uses(self._system.ordered, "together with liveness", _REPEAT_DRAW)
-        ordered = self._effects.volatile if self._needs_ordered_search(options) else []
-        if keep or options.coverage:
-            refuse_uses(ordered, "with a dump or with coverage", "remove that option")
+        is_in_order = self._needs_ordered_search()
+        fault = "" if is_in_order or self._system is None else find_compiler_fault(options.budget)
+        ordered = is_in_order or bool(fault)
+        if (keep or options.coverage) and fault:
+            raise needs_compiler_error("`--dump`" if keep else "`--coverage`", fault)
+        if (keep or options.coverage) and is_in_order:
+            refuse_uses(self._effects.volatile, "with a dump or with coverage", "remove that option")
         if self._effects.volatile:
             options = replace(options, symmetry=False)
 
@@ -181,9 +181,9 @@ class DirectCheck:
                 verdict = decide()
                 if self._effects.volatile and not ordered and self._model.config.symmetry:
                     verdict = replace(verdict, notes=(*verdict.notes, _WITHOUT_SYMMETRY))
-                if self._request.replaces_tlc:
-                    return verdict
-                return with_tested_view(verdict, system, reference, options, search_without_view)
+                if not self._request.replaces_tlc:
+                    verdict = with_tested_view(verdict, system, reference, options, search_without_view)
+                return without_compiled_code(verdict, fault, options) if fault else verdict
 
         return self._run_search(options, liveness, search, storage, keep, post)
 
@@ -196,7 +196,7 @@ class DirectCheck:
         walker = OrderedWalks(self._system, self.module.reference, self._host, options, walks, work)
         return walker.simulate(undecided, progress)
 
-    def _needs_ordered_search(self, options: Options) -> bool:
+    def _needs_ordered_search(self) -> bool:
         """Whether a model with registers, random values or writes must be searched by the reference evaluator.
 
         If a view hides a variable, the order of the search decides which states are kept. Only the evaluator in C
@@ -204,32 +204,30 @@ class DirectCheck:
         """
         if (system := self._system) is None or not self._effects.volatile:
             return False
-        if system.liveness_claims:
-            return bool(system.ordered)
-        if system.ordered or system.has_hidden_variable:
-            return True
-        try:
-            with open_runtime(Kernel.PLAIN, system.lowering, self._model.order, options.budget, self._flagged):
-                return False
-        except Unavailable:
-            return True
+        return bool(system.ordered) or (system.has_hidden_variable and not system.liveness_claims)
 
     def hunt(self, plan: Hunt, options: Options, progress: OnProgress = None) -> Verdict:
-        """Hunt for a violation of safety, and leave liveness undecided. Raises as `check`."""
-        from quorate.tla.direct.walks.verdicts import hunt_safety
+        """Hunt for violations of safety and of liveness. Raises as `check`."""
+        from quorate.tla.direct.walks.verdicts import hunt_module
 
         refuse_uses([*self._ordered, *self._effects.exits], "in a hunt", _USE_CHECK)
         self._require_system()
+        if fault := find_compiler_fault(options.budget):
+            raise needs_compiler_error("a hunt", fault)
         return self._run_search(
-            options, True, lambda searches, open_: hunt_safety(searches, open_, plan, options, progress)
+            options, True, lambda searches, open_: hunt_module(searches, open_, plan, options, progress)
         )
 
     def sample(self, rounds: int, options: Options, progress: OnProgress = None) -> Verdict:
-        """Hunt for so many rounds, and pass as a sample of safety if that finds nothing new. Raises as `check`."""
+        """Hunt for so many rounds, and pass as a sample if that finds nothing new. Raises as `check`."""
         from quorate.hunt.rounds import Hunt
         from quorate.hunt.sampled import accept_as_sample
+        from quorate.tla.direct.walks.fair_hunting import NOT_VIOLATED
 
         verdict = self.hunt(Hunt(rounds=rounds), replace(options, ends_early=False), progress)
+        undecided = (each for each in verdict.properties if each.status is Status.UNKNOWN)
+        if any(each.kind == ClaimLevel.IN_RUNS.kind and each.message != NOT_VIOLATED for each in undecided):
+            return verdict
         return accept_as_sample(verdict, rounds, options.known)
 
     def simulate(self, walks: Walks, options: Options, progress: OnProgress = None) -> Verdict:
@@ -247,7 +245,7 @@ class DirectCheck:
             return replace(options, budget=options.budget.sub_budget(seconds / 3))
 
         def search(searches: Searches, undecided: Verdict) -> Verdict:
-            if self._ordered or self._effects.exits:
+            if self._ordered or self._effects.exits or find_compiler_fault(options.budget):
                 return self._walk_in_order(undecided, walks, options, progress)
             if not (self._request.replaces_tlc and self._system and self._system.liveness_claims):
                 return simulate_safety(searches, undecided, walks, options, progress)

@@ -8,25 +8,19 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
-from itertools import combinations
 
 from quorate.formatting.formatter import format_unchecked
-from quorate.language.ir import InstanceDecl, Spec
 from quorate.language.load import LoadedSpec, load_source
-from quorate.search.capabilities import Unavailable
-from quorate.search.options import Options
 from quorate.source import Diagnostic, Severity, Source, Span, SpecError, is_option
 from quorate.support.cache_directory import directory
 from quorate.support.work import PER_SECOND, Meter, TooCostly
 from quorate.tla.direct.assumptions import refuse_false_assumptions
 from quorate.tla.errors import (
-    BadConfiguration,
     Difference,
     Refusal,
     TooLarge,
     Undefined,
     Unsupported,
-    UnsupportedProperty,
 )
 from quorate.tla.importing.comparison import Comparison, TranslationMismatch
 from quorate.tla.importing.samples import Row, Samples
@@ -35,11 +29,9 @@ from quorate.tla.loading import LAST_NUMBER, CompatibilityWarning, LoadedModule,
 from quorate.tla.request import ForCheck, ForImport, ForProof, Request
 from quorate.tla.translate.expressions.parameters import sort_elements
 from quorate.tla.translate.translation import Translation, TranslationOptions, translate, translate_until_stable
-from quorate.tla.values.forms import Function, Value
 from quorate.tla.write.expressions import Style
 from quorate.tla.write.ranges import Ranges
 from quorate.tla.write.spec import WrittenSpec, write_spec
-from quorate.verdict import Verdict
 
 _MAX_SLACK, _MAX_OUTLIERS = 4, 16
 _FEW_ELEMENTS = 2
@@ -67,11 +59,9 @@ class Import:
         self._slack = 0
         self._protocol_texts = list[str]()  # of the exact spec and of its abstraction
         self._outliers = list[Row]()
-        self._possible_ties: list[Span] = []
         self._signed_variables: set[str] = set()
         self._may_postpone = request.for_proof
         purpose = request.purpose
-        self._is_for_check = isinstance(purpose, ForCheck)
         is_unbounded = purpose.unbounded if isinstance(purpose, ForImport) else request.for_proof
         self.is_compared = False
         with self._explaining_failures():
@@ -82,9 +72,7 @@ class Import:
                 self.module.reference, self._model.config, self._model.order, brief=request.for_proof
             )
             self._model.behaviour()
-            choices = TranslationOptions(
-                request.without, not self._is_for_check, is_unbounded, symmetric=self._symmetric_sets()
-            )
+            choices = TranslationOptions(request.without, not isinstance(purpose, ForCheck), is_unbounded)
             choices = replace(choices, has_identifiers=isinstance(purpose, ForProof) and not purpose.keeps_sets)
             choices = replace(choices, unranked=request.unranked)
             self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
@@ -93,9 +81,7 @@ class Import:
             self._samples.explore(request.without)
             self._is_comparison_costly = self._samples.has_costly_state
             self._ranges = self._guess_ranges()
-            is_reported = bool(self._samples.reference.ambiguous)  # one warning is enough
-            finds_ties = self._is_for_check and not (is_reported or self._translation.ty.has_known_order())
-            self._style = Style(is_unbounded, self._choices.symmetric is not None, finds_ties, request.for_proof)
+            self._style = Style(is_unbounded, request.for_proof)
             self._write_with_set_fallback()
 
     def _write_with_set_fallback(self) -> None:
@@ -125,11 +111,11 @@ class Import:
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
-        """The warnings about the module and its translation so far. A search can add some."""
+        """The warnings about the module and its translation so far."""
         reference = self._samples.reference
         constants = self._translation.parameters.values
         with self._explaining_failures():
-            ties = reference.ambiguous or self._possible_ties or constants.ties(reference.choices)
+            ties = reference.ambiguous or constants.ties(reference.choices)
         weaker = (
             fairness.span for fairness in self._translation.fairness if self._is_for_user and not fairness.is_exact
         )
@@ -191,46 +177,6 @@ class Import:
                     smaller.finish_comparison()
                 return smaller.is_compared and smaller._protocol_texts == self._protocol_texts
         return False
-
-    def search_options(self, options: Options) -> Options:
-        """Return the options for a search of the spec, given those for the module."""
-        names = self.runs.property_names
-        known = options.known | {in_spec for in_spec, in_module in names.items() if in_module in options.known}
-        return replace(options, known=known, assumes_premises=not self.runs.translation.has_temporal_assumptions)
-
-    def run_search(self, search: Callable[[Spec, InstanceDecl], Verdict]) -> Verdict:
-        """Run a search on the spec, and return its verdict about the module. Repeat it if a guess was wrong."""
-        while True:
-            with self._errors_in_module():
-                verdict = search(self.loaded.spec, self.loaded.spec.instances[0])
-            with self._explaining_failures():
-                try:
-                    return self._add_left_out_notes(self.runs.rename_verdict(self.runs.confirm_verdict(verdict)))
-                except TranslationMismatch as mismatch:
-                    self._correct_guess(mismatch)
-                    self._write_until_agreement()
-
-    def _add_left_out_notes(self, verdict: Verdict) -> Verdict:
-        return replace(verdict, notes=(*self.runs.left_out_notes, *verdict.notes))
-
-    def _symmetric_sets(self) -> frozenset[Value] | None:
-        """Return the sets all of whose permutations are symmetries, or None if no symmetry is used."""
-        if not self._is_for_check or (word := self._model.config.symmetry) is None:
-            return None
-        self._model.formula_named(word)
-        group = self._samples.reference.value(word.text, {})
-        if not isinstance(group, frozenset) or not all(
-            isinstance(mapping, Function) or mapping == () for mapping in group
-        ):
-            raise BadConfiguration(f"`{word.text}` is not a set of permutations", word.span, "use `Permutations(S)`")
-        moves = [
-            {key: new for key, new in mapping.items() if key != new}
-            for mapping in group
-            if isinstance(mapping, Function)
-        ]
-        swaps = {frozenset(move) for move in moves if len(move) == 2}
-        orbits = {frozenset([key, *(other.get(key, key) for other in moves)]) for move in moves for key in move}
-        return frozenset(orbit for orbit in orbits if all(frozenset(pair) in swaps for pair in combinations(orbit, 2)))
 
     def _translate(self) -> None:
         self._translation = translate(self._model, self._choices)
@@ -309,14 +255,6 @@ class Import:
     def _correct_guess(self, mismatch: TranslationMismatch) -> None:
         """Change the guess that most likely causes an error. Raises Unsupported if none is left."""
         span = self._span_in_module(mismatch.span)
-        is_reported = bool(self._samples.reference.ambiguous)
-        if mismatch.is_tie and self._style.finds_ties and (is_reported or not self._style.has_unique_choices):
-            self._style, root = replace(self._style, finds_ties=False), self._model.modules.root
-            self._possible_ties.append(span or root.span(root.node))  # no further tie is found, so this must warn
-            return
-        if mismatch.is_tie and self._style.has_unique_choices:
-            self._style = replace(self._style, has_unique_choices=False)
-            return
         if mismatch.is_tie:
             message = "several values fit a `CHOOSE` or are folded here, and the translation cannot order their kinds"
             span = span or next(iter(self._samples.reference.ties), None)
@@ -420,20 +358,3 @@ class Import:
 def _without_instance(written: WrittenSpec) -> str:
     """Return the text of a spec before its instance, which comes last."""
     return written.text.rpartition("\ninstance ")[0] or written.text
-
-
-def import_as_fallback(request: Request, reason: Refusal | Unavailable) -> Import:
-    """Import a module that the direct evaluator cannot check, for the given `reason`.
-
-    If the import fails too, its error may be about a construct that only the translation lacks. So a refusal of the
-    direct evaluator is raised instead, unless both are at the same place. If that evaluator is only unavailable, the
-    import's error also says why a translation was needed.
-    """
-    try:
-        return Import(request)
-    except (Unsupported, UnsupportedProperty, TooLarge) as error:
-        if isinstance(reason, Refusal) and (reason.span is None or reason.span != error.span):
-            raise reason from None
-        if isinstance(reason, Unavailable):
-            error.restate(f"{error.message}; the module needs a translation, because {reason}", error.span)
-        raise

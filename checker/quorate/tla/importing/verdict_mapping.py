@@ -19,7 +19,7 @@ from quorate.tla.resolve.initial_claims import INITIAL_KIND
 from quorate.tla.translate.behaviour.properties import Kind
 from quorate.tla.translate.translation import Translation
 from quorate.tla.write.spec import WrittenSpec
-from quorate.verdict import Assurance, Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, Verdict, show
+from quorate.verdict import Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, show
 from quorate.verdict.agenda import NO_DEADLOCK, Item
 from quorate.verdict.check import ERROR_NAMES
 from quorate.verdict.notes import NoteKind, gap_note, note_text, notes_in
@@ -54,52 +54,6 @@ class VerdictMapper:
         return VerdictMapper(self._source, written, self.translation, samples or self._samples)
 
     # --- replay -------------------------------------------------------------------------------------
-
-    def confirm_verdict(self, verdict: Verdict) -> Verdict:
-        """Replay each counterexample of a verdict in the module. Raises TranslationMismatch or Difference.
-
-        A violation becomes unknown if the module cannot confirm it for a known reason, for example because its run is
-        unfair.
-        """
-        for result in (each for each in verdict.properties if each.status is Status.REACHED):
-            self._confirm_witness(result)
-        try:
-            results = tuple(
-                self.confirm_violation(result)
-                if result.status is Status.VIOLATED
-                else self._clear_false_vacuity(result)
-                for result in verdict.properties
-            )
-        except TranslationMismatch:
-            if verdict.cut == "interrupted":  # a mismatch would start the next search
-                raise KeyboardInterrupt from None
-            raise
-        unconfirmed = [
-            new.message for old, new in zip(verdict.properties, results, strict=True) if new.status is not old.status
-        ]
-        verdict = replace(verdict, properties=results)
-        if unconfirmed and not verdict.violations:
-            return replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=unconfirmed[0])
-        return verdict
-
-    def _confirm_witness(self, result: PropertyResult) -> None:
-        assert result.trace is not None
-        self._require_module_run(run := self._decode_states(result.trace))
-        if not self._samples.holds(self.written.properties[result.name].origin, run[-1]):
-            raise Difference(f"a witness of the translation does not satisfy `{result.name}` in the module")
-
-    def _clear_false_vacuity(self, result: PropertyResult) -> PropertyResult:
-        """Return the result without a wrong mark of vacuity.
-
-        A `WF` or an `SF` that holds because its action does not stay enabled is not vacuous, and neither is `~<>P`.
-        """
-        translated = self.written.properties.get(result.name)
-        is_whole = result.vacuous and not result.only_within_bounds and not self.translation.has_temporal_assumptions
-        return (
-            replace(result, vacuous=False, message="")
-            if translated and not translated.has_premise and is_whole
-            else result
-        )
 
     def confirm_violation(self, result: PropertyResult) -> PropertyResult:
         """Replay one counterexample, and return its result for the module.
@@ -232,22 +186,6 @@ class VerdictMapper:
     def origin(self, line: int) -> Span | None:
         """Return the place in the module from which a line of the spec comes."""
         return self.written.origins[line - 1] if line <= len(self.written.origins) else None
-
-    def rename_verdict(self, verdict: Verdict) -> Verdict:
-        """Return the verdict in the words of the module. It omits settings such as `a = a`."""
-        order = self.translation.model.order
-        constants = {
-            name: (constant.word, order.text(constant.value)) for name, constant in self.written.constants.items()
-        }
-        settings = (constants.get(name, (name, self._rename_elements(value))) for name, value in verdict.sizes)
-        sizes = tuple((name, value) for name, value in settings if name != value)
-        notes = tuple(map(advise_for_module, verdict.notes))
-        properties = tuple(map(self.with_module_name, verdict.properties))
-        agenda = tuple(map(self.with_module_name, verdict.agenda))
-        renamed: Verdict = self.rename_part(
-            replace(verdict, sizes=sizes, notes=notes, properties=properties, agenda=agenda)
-        )
-        return renamed
 
     @cached_property
     def property_names(self) -> Mapping[str, str]:

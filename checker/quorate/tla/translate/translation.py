@@ -43,7 +43,6 @@ from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.statements import Statement, Verb, variables_written, walk_statements
 from quorate.tla.translate.typed.terms import TRUE, Constant, Form, Term, subterms
 from quorate.tla.translate.typed.types import INT, SetOf, Type, Types
-from quorate.tla.values.forms import Value
 
 _MAX_PASSES = 60
 
@@ -65,7 +64,6 @@ class TranslationOptions:
     unbounded: bool = False
     cautious: bool = False
     max_action_depth: int = 4
-    symmetric: frozenset[Value] | None = None
     relaxed: frozenset[Span | None] = frozenset()
     for_proof: bool = False
     lemmas: frozenset[str] = frozenset()
@@ -136,7 +134,7 @@ def translate(model: Model, choices: TranslationOptions) -> Translation:
     while True:
         ty = Types(model.order, cautious=choices.cautious, for_proof=choices.for_proof)
         ty.asserts_keys = bool(model.free_settings) and not choices.cautious
-        parameters = Parameters(model, ty, choices.symmetric, choices.for_proof, candidates)
+        parameters = Parameters(model, ty, choices.for_proof, candidates)
         try:
             result = translate_until_stable(Translation(model, ty, parameters), choices)
         except Refusal:

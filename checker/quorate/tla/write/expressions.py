@@ -20,7 +20,6 @@ from quorate.tla.translate.typed.types import (
     Product,
     Seq,
     SetOf,
-    Sort,
     Tuple,
     Type,
     Types,
@@ -52,14 +51,10 @@ _SET_OPERATORS = {Form.UNION: ("union", P.SUM), Form.MINUS: ("minus", P.SUM), Fo
 class Style:
     """Options for writing a spec.
 
-    `unbounded`: numbers have no guessed ranges. `has_unique_choices`: `CHOOSE` is symmetric, and a tie fails. If it
-    `finds_ties`, a tie fails in each `CHOOSE` of the module among values other than numbers. `for_proof`: the keys of
-    functions have no guessed ranges either.
+    `unbounded`: numbers have no guessed ranges. `for_proof`: the keys of functions have none either.
     """
 
     unbounded: bool = False
-    has_unique_choices: bool = False
-    finds_ties: bool = False
     for_proof: bool = False
 
 
@@ -70,7 +65,6 @@ class ExpressionWriter:
     """Writes terms, and collects the types, definitions and constants that they need."""
 
     def __init__(self, ty: Types, names: Names, ranges: Ranges, style: Style) -> None:
-        self._has_unique_choices, self._finds_ties = style.has_unique_choices, style.finds_ties
         self._for_proof = style.for_proof
         self.ty = ty
         self.names = names
@@ -301,9 +295,6 @@ class ExpressionWriter:
                 left = self.code(args[0], INT).as_operand(max(precedence_of_sign, P.SUM))
                 right = self.code(args[1], INT).as_operand(P(precedence_of_sign + 1))
                 return Code(Group(left, f" {data}", Mark.GAP, right), precedence_of_sign)
-            case Form.CHOOSE if data is Choice.WRITTEN and self._finds_ties and term.type != INT:
-                with self.scope.block():
-                    return self._write_binder(ordering.exclude_greater_numbers(self.ty, term), is_unique=True)
             case Form.CHOOSE if data is not Choice.ANY and not self.ty.is_ordered(term.type):
                 candidates = sets.image([(name := term.binds[0], args[0])], name.term, args[1])
                 with suppress(ordering.InterleavedOrder):
@@ -360,10 +351,9 @@ class ExpressionWriter:
     def _write_binder(self, term: Term, *, is_unique: bool = False) -> Code:
         """Write a quantifier, a choice, an extreme, a sum or a fold.
 
-        A choice is written so that a tie fails if it `is_unique`, or must be symmetric.
+        A choice is written so that a tie fails if it `is_unique`.
         """
-        if (form := term.form) is Form.CHOOSE and self._has_unique_choices:
-            is_unique |= any(isinstance(member, Sort) for member in self.ty.all_members(term.type))
+        form = term.form
         word = "max" if is_unique else term.data if form is Form.EXTREME else form.name.lower()
         first = self.standalone_code(term.args[1], term.type).as_operand(P.IMPLIES) if form is Form.FOLD else ""
         bindings = [self.binding(term.binds[0], term.args[0])]

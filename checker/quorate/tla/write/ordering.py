@@ -29,30 +29,6 @@ def least_element(ty: Types, among: Term) -> Term:
     return logic.call_helper(ty, _LEAST_HELPER, {"items": among}, least)
 
 
-def exclude_greater_numbers(ty: Types, choice: Term) -> Term:
-    """Return the same choice, which only the least of its numbers fits. A tie among numbers is harmless."""
-    if INT[0] not in choice.type:
-        return choice
-
-    def rivals(items: Term) -> Term:
-        one, other = sets.element_name("one", items), sets.element_name("other", items)
-        numbers = sets.image(
-            [(other, items)], logic.as_type(other.term, INT), logic.has_member_type(other.term, INT[0])
-        )
-        is_least = logic.equality(ty, logic.as_type(one.term, INT), least_element(ty, numbers))
-        return sets.image(
-            [(one, items)], one.term, logic.implication(logic.has_member_type(one.term, INT[0]), is_least)
-        )
-
-    fitting = sets.image([(name := choice.binds[0], choice.args[0])], name.term, choice.args[1])
-    among = logic.call_helper(ty, "rivals", {"items": fitting}, rivals)
-    return (
-        sets.choose_element(sets.element_name("e", among), among, TRUE)
-        if sets.item_type(among) == choice.type
-        else choice
-    )
-
-
 def is_order_written(ty: Types) -> bool:
     """Whether `least_element` has spelled out the order.
 

@@ -6,7 +6,7 @@ from quorate.source import Span
 from quorate.tla.direct.model.graph import NAMES, Code, Node, all_reads
 from quorate.tla.direct.model.lowering import Env, Lowering, inner_quantifiers
 from quorate.tla.direct.model.statements import Mode
-from quorate.tla.errors import TooManyActions
+from quorate.tla.errors import TooLarge
 from quorate.tla.resolve.closures import Closure
 from quorate.tla.resolve.expressions import Definition, Expr, Level, Op
 
@@ -105,7 +105,7 @@ class Actions:
                 return lowering.statements.sequence(parts)
         if self.labels.setdefault(label, len(self.labels)) >= _MAX_LABELS:
             hint = "join some of them: `Step == TRUE /\\ (A \\/ B \\/ C)` is one action"
-            raise TooManyActions(f"the model has more than {_MAX_LABELS:,} actions", e.span, hint)
+            raise TooLarge(f"the model has more than {_MAX_LABELS:,} actions", e.span, hint)
         return g.node(
             Code.LABEL, self._step_statement(e, env), g.node(Code.TUPLE, *arguments), detail=self.labels[label]
         )

@@ -13,7 +13,6 @@ from quorate.tla.effects.printing import describe_unprinted
 from quorate.tla.errors import (
     BadModule,
     TooLarge,
-    UncheckedEffect,
     Unsupported,
     UntranslatedEffect,
     UntranslatedLevel,
@@ -263,7 +262,7 @@ class Lowering:
         self.values.update(passed := _passed_nodes(e, env))
         is_passed_one = not self._consequences.isdisjoint(walk_nodes(passed))
         if is_passed_one or any(map(has_consequence, walk_reachable(_with_operators(e, env)))):
-            raise UncheckedEffect.from_error(unprintable_error(error.message, e.span))
+            raise unprintable_error(error.message, e.span)
         return self.graph.literal(describe_unprinted(error.message))
 
     def _refuse_write_in_message(self, message: Expr, env: Env) -> None:

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from quorate.search.answer import End
 from quorate.search.extent import Extent
+from quorate.search.options import Options
 from quorate.tla.direct.model.possible import REACHABLE_KIND
 from quorate.tla.direct.model.system import ClaimLevel, System
 from quorate.tla.direct.results.replay import DEADLOCK_RESULT
@@ -100,6 +101,21 @@ def with_view(verdict: Verdict, system: System) -> Verdict:
 def with_exit(verdict: Verdict) -> Verdict:
     note = f"`{EXIT}` has ended the search at depth {verdict.census.depth:,}"
     return replace(verdict, depth_limit=EXIT, notes=(*verdict.notes, note))
+
+
+def without_compiled_code(verdict: Verdict, fault: str, options: Options) -> Verdict:
+    """Return the verdict of the reference's search, which has replaced the evaluator because of a `fault`.
+
+    That search decides no liveness, and misses the warnings about actions and premises that never occur.
+    """
+    note = f"the search is slow and uses no symmetry, because {fault}"
+    of_runs = [each for each in verdict.properties if each.kind == ClaimLevel.IN_RUNS.kind]
+    verdict = with_results(verdict, [replace(each, message=f"not checked: {fault}") for each in of_runs])
+    verdict = replace(verdict, notes=(*verdict.notes, note))
+    if verdict.assurance not in (*COVERED, Assurance.VIOLATED) or not (of_runs or options.denies_warnings):
+        return verdict
+    reason = f"{'liveness' if of_runs else '`deny-warnings`'} needs compiled code, but {fault}"
+    return mark_if_violated(replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=reason, error_free=None))
 
 
 def as_random_sample(verdict: Verdict, seed: int) -> Verdict:

@@ -1,6 +1,6 @@
 """Looks for a behaviour of the specification that violates a property, with the kernel for fair runs of `native/`.
 
-The specification and the negated property become *cases*: conjunctions, of which a run must satisfy one. The kernel
+The specification and the negated property become `Cases`, of which a run must satisfy one. The kernel
 answers the usual ones as queries about one graph. For `P ~> Q` with `WF_v(A)`, it looks for a run that begins in a
 state with P, avoids Q, and serves a weak group. Any other case gets an `Automaton`, and a graph of its own.
 """
@@ -16,11 +16,10 @@ from quorate.search.answer import End
 from quorate.search.options import Options
 from quorate.search.progress import OnProgress, Progress
 from quorate.support.budget import Stopwatch, stop_for
-from quorate.support.frozen import frozen
 from quorate.tla.direct.evaluator.interface import Runtime
 from quorate.tla.direct.evaluator.permutations import permute_value
-from quorate.tla.direct.model.automaton import Automaton
-from quorate.tla.direct.model.graph import NAMES, Code, Graph, Node
+from quorate.tla.direct.model.cases import Case, Cases, with_fairness
+from quorate.tla.direct.model.graph import NAMES, Code, Node
 from quorate.tla.direct.model.system import Claim, ClaimLevel, Roots, System
 from quorate.tla.direct.model.temporal import (
     AllOf,
@@ -29,9 +28,6 @@ from quorate.tla.direct.model.temporal import (
     Eventually,
     Fairness,
     Formula,
-    NormalForm,
-    conjuncts,
-    dnf_cases,
     find_premises,
 )
 from quorate.tla.direct.search.orbits import Orbits, SymmetryBroken
@@ -53,48 +49,21 @@ _ACTIONS = 4095  # as in model.h. The graph has the class of a step as its actio
 _TESTS = "step_class", "state_goals", "fairness"  # the members of `Roots` that have the tests of a batch
 
 
-@frozen
-class _Case:
-    """A run that starts to avoid the states with `avoid` in one with `begin`, which may have to be initial.
-
-    From some point on, all its states are `lasting`, and all its steps `allowed`. It never stays in `missed` for good.
-    """
-
-    fairness: tuple[Fairness, ...] = ()
-    others: tuple[Formula, ...] = ()
-    is_initial: bool = True
-    begin: tuple[Node, ...] = ()
-    avoid: Node | None = None
-    lasting: tuple[Node, ...] = ()
-    allowed: tuple[Node, ...] = ()
-    missed: Node | None = None
-
-    @property
-    def goals(self) -> list[Node]:
-        """The state predicates that the search must evaluate for this case."""
-        return [*self.begin, *self.lasting, *filter(None, (self.avoid, self.missed))]
-
-    def tests(self, rename: Callable[[Node], Node] = lambda n: n) -> tuple[object, ...]:
-        """Return all that distinguishes the cases of a batch, with the images of the tests."""
-        fields = self.begin, [self.avoid], self.lasting, self.allowed, [self.missed]
-        return self.is_initial, *(tuple(n and rename(n) for n in nodes) for nodes in fields)
-
-
 @dataclass
 class _Batch:
     """Cases that share a graph, each with its claim. A case without a claim is one of the specification alone."""
 
     fairness: tuple[Fairness, ...]
     others: tuple[Formula, ...]
-    cases: list[tuple[Claim | None, _Case]] = field(default_factory=list)
+    cases: list[tuple[Claim | None, Case]] = field(default_factory=list)
     goals: dict[Node, None] = field(default_factory=dict)
     allowed: dict[Node, None] = field(default_factory=dict)
 
-    def can_add(self, case: _Case) -> bool:
+    def can_add(self, case: Case) -> bool:
         fits = len({*self.goals, *case.goals}) <= MAX_GOALS and len({*self.allowed, *case.allowed}) <= _MAX_STEP_TESTS
         return fits and (self.fairness, self.others) == (case.fairness, case.others)
 
-    def add(self, claim: Claim | None, case: _Case) -> None:
+    def add(self, claim: Claim | None, case: Case) -> None:
         self.cases.append((claim, case))
         self.goals |= dict.fromkeys(case.goals)
         self.allowed |= dict.fromkeys(case.allowed)
@@ -102,7 +71,7 @@ class _Batch:
     def goal_mask(self, *goals: Node | None) -> int:
         return sum(1 << number for number, each in enumerate(self.goals, FIRST_GOAL) if each in goals)
 
-    def query_for(self, case: _Case) -> NativeQuery:
+    def query_for(self, case: Case) -> NativeQuery:
         failed = sum(1 << number for number, each in enumerate(self.allowed) if each in case.allowed)
         excluded = [bool(step_class & failed) for step_class in range(_ACTIONS)]
         begin, lasting = self.goal_mask(*case.begin), self.goal_mask(*case.lasting)
@@ -170,20 +139,18 @@ class FairRunSearch:
         self.behaviour: Lasso | None = None
         self.vacuous = set[Claim]()
         self.max_depth = system.find_max_depth(runtime.evaluate_constant)
-        forms = NormalForm(system.graph, system.model.order, runtime.evaluate_constant)
-        self._bindings = forms.bindings
-        assumed = [forms.convert(each, is_positive=True) for each in system.assumed]
+        cases = Cases(system, runtime.evaluate_constant)
+        self._bindings = cases.bindings
         self._batches: list[_Batch] = []
         for claim in claims if is_test else (None, *claims):
-            negated = [forms.convert(claim.formula, is_positive=False)] if claim else []
-            cases = dnf_cases(AllOf((*assumed, *negated)))
-            for each in cases:
-                self._add_case(claim, _case_of(self._graph, each))
+            found = cases.of_violation(claim)
+            for case in found:
+                self._add_case(claim, case)
             # A constant premise has been evaluated, and is true if a case is left.
-            if claim and any(premise.reads & ~NAMES or not cases for premise in find_premises(claim.formula)):
+            if claim and any(premise.reads & ~NAMES or not found for premise in find_premises(claim.formula)):
                 self.vacuous.add(claim)
 
-    def _add_case(self, claim: Claim | None, case: _Case) -> None:
+    def _add_case(self, claim: Claim | None, case: Case) -> None:
         if case.others and self.max_depth is not None:  # the moves of an automaton would count as steps
             message = 'with liveness of this form, no constraint can read `TLCGet("level")`'
             raise Unsupported(message, claim.span if claim else None, "count the steps in a variable")
@@ -289,7 +256,7 @@ class FairRunSearch:
             images = stored.orbits.images
             for place, row in enumerate(states):
                 states[place] = tuple(permute_value(each, images[graph.permutation_at(place)]) for each in row)
-        return _remove_stuttering(states, run[1])
+        return remove_stuttering(states, run[1])
 
     @contextmanager
     def _explore_states(self, batch: _Batch, options: Options, progress: OnProgress) -> Iterator[AllStates]:
@@ -313,27 +280,13 @@ class FairRunSearch:
 
     def _batch_model(self, batch: _Batch) -> tuple[Roots, list[Node], list[Fairness]]:
         """Return the roots, the variables and the fairness for a batch, with an automaton if it needs one."""
-        g, system, fairness = self._graph, self._system, [*batch.fairness]
+        g, system = self._graph, self._system
         roots = with_goals(system, system.roots(), [Goal(ClaimLevel.IN_STATES, each) for each in batch.goals])
-        variables = [*system.variables]
-        if batch.others:
-            automaton = Automaton(g, batch.others)
-            stutters = g.unchanged(g.node(Code.TUPLE, *variables))
-            keeps = system.lowering.statements.sequence(g.node(Code.KEEP, each) for each in variables)
-            roots = roots._replace(
-                initial=g.node(Code.ALL, g.node(Code.ASSIGN, automaton.variable, g.literal(0)), roots.initial),
-                next=automaton.product(g.node(Code.ANY, roots.next, keeps)),
-                step_constraints=[g.disjunction([stutters, each]) for each in roots.step_constraints],
-            )
-            variables.append(automaton.variable)
-            fairness += automaton.fairness()
+        roots, variables, fairness = with_fairness(system, roots, batch.fairness, batch.others)
         for number, test in enumerate(batch.allowed):
             bit = g.node(Code.CASE, test, g.literal(0), g.literal(1 << number))
             roots = roots._replace(step_class=g.node(Code.PLUS, roots.step_class, bit))
-        conditions = [
-            g.node(Code.LIST, each.is_enabled, each.is_taken, detail=int(each.is_strong)) for each in fairness
-        ]
-        return roots._replace(fairness=conditions), variables, fairness
+        return roots, variables, fairness
 
     def _definedness_goals(self, batch: _Batch) -> Iterator[Goal]:
         """Yield goals that are never found, but evaluate each part of the formulas."""
@@ -356,41 +309,7 @@ def _atoms_in(formula: Formula) -> Iterator[Atom]:
             yield from (atom for each in formula.parts for atom in _atoms_in(each))
 
 
-def _case_of(g: Graph, formulas: Sequence[Formula]) -> _Case:
-    """Sort a conjunction of formulas into the fields of a case. Those that fit no field become `others`."""
-    case, others = _Case(), list[Formula]()
-    for formula in formulas:
-        match formula:
-            case Fairness():
-                case = replace(case, fairness=(*case.fairness, formula))
-            case Eventually(Always(Atom(test, None))):
-                case = replace(case, lasting=(g.conjunction([*case.lasting, test]),))
-            case Eventually(Always(Atom(test, True))):
-                case = replace(case, allowed=(g.conjunction([*case.allowed, test]),))
-            case Always(Eventually(Atom(test, None))) if case.missed is None:
-                case = replace(case, missed=g.negation(test))
-            case Always(Eventually(Atom(test, None))):
-                case = replace(case, fairness=(*case.fairness, Fairness(g.negation(test), g.false)))
-            case Always(Eventually(Atom(test, False))):
-                case = replace(case, fairness=(*case.fairness, Fairness(g.true, test)))
-            case _:
-                others.append(formula)
-    is_later = len(others) == 1 and isinstance(others[0], Eventually)
-    now, stays = list[Node](), list[Node]()
-    for formula in conjuncts(others[0].part) if is_later and isinstance(others[0], Eventually) else others:
-        match formula:
-            case Atom(test, None):
-                now.append(test)
-            case Always(Atom(test, None)):
-                stays.append(test)
-            case _:
-                return replace(case, others=tuple(others))
-    begin = (g.conjunction(now),) * bool(now)
-    avoid = g.negation(g.conjunction(stays)) if stays else None
-    return replace(case, is_initial=not is_later, begin=begin, avoid=avoid)
-
-
-def _remove_stuttering(states: Sequence[tuple[Value, ...]], loop_from: int) -> Lasso:
+def remove_stuttering(states: Sequence[tuple[Value, ...]], loop_from: int) -> Lasso:
     """Return the lasso without repeated states. An automaton can move while the variables stay."""
     kept = [i for i, state in enumerate(states) if i == 0 or not is_same(state, states[i - 1])]
     return Lasso([states[i] for i in kept], sum(i <= loop_from for i in kept) - 1)

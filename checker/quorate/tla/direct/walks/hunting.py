@@ -7,6 +7,7 @@ do not depend on the heap, and stay valid.
 import ctypes
 from collections.abc import Iterable, Sequence
 from functools import cached_property
+from pathlib import Path
 from random import Random
 
 from quorate.bounds import Constraint
@@ -24,8 +25,8 @@ from quorate.search.options import Options
 from quorate.search.progress import OnProgress
 from quorate.support.budget import Budget, Stopped
 from quorate.tla.direct.evaluator.interface import Row, Runtime
-from quorate.tla.direct.model.graph import all_reads
-from quorate.tla.direct.model.system import ClaimLevel, System
+from quorate.tla.direct.model.graph import Node, all_reads
+from quorate.tla.direct.model.system import ClaimLevel, Roots, System
 from quorate.tla.direct.search.safety import FIRST_GOAL, Goal, with_goals
 from quorate.tla.direct.walks.features import MAX_KEYS, Features
 
@@ -42,10 +43,10 @@ def sampled_states(runtime: Runtime, search: Search, seed: int) -> list[Row]:
     return [runtime.unpack(search.state(number)) for number in chosen]
 
 
-def build_hunt_library(budget: Budget) -> ctypes.CDLL:
+def build_hunt_library(budget: Budget, source: Path = SOURCE) -> ctypes.CDLL:
     """Compile and load the C library with the searches of a hunt. Raises Unavailable and Stopped."""
     with compile_errors_as_unavailable():
-        return build(kernels.runtime_job(SOURCE), budget)
+        return build(kernels.runtime_job(source), budget)
 
 
 class ModuleWalks(NoveltyWalks):
@@ -81,11 +82,12 @@ class ModuleWalks(NoveltyWalks):
         self.load()
 
     def load(self) -> None:
-        """Loads the model into an empty runtime."""
+        """Load the model into an empty runtime."""
         system, features = self._system, self._features
         actions = system.steps_by_label(is_simulation=self._is_simulation)
         roots = with_goals(system, system.roots(), self._goals)._replace(actions=actions)
-        self.runtime.load_model(system.root_node(roots), system.variables, len(self.subjects))
+        roots, variables = self.extend_model(roots)
+        self.runtime.load_model(system.root_node(roots), variables, len(self.subjects))
         parts = (
             (
                 (part.variable, field, type(part.initial) is int),
@@ -96,6 +98,10 @@ class ModuleWalks(NoveltyWalks):
         self.runtime.set_feature_parts(features.nodes, parts)
         self._packed: dict[int, bytes] = {}
         self._bytes_after_load = self.runtime.bytes_used
+
+    def extend_model(self, roots: Roots) -> tuple[Roots, Sequence[Node]]:
+        """Return the roots and the variables to load."""
+        return roots, self._system.variables
 
     def is_heap_full(self, free_bytes: int) -> bool:
         """Whether it is time to empty the heap, if so many bytes were free at the start."""
@@ -140,16 +146,20 @@ class ModuleWalks(NoveltyWalks):
 
 
 class ModuleHunter(Hunter):
+    """The rounds of a hunt in a module. Give it a walker to `use` before it runs."""
+
     walker: ModuleWalks
 
-    def __init__(self, walker: ModuleWalks, plan: Hunt, options: Options, progress: OnProgress) -> None:
+    def __init__(self, system: System, plan: Hunt, options: Options, progress: OnProgress) -> None:
         super().__init__(plan, options, progress)
+        self.taken = self.discovered = (0,) * len(system.actions.labels)
+
+    def use(self, walker: ModuleWalks) -> None:
         self.walker = walker
         self.starts = walker.starts if len(walker.starts) <= MAX_STARTS else None
-        self.taken = self.discovered = (0,) * walker.actions
-        self._has_ended = False
 
     def run(self) -> End:
+        self._has_ended = False
         with self.walker.runtime.accelerator.compile_in_background():
             return super().run()
 

@@ -15,24 +15,46 @@ from quorate.search.walks import Walks, extent_of_walks
 from quorate.tla.direct.evaluator.interface import Kernel, Row, Runtime
 from quorate.tla.direct.results.findings import census_of, confirm_runs
 from quorate.tla.direct.results.unfinished import UnfinishedTests
-from quorate.tla.direct.results.verdicts import COVERED, extent_after_errors, mark_if_violated, with_safety_results
+from quorate.tla.direct.results.verdicts import (
+    COVERED,
+    extent_after_errors,
+    mark_if_violated,
+    with_results,
+    with_safety_results,
+)
 from quorate.tla.direct.search.stages import Searches
+from quorate.tla.direct.walks.fair_hunting import NOT_VIOLATED, FairHunter, hunt_in_turns
 from quorate.tla.direct.walks.hunting import ModuleHunter, ModuleWalks, build_hunt_library, sampled_states
 from quorate.tla.direct.walks.simulation import Simulation
-from quorate.verdict import Status, Verdict
+from quorate.verdict import PropertyResult, Status, Verdict
 
 _STATES_BESIDE_WALKS = 1 << 14
 
 
-def hunt_safety(searches: Searches, verdict: Verdict, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
-    """Hunt for violations of safety."""
+def hunt_module(searches: Searches, verdict: Verdict, plan: Hunt, options: Options, progress: OnProgress) -> Verdict:
+    """Hunt for violations of safety, and in turns for fair runs that violate liveness."""
+    system, of_runs = searches.system, list[PropertyResult]()
 
     def hunt(walker: ModuleWalks) -> tuple[Answer, Extent]:
-        hunter = ModuleHunter(walker, plan, options, progress)
-        answer = hunter.build_answer(hunter.run())
-        return answer, extent_of_hunt(answer, options)
+        hunter = ModuleHunter(system, plan, options, progress)
+        hunter.use(walker)
+        if system.liveness_claims:
+            with searches.open_runtime(Kernel.WALKS, options) as runtime:
+                stage = stage_progress(progress, "fair runs")
+                fair = FairHunter(system, searches.reference, runtime, walker.starts, plan, options, stage)
+                answer = hunt_in_turns(hunter, fair)
+                searches.flagged.add_from(runtime)
+            of_runs.extend(fair.results())
+        else:
+            answer = hunter.build_answer(hunter.run())
+        return answer, extent_after_errors(extent_of_hunt(answer, options), of_runs)
 
-    return _walk(searches, verdict, options, progress, plan.seed, hunt, is_simulation=False)
+    verdict = _walk(searches, verdict, options, progress, plan.seed, hunt, is_simulation=False)
+    verdict = mark_if_violated(with_results(verdict, of_runs))
+    if verdict.violations or not (hunted := [each.name for each in of_runs if each.message == NOT_VIOLATED]):
+        return verdict
+    note = f"the hunt found no fair run that violates {', '.join(hunted)}, which proves nothing"
+    return replace(verdict, notes=(*verdict.notes, note))
 
 
 def simulate_safety(

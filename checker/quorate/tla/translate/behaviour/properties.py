@@ -54,8 +54,7 @@ class Property:
     """The part of the module's property `origin` that has one kind, and the same assumptions.
 
     One that `is_initial` is an invariant which is false only in initial states. A finite run violates one that
-    `needs_behaviour` only if it can be continued to a behaviour of the specification. Unless it `has_premise`,
-    only the translation has one: that a fair action stays enabled, or the P of `~<>P`.
+    `needs_behaviour` only if it can be continued to a behaviour of the specification.
     """
 
     kind: Kind
@@ -66,7 +65,6 @@ class Property:
     assumptions: list[Literal] = field(default_factory=list)
     is_initial: bool = False
     needs_behaviour: bool = False
-    has_premise: bool = False
 
     @property
     def suffix(self) -> str:
@@ -143,7 +141,6 @@ def translate_temporal(
             target = Property(kind, name + suffix, name, formula.expr.span, [], assumptions, suffix == _INITIAL_SUFFIX)
             parts.append(target)
         target.goals.append(goal)
-        target.has_premise |= not (clause.is_fairness or goal.literal.formula == FALSE)
         target.needs_behaviour |= kind is not Kind.LIVENESS and not is_written_as_safety(conjunct)
     if len(parts) == 1 and not (parts[0].is_initial and formulas.parameters.for_proof):  # it would read as an invariant
         parts[0].word = name

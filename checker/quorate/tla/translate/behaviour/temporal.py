@@ -41,12 +41,11 @@ class Literal:
 
 @frozen
 class Clause:
-    """For all values of the bound names, one of the literals is true. One that `is_fairness` is a `WF` or an `SF`."""
+    """For all values of the bound names, one of the literals is true."""
 
     bounds: tuple[tuple[Local, Term], ...]
     literals: tuple[Literal, ...]
     span: Span | None
-    is_fairness: bool = False
 
     def literals_in(self, *modes: Mode) -> list[Literal]:
         return [literal for literal in self.literals if literal.mode in modes]
@@ -108,7 +107,7 @@ class NormalForm:
                 outer, inner = modes if op is Op.STRONG_FAIRNESS else modes[::-1]
                 enabled = derive(outer, derive(inner, Expr(Op.ENABLED, args, span, formula.expr.data)))
                 whole = formula.derive(Op.IMPLIES, enabled, derive(Op.ALWAYS, derive(Op.EVENTUALLY, *args)))
-                return [replace(clause, is_fairness=positive) for clause in self.clauses(whole, positive)]
+                return self.clauses(whole, positive)
         raise _nesting_error(span)
 
     def _non_temporal_clauses(self, formula: Closure, positive: bool) -> list[Clause]:

@@ -25,7 +25,7 @@ from quorate.tla.translate.operations.reductions import reduce_fold
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.definedness import strict_operands, with_operands
 from quorate.tla.translate.typed.substitution import Substitution
-from quorate.tla.translate.typed.terms import FALSE, TRUE, UNDEFINED, Choice, Form, Local, Term, number
+from quorate.tla.translate.typed.terms import FALSE, TRUE, UNDEFINED, Form, Local, Term, number
 from quorate.tla.translate.typed.types import BOOL, INT, Enum, SetOf, Types, find_member, is_inhabited
 
 _RELATIONS = {Op.SUBSET_EQ: Form.SUBSET, Op.INTERSECTION: Form.INTERSECT, Op.DIFFERENCE: Form.MINUS}
@@ -271,7 +271,7 @@ class Formulas(Context):
                 test = self.formula(body) if name.type else TRUE
                 if op is Op.CHOOSE or op is Op.FILTER:
                     return (
-                        sets.choose_element(name, among, test, Choice.WRITTEN)
+                        sets.choose_element(name, among, test)
                         if op is Op.CHOOSE
                         else sets.image([(name, among)], name.term, test)
                     )

@@ -33,8 +33,8 @@ from quorate.tla.values.forms import Function, ModelValue, Value, entries
 class Parameters:
     """Decides which settings stay parameters of the spec, and translates their values.
 
-    A set of model values becomes a sort. A number, a Boolean or a value made of sorts becomes a constant. With
-    `symmetric`, only these sets become sorts. `fixed` has all other settings, and the parameters on whose values the
+    A set of model values becomes a sort. A number, a Boolean or a value made of sorts becomes a constant.
+    `fixed` has all other settings, and the parameters on whose values the
     spec depends in other ways. `inhabited` has the ranges that must not be empty. The settings that are `identifiers`
     become sorts too, but their elements do not become constants. The model's free settings can also be sets of numbers,
     values made of identifiers, and functions.
@@ -44,7 +44,6 @@ class Parameters:
         self,
         model: Model,
         ty: Types,
-        symmetric: frozenset[Value] | None,
         for_proof: bool,
         identifiers: Collection[Definition] = (),
     ) -> None:
@@ -58,7 +57,7 @@ class Parameters:
         self._terms: dict[Definition, Term | None] = {}
         self._elements: dict[Value, Term] = {}
         self._settings = {setting: self._setting_value(setting) for setting in model.settings}
-        self._sort_named = dict(self._choose_sorts(symmetric))
+        self._sort_named = dict(self._choose_sorts())
         self._model_value_sorts = [*self._sort_named.values()]
         self._sort_named |= {
             setting: Constant(setting.name, self._settings[setting] or frozenset(), setting.span)
@@ -86,7 +85,7 @@ class Parameters:
     def _setting_value(self, definition: Definition) -> Value | None:
         return None if definition.parameters else self.values.value(Closure(definition.body, {}))
 
-    def _choose_sorts(self, symmetric: frozenset[Value] | None) -> Iterable[tuple[Definition, Constant]]:
+    def _choose_sorts(self) -> Iterable[tuple[Definition, Constant]]:
         """Yield the disjoint sets of model values that become sorts, the largest first.
 
         A set that other settings partition does not become one.
@@ -95,7 +94,6 @@ class Parameters:
             definition: value
             for definition, value in self._settings.items()
             if isinstance(value, frozenset) and value and all(isinstance(item, ModelValue) for item in value)
-            if symmetric is None or value in symmetric
         }
         taken, words = set[Value](), set[str]()
         for definition, value in sorted(candidates.items(), key=lambda pair: -len(pair[1])):

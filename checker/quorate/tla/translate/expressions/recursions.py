@@ -21,7 +21,6 @@ from quorate.tla.translate.typed.terms import (
     FALSE,
     TRUE,
     UNDEFINED,
-    Choice,
     Form,
     Local,
     Routine,
@@ -115,7 +114,7 @@ def _traversals(ty: Types, parameter: Local, is_done: Term, rest: Term) -> Itera
 
 def _set_traversals(ty: Types, whole: Term, is_done: Term, rest: Term) -> Iterator[_Traversal]:
     item = sets.element_name("item", whole)
-    chosen = sets.choose_element(item, whole, TRUE, Choice.WRITTEN)
+    chosen = sets.choose_element(item, whole, TRUE)
     meanings = [(chosen, item.term)]
 
     def is_term(term: Term, expected: Term) -> bool:

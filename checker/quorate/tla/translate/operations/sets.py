@@ -220,7 +220,7 @@ def _interval_bound(term: Term, settings: Mapping[Constant, Any] = _CONFIGURED) 
 # --- loops ------------------------------------------------------------------------------------------
 
 
-def choose_element(name: Local, among: Term, condition: Term, choice: Choice = Choice.FIRST) -> Term:
+def choose_element(name: Local, among: Term, condition: Term) -> Term:
     """Return a `CHOOSE`. A greatest or least number is written as such, which proofs understand."""
     if not name.type:
         return UNDEFINED
@@ -229,7 +229,7 @@ def choose_element(name: Local, among: Term, condition: Term, choice: Choice = C
         if test.form is Form.COMPARE and test.data in ("<=", ">=") and {side.data for side in test.args} == {*names}:
             word = "max" if (test.data == ">=") == (test.args[0].data is name) else "min"
             return Term(Form.EXTREME, INT, (among,), word, (name,))
-    return Term(Form.CHOOSE, name.type, (among, condition), choice, (name,))
+    return Term(Form.CHOOSE, name.type, (among, condition), Choice.FIRST, (name,))
 
 
 def choose_any(name: Local, among: Term, condition: Term) -> Term:

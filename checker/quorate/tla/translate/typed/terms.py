@@ -46,9 +46,9 @@ class Form(Enum):
 
 
 class Choice(Enum):
-    """Which of its candidates a CHOOSE term takes. One that is WRITTEN in a module takes the first, too."""
+    """Which of its candidates a CHOOSE term takes."""
 
-    FIRST, WRITTEN, ANY = auto(), auto(), auto()
+    FIRST, ANY = auto(), auto()
 
 
 @dataclass(eq=False)

@@ -382,12 +382,6 @@ class Types:
         key = self.order.sort_key(Function(dict.fromkeys(member.fields, 0)) if isinstance(member, Record) else example)
         return key, key
 
-    def has_known_order(self) -> bool:
-        """Whether all strings and names of fields are known to have the order that they have in TLC."""
-        fields = (key[1] for key in self._table if isinstance(key, tuple))
-        words = self.order.sorted({*self._enums, *fields})
-        return not self.order.has_k_subsets and self.order.is_known_ascending(words)
-
     def is_ordered(self, type_: Type) -> bool:
         """Whether `choose` of a spec follows the `order`. It tries `none` first, and compares maps entry by entry."""
         members = sorted(type_, key=lambda member: (member != self.sentinel(type_), self.order_bounds(member)))

@@ -108,12 +108,63 @@ static void test_step(Machine *m, const Rest *rest UNUSED)
     first_cut(m, roots.step_constraints);
 }
 
+/* Makes the next steps serve a fairness condition. As in `emit_step`, its strength stands for the action. */
+static void serve_condition(Worker *w, uint32_t number)
+{
+    w->leader = (uint32_t)roots.fairness->parts[number]->detail;
+    w->group = number + 1;
+}
+
+/* Offers a step once for each fairness condition that it serves. */
+static void offer_fair_step(Machine *m, const Rest *rest)
+{
+    const Task *t = (const Task *)rest;
+    t->worker->offered.action = m->label ? (uint16_t)m->label->detail : 0;
+    for (uint32_t i = 0; i < roots.fairness->count; i++) {
+        if (!t->fairness[i] || !test(m, roots.fairness->parts[i]->b)) continue;
+        serve_condition(t->worker, i);
+        offer_step(m, rest);
+    }
+}
+
+/* A condition can be enabled by a step that the model lacks, so each enabled one is also reported as a cut step. */
+static void take_fair_steps(Machine *m, void *task)
+{
+    Task *t = task;
+    bool is_any_enabled = false;
+    load_state_registers(m, t->state, NULL);
+    t->fairness = (uint8_t *)reserve_words(m, roots.fairness->count);
+    m->top += roots.fairness->count;
+    for (uint32_t i = 0; i < roots.fairness->count; i++) {
+        if (!(t->fairness[i] = test(m, roots.fairness->parts[i]->a))) continue;
+        is_any_enabled = true;
+        serve_condition(t->worker, i);
+        t->worker->visit_cut(t->worker);
+    }
+    if (is_any_enabled) execute(m, roots.next, &t->rest);
+}
+
+/* Fairness belongs to formulas and not to actions, so this lists the fair steps of the whole relation. */
+static void expand_fair_steps(Worker *w, const State *s)
+{
+    Offers offers = {.task = {{offer_fair_step}, .worker = w, .state = s}};
+    if (!is_error(w, run_job(true, take_fair_steps, &offers))) return;
+    undefined(w, ERROR, 0);
+    if (run_job(true, take_module_steps, &(Task){{test_step}, .state = s})) return; /* the hunt for safety shows it */
+    w->group = UNDEFINED_GROUP;
+    emit(w, 0, 0, s);
+}
+
 /* Offers the steps of an action. It can fail in a branch that the whole relation does not reach, so the latter decides
  * on errors. */
 static inline void expand_action(Worker *w, uint32_t action, const State *s)
 {
     if (action >= roots.actions->count) return;
     picks = (Picks){.worker = w};
+    if (w->visit_cut) { /* only a hunt for liveness sets it, and then asks for one action */
+        expand_fair_steps(w, s);
+        return;
+    }
     Offers offers = {.task = {{offer_step}, .worker = w, .state = s, .action = action}};
     if (!is_error(w, run_job(true, take_action_steps, &offers))) return;
     if (is_error(w, run_job(true, take_module_steps, &(Task){{test_step}, .state = s}))) undefined(w, ERROR, action);

@@ -1,4 +1,4 @@
-"""A module's evaluator is chosen before the search, and no option for speed or memory has a part in that."""
+"""A module has one meaning, with each option for speed or memory, and without a compiler."""
 
 import json
 import shlex
@@ -6,9 +6,12 @@ from pathlib import Path
 
 import pytest
 import quorate
+from quorate.check.modules import ModuleInstance
 from quorate.cli import run
 from quorate.native import build
+from quorate.search.options import Options
 from quorate.tla.direct.evaluator.interface import NoValue
+from quorate.tla.request import Request
 from quorate.verdict import Outcome
 
 from tests.entry_points import WAYS, exit_code, run_through
@@ -22,7 +25,6 @@ SHARED_TREE = (
     "VARIABLES x, n\nInit == x = 0 /\\ n = 0\nNext == x' = <<x, x>> /\\ n' = n + 1\nI == n < 40\n-- INVARIANT I"
 )
 MODULES = {
-    # In a translation, integers do not overflow, and no value contains one of its own type.
     "overflow": (COUNTER + "Large == x * 1000000000 >= 0\n-- INVARIANT Large", "", 1),
     "nesting": (
         "VARIABLE x\nInit == x = <<>>\nNext == Len(x) = 0 /\\ x' = <<x>>\nI == Len(x) < 2\n-- INVARIANT I",
@@ -53,17 +55,12 @@ def check(text: str, options: str = "") -> tuple[int, dict]:
     return code, json.loads(Path("verdict.json").read_text())["verdicts"][0]
 
 
-def is_translation(verdict: dict) -> bool:
-    return any("translation was searched" in note for note in verdict["notes"])
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("name", MODULES)
 def test_no_option_for_speed_or_memory_changes_the_exit_code(name):
     text, needed, expected = MODULES[name]
     for option in OPTIONS:
-        code, verdict = check(text, f"{needed} {option}")
-        assert (code, is_translation(verdict)) == (expected, False), option
+        assert check(text, f"{needed} {option}")[0] == expected, option
 
 
 @pytest.mark.parametrize("option", ["--hash-compact", "--symmetry", "--engine bmc", "--disk states"])
@@ -79,11 +76,49 @@ def test_the_api_keeps_the_meaning_too():
 
 
 @pytest.mark.parametrize("compiler", [None, build.Compiler(("false",), "broken")])
-def test_without_a_working_compiler_the_translation_is_searched(compiler, monkeypatch, capsys):
+def test_without_a_working_compiler_the_reference_searches(compiler, monkeypatch, capsys):
     monkeypatch.setattr(build, "find_compiler", lambda: compiler)
-    code, verdict = check(COUNTER)
-    assert (code, verdict["census"]["states"]) == (0, 4) and is_translation(verdict)
-    assert "translation was searched" in capsys.readouterr().out
+    code, verdict = check(COUNTER, "--disk states")
+    assert (code, verdict["census"]["states"], verdict["engine"]) == (0, 4, "interpreter")
+    assert "the search is slow" in (output := capsys.readouterr().out) and "`--disk` is ignored" in output
+
+
+@pytest.fixture
+def _without_compiler(monkeypatch):
+    monkeypatch.setattr(build, "find_compiler", lambda: None)
+
+
+@pytest.mark.usefixtures("_without_compiler")
+@pytest.mark.parametrize("name", ["overflow", "nesting", "postcondition"])
+def test_safety_has_the_same_exit_code_without_a_compiler(name):
+    assert check(MODULES[name][0])[0] == MODULES[name][2]
+
+
+@pytest.mark.usefixtures("_without_compiler")
+@pytest.mark.parametrize(
+    ("options", "expected"), [("", 4), ("--depth 9", 4), ("--no-liveness", 0), ("--invariant x<2", 1)]
+)
+def test_liveness_is_unknown_without_a_compiler(options, expected, capsys):
+    assert check(MODULES["without"][0], options)[0] == expected
+    assert expected != 4 or "liveness needs compiled code" in " ".join(capsys.readouterr().out.split())
+
+
+@pytest.mark.usefixtures("_without_compiler")
+def test_without_a_compiler_no_missed_warning_lets_a_check_pass():
+    module = ModuleInstance(Request(written(Path(), COUNTER)))
+    assert module.check(Options(denies_warnings=True)).verdict.outcome is Outcome.UNKNOWN
+
+
+@pytest.mark.usefixtures("_without_compiler")
+@pytest.mark.parametrize("command", ["hunt", "check --dump=s.json", "check --dot=s.dot", "check --coverage"])
+def test_what_needs_a_compiler_says_so(command, capsys):
+    assert run([*command.split(), written(Path(), COUNTER)]) == 2
+    assert "Q0714" in (output := capsys.readouterr().err) and "ziglang" in output
+
+
+@pytest.mark.usefixtures("_without_compiler")
+def test_a_simulation_needs_no_compiler():
+    assert quorate.load(written(Path(), MODULES["overflow"][0])).simulate().outcome is Outcome.VIOLATED
 
 
 @pytest.mark.slow
@@ -96,7 +131,7 @@ def test_a_limit_in_the_search_gives_unknown(way, tmp_path):
 
 
 @pytest.mark.parametrize("search", ["decide", "hunt", "simulate"])
-def test_a_failure_of_the_evaluator_is_not_hidden_by_the_translation(search, monkeypatch):
+def test_a_failure_of_the_evaluator_gives_unknown(search, monkeypatch):
     def fail(*_):
         raise NoValue
 
