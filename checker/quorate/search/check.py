@@ -41,7 +41,7 @@ from quorate.search.interpreted.excluded_starts import (
     with_findings,
 )
 from quorate.search.interpreted.hidden_deadlocks import hidden_deadlock_reason
-from quorate.search.interpreted.history_errors import search_interpreter
+from quorate.search.interpreted.history_errors import needed_for_sends, search_interpreter
 from quorate.search.interpreted.reference import INTERPRETER
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.liveness.proving.scope import observed_bounds
@@ -154,9 +154,15 @@ def _confirm_verdict(task: _InstanceCheck, answer: Answer, liveness: LivenessRes
     lacks_deadlock = task.wants_deadlock and not problem.deadlock
     if lacks_deadlock and task.decl.names_deadlock:
         verdict = with_unchecked_deadlock(verdict)
-    if _omission_notes(task, answer) or (lacks_deadlock and _has_partial_terminal(task.spec)):
+    if _omits_errors_of_sends(task, answer) or (lacks_deadlock and _has_partial_terminal(task.spec)):
         verdict = replace(verdict, error_free=None, error_free_but_liveness=False)
     return replace(verdict, agenda=task.agenda)
+
+
+def _omits_errors_of_sends(task: _InstanceCheck, answer: Answer) -> bool:
+    """Return whether a complete search may have missed a message with a field out of range."""
+    stored = {variable.name for variable in task.problem.interpreter.spec.variables}
+    return bool(_omission_notes(task, answer)) and not needed_for_sends(task.spec, task.decl) <= stored
 
 
 def _omission_notes(task: _InstanceCheck, answer: Answer) -> tuple[str, ...]:

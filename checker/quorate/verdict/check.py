@@ -139,6 +139,7 @@ class Verdict(HasOutcome):
 
     `agenda` has all that must be decided, whatever the engines have done. It is empty if the user has asked for a part,
     such as a hunt. `error_free` is the scope in which a search has shown that there is no error, if it has.
+    An error in ghost state that nothing reads can be outside of that claim, and `not_covered` then says so.
     `error_free_but_liveness`: all states were explored, and only an undecided liveness property can hide an error.
     `left_out` has the liveness properties that a proof of `quorate ci` is not about. They are not on its agenda.
     """

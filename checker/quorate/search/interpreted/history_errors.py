@@ -1,8 +1,9 @@
 """Errors in the updates of history variables that a search does not store, because no checked property reads them.
 
 The variables would multiply the states. So the interpreter looks for such an error in the first states, and the verdict
-says if these are not all. A follow-up search then stores them.
-Random and steered searches do not look for one, and say so.
+says if these are not all. A follow-up search then stores them. For ghost state, what it cannot cover is only a stated
+limit of the verdict, because no step, checked property or assertion depends on that. An error of a `send` stays open.
+Random and steered searches do not look for such an error, and say so.
 """
 
 from dataclasses import replace
@@ -18,6 +19,8 @@ from quorate.search.options import Options
 from quorate.verdict.notes import gap_note
 
 MAX_STATES = 500
+
+_NOTE_START = "no checked property reads "
 
 
 def search_interpreter(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) -> tuple[Interpreter, tuple[str, ...]]:
@@ -56,10 +59,22 @@ def stored_for_errors(spec: ir.Spec, decl: ir.InstanceDecl, options: Options) ->
     return frozenset(v.name for v in stored).intersection(v.name for v in needed)
 
 
+def needed_for_sends(spec: ir.Spec, decl: ir.InstanceDecl) -> frozenset[str]:
+    """Return the sets of sent messages that a search has to store only to find a field out of range."""
+    plain = replace(spec, actions=tuple(replace(action, ghost_updates=()) for action in spec.actions))
+    small, whole = prepare_for_safety(plain, decl), prepare_for_safety(plain, decl, HistoryErrors.ALL)
+    return frozenset(v.name for v in whole.variables if v.kind != "ghost") - {v.name for v in small.variables}
+
+
 def unchecked_history_notes(spec: ir.Spec, decl: ir.InstanceDecl, searched: ir.Spec) -> tuple[str, ...]:
     """Return notes on the errors that a search does not look for, as it has only the variables of `searched`."""
     unstored = _unstored_variables(searched, prepare_for_safety(spec, decl, HistoryErrors.ALL))
     return (gap_note(_unstored_note(unstored, "were not looked for")),) if unstored else ()
+
+
+def is_unstored_note(note: str) -> bool:
+    """Return whether a note of a verdict says that errors in unread history variables are not covered."""
+    return note.startswith(_NOTE_START)
 
 
 def _unstored_variables(small: ir.Spec, whole: ir.Spec) -> list[str]:
@@ -69,6 +84,6 @@ def _unstored_variables(small: ir.Spec, whole: ir.Spec) -> list[str]:
 
 def _unstored_note(names: list[str], extent: str) -> str:
     return (
-        f"no checked property reads {', '.join(names)}, so undefined operations and values out of range that depend "
+        f"{_NOTE_START}{', '.join(names)}, so undefined operations and values out of range that depend "
         f"on {'them' if len(names) > 1 else 'it'} {extent}"
     )
