@@ -43,6 +43,43 @@ action restart(p in Process)
 """
 
 
+def scanning_spec(random: Random) -> tuple[str, str]:
+    """Return a spec whose step computes a set with a nested quantifier: with a short order, and with 30 numbers.
+
+    The step is repeated up to 24 times, and can move the members further each time.
+    """
+
+    def member(name: str) -> str:
+        return f"{name} {random.choice(('in', 'not in'))} {random.choice(('found', 'found', 'waiting'))}"
+
+    def some(name: str, condition: str) -> str:
+        return f"({random.choice(('', 'not '))}exists {name} in Job: {condition})"
+
+    nested = some("k", f"k {random.choice(('<', '<', '<', '>', '!='))} j and {member('k')}")
+    nested = random.choice((nested, "(forall k in Job: k < j => k in found)"))
+    condition = random.choice((nested, f"{member('j')} and {nested}", f"{member('j')} or {nested}"))
+    guard = random.choice((some("j", member("j")), "exists j in Job: j not in found"))
+    text = f"""state waiting: Set[Job] = {random.choice(("{}", "{zero}"))}
+state found: Set[Job] = {random.choice(("{}", "{zero}"))}
+state scans: 0..24 = 0
+state done: Bool = false
+action scan
+    fair
+    require scans < {random.choice((1, 24, 24))}
+    scans := scans + 1
+    found := {{j in Job | {condition}}}
+action finish(i in Job)  # a choice makes the order unbounded
+    fair
+    require i == zero and scans > 0 and {guard}
+    done := true
+liveness L
+    eventually done
+instance small
+    allow deadlock
+"""
+    return f"order Job from zero\n{text}    Job = 2\n", "type Job = 0..29\n" + text.replace("zero", "0")
+
+
 def _passing(random: Random, number: int) -> str:
     parameters, *rest = random.choice(
         (

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from itertools import islice
+from itertools import chain, cycle, islice
 
 from quorate.interpret.domains import Value
 from quorate.interpret.evaluation_errors import EvaluationError
@@ -73,21 +73,32 @@ class Counterparts:
             return frozenset(filter(is_same, self.longer.enabled(counterpart).groups))
         return frozenset()
 
-    def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int]) -> bool | None:
+    def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int], *, only_uniform: bool) -> bool | None:
         """Return whether the steps of the run are a fair run with the longer orders.
 
-        None if they could not be repeated.
+        None if they could not be repeated. With `only_uniform`, a repetition counts only if it has the states of the
+        run, and the new elements are all alike in each.
         """
         is_fair = None
         for first in self.initial_counterparts(run.start):
             with suppress(SpecError, EvaluationError):
                 if (lasso := self._repeat_until_lasso(first, run.steps[:loop_from], run.steps[loop_from:])) is not None:
                     states, start = lasso
+                    if only_uniform and not self._is_uniform_extension(run, loop_from, states):
+                        continue
                     fairest = label_fair_run(self.longer, states, start, excluded)
                     if not unserved_groups(self.longer, loop_from_state(self.longer, fairest, start)):
                         return True
                     is_fair = False
         return is_fair
+
+    def _is_uniform_extension(self, run: Run, loop_from: int, states: Sequence[State]) -> bool:
+        """Return whether the states are those of the run and its repeated loop, with new elements that are alike."""
+        resizing, after = self._resizings[run.start[-1]], [step.state for step in run.steps]
+        originals = chain([run.start], after[:loop_from], cycle(after[loop_from:]))
+        return all(map(self.agree, originals, states)) and all(
+            resizing.is_uniform(variable.type, value) for state in states for variable, value in self._values(state)
+        )
 
     def _repeat_until_lasso(
         self, first: State, stem: Sequence[EnabledStep], loop: Sequence[EnabledStep]

@@ -38,7 +38,7 @@ class LongerOrders:
             return True
         if self._bounds.counted or self._long_enough is None:
             return None
-        return self._long_enough.has_fair_run(run, loop_from, excluded)
+        return self._long_enough.has_fair_run(run, loop_from, excluded, only_uniform=self._headroom is None)
 
     @cached_property
     def steps_within(self) -> FairSteps | None:
@@ -51,9 +51,17 @@ class LongerOrders:
         )
 
     @cached_property
+    def _headroom(self) -> int | None:
+        """The number of further elements that is enough for any run."""
+        return None if self._bounds.obstacle else headroom(self._bounds.spec, self._bounds.orders)
+
+    @cached_property
     def _long_enough(self) -> Counterparts | None:
-        """The counterparts with orders so long that longer ones would enable the same fair steps."""
-        more = None if self._bounds.obstacle else headroom(self._bounds.spec, self._bounds.orders)
+        """The counterparts with orders so long that longer ones would enable the same fair steps.
+
+        Without a `_headroom`, this is so only in runs that keep the further elements alike.
+        """
+        more = None if self._bounds.obstacle else headroom(self._bounds.spec, self._bounds.orders, stays_uniform=True)
         return None if more is None else self._counterparts_with_more(max(more, _EXTRA_ELEMENTS))
 
     def _counterparts_with_more(self, more: int) -> Counterparts | None:

@@ -4,6 +4,13 @@ A run stores finitely many elements. After them, a state is uniform, or repeats 
 a first-order formula of the start. A first-order formula with q nested quantifiers that sees r elements from each one
 has the same value for r * 2^q such elements as for more. So this many are enough, if the number covers the start, the
 fair steps and the formulas of other steps about all elements, and if no step can move facts about all elements.
+
+A step can move such facts if it stores a set or map whose entries look at other elements, as in
+`{j in Job | not exists k in Job: k < j and waiting[k]}`. Repeated, it may reach any distance. A number is still enough
+for a run in whose states the further elements are all alike. Count these steps like the fair ones, and the element of
+an entry as one more quantifier. Then each further element of a longer order has a counterpart among that many, for
+which the formula of an entry has the same value. So if these entries are alike after the step, so are those of any
+longer order. By induction, each longer order has the same run, with more such elements.
 """
 
 import math
@@ -21,10 +28,11 @@ from quorate.search.liveness.disproving.longer.start import InitialFacts
 _MAX_HEADROOM = 128
 
 
-def headroom(spec: ir.Spec, orders: Mapping[str, int]) -> int | None:
+def headroom(spec: ir.Spec, orders: Mapping[str, int], *, stays_uniform: bool = False) -> int | None:
     """Return how many more elements make orders of these sizes enable the same fair steps as unbounded ones.
 
-    None if no number is known to be enough, or if it is too large to try.
+    None if no number is known to be enough, or if it is too large to try. With `stays_uniform`, the number is only
+    for runs in which the further elements are all alike, which the caller has to test.
     """
     start, bare = InitialFacts(spec, orders), replace(spec, actions=())
     stored = not _may_have_unstored_elements(start)
@@ -34,16 +42,12 @@ def headroom(spec: ir.Spec, orders: Mapping[str, int]) -> int | None:
     )
     if not start.is_uniform and any(start.has_elements(part.type) for part in repeated):
         return None  # it can follow a table for any distance
-    for part in walk_with_callees(spec, [_computed_values(path) for path in paths if _updates_table(start, path)]):
-        if not isinstance(part, ir.SetOf | ir.MapOf) or not any(
-            _ranges_over_order(start, binder) for binder in binders(part)
-        ):
-            continue
-        if _UnusedElementsReach(bare, children(part), start, stored=stored).distance() > 1:
-            return None  # each such step can move the entries further
-    fair = replace(spec, actions=tuple(action for action in spec.actions if action.fairness is not None))
+    moving = [action for action in spec.actions if _may_move_entries(start, action, stored=stored)]
+    if moving and not (stays_uniform and start.is_uniform):
+        return None
+    measured = replace(spec, actions=tuple(a for a in spec.actions if a.fairness is not None or a in moving))
     formulas = [expr for path in paths for expr in path_expressions(path) if start.is_about_all(expr)]
-    steps = _UnusedElementsReach(fair, formulas, start, stored=stored)
+    steps = _UnusedElementsReach(measured, formulas, start, stored=stored)
     needed = steps.distance(max(orders.values()) if start.has_tables else 1)
     needed *= FormulaReach(bare, start.formulas, orders).distance()
     return int(needed) if needed <= _MAX_HEADROOM else None
@@ -96,6 +100,18 @@ class _UnusedElementsReach(FormulaReach):
             return 0
         depth = super()._binder_depth(binder)
         return 1 if depth == math.inf and isinstance(binder.domain, ir.BagItems | ir.Heads) else depth
+
+
+def _may_move_entries(start: InitialFacts, action: ir.ActionDecl, *, stored: bool) -> bool:
+    """Return whether an action stores a set or map over all elements whose entries look at other elements."""
+    spec, bare = start.spec, replace(start.spec, actions=())
+    values = [_computed_values(path) for path in cp.control_paths_of(spec, action) if _updates_table(start, path)]
+    return any(
+        isinstance(part, ir.SetOf | ir.MapOf)
+        and any(_ranges_over_order(start, binder) for binder in binders(part))
+        and _UnusedElementsReach(bare, children(part), start, stored=stored).distance() > 1
+        for part in walk_with_callees(spec, values)
+    )
 
 
 def _computed_values(path: cp.Path) -> list[ir.Expr]:

@@ -119,6 +119,36 @@ class ValueResizer:
             case _:
                 return self.map_parts(type_, value, self.restrict_value)
 
+    def is_uniform(self, type_: ty.Type, value: Value) -> bool:
+        """Return whether a value of the longer orders says the same about all new elements.
+
+        They can only be keys with equal entries, or all be members of a set of elements.
+        """
+        span = self.new.spec.span
+        match type_:
+            case _ if value is None or not self.is_resized(type_):
+                return True
+            case ty.Order():
+                return self.old.contains_value(type_, value)
+            case ty.Set(ty.Order(name)):
+                further = range(self.old.sizes[name], self.new.sizes[name])
+                return len({element in value for element in further}) == 1
+            case ty.Map(key, item):
+                entries = zip(self.new.values(key, span), value, strict=True)
+                of_new_keys = {entry for k, entry in entries if not self.old.contains_value(key, k)}
+                return len(of_new_keys) <= 1 and all(self.is_uniform(item, entry) for entry in value)
+            case ty.Seq(ty.Order(name), _) if len(value) >= self.old.sizes[name]:
+                return False
+            case _:
+                answers: list[bool] = []
+
+                def tested(part_type: ty.Type, part: Value) -> Value:
+                    answers.append(self.is_uniform(part_type, part))
+                    return part
+
+                self.map_parts(type_, value, tested)
+                return all(answers)
+
     def wrap_to_old(self, type_: ty.Type, value: Value) -> Value:
         """Return the old key or member that stands for a new one: its elements wrap around the old sizes."""
         if isinstance(type_, ty.Order):

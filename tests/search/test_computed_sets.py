@@ -1,0 +1,87 @@
+"""Liveness if a step stores a set or map whose entries have a quantifier over an order, like `NOT EXISTS` in SQL."""
+
+from collections import Counter
+from random import Random
+
+import pytest
+from quorate.verdict import Status
+
+from tests.catalogue import seeds
+from tests.edits import replaced
+from tests.search.exploring import result, verdict_of
+from tests.search.random_liveness import scanning_spec
+
+pytestmark = pytest.mark.slow
+
+STUCK_JOB = """
+order Job
+enum Status = absent, todo, doing, succeeded
+enum Phase = idle, scanned, running
+state jobs: Map[Job, Status] = [j in Job -> absent]
+state phase: Phase = idle
+state found: Set[Job] = {}
+state job: Job? = none
+action defer(j in Job)
+    require jobs[j] == absent
+    jobs[j] := todo
+action scan
+    fair
+    require phase == idle
+    found := SCAN
+    phase := scanned
+action claim
+    fair
+    require phase == scanned
+    if found == {}
+        phase := idle
+    else
+        job := min j in found
+        jobs[the job] := doing
+        phase := running
+    found := {}
+action finish
+    fair
+    require phase == running
+    pick ok in Bool
+    if ok
+        jobs[the job] := succeeded
+    job := none
+    phase := idle
+liveness JobsEnd
+    forall j in Job: jobs[j] == todo leads to jobs[j] == succeeded
+instance small
+    Job = 2
+"""
+FIRST = "{j in Job | jobs[j] == todo and not exists k in Job: k < j and jobs[k] == todo}"
+SCANS = {
+    "not exists": FIRST,
+    "forall": "{j in Job | jobs[j] == todo and forall k in Job: jobs[k] == todo => k <= j}",
+    "two levels": "{j in Job | jobs[j] == todo and forall k in Job: jobs[k] == doing => exists l in Job: l < k}",
+    "an inner set": "{j in Job | jobs[j] == todo and {k in Job | k < j and jobs[k] == todo} == {}}",
+    "a definition": "{j in Job | is_first(j)}\n    is_next := [j in Job -> is_first(j)]",
+    "all further elements": f"{FIRST}\n    late := {{j in Job | forall k in Job: jobs[k] != absent => k < j}}",
+}
+MORE = """state is_next: Map[Job, Bool] = [j in Job -> false]
+state late: Set[Job] = {}
+define is_first(j in Job) = jobs[j] == todo and not exists k in Job: k < j and jobs[k] == todo
+"""
+
+
+@pytest.mark.parametrize("scan", SCANS.values(), ids=SCANS)
+def test_a_job_that_stays_in_progress_violates_liveness(scan: str) -> None:
+    assert result(verdict_of(replaced(STUCK_JOB, ("SCAN", scan)) + MORE), "JobsEnd").status is Status.VIOLATED
+
+
+def test_a_job_that_always_finishes_violates_nothing() -> None:
+    text = replaced(STUCK_JOB, ("SCAN", FIRST), ("ok in Bool", "ok in {true}"))
+    assert result(verdict_of(text), "JobsEnd").status is Status.HOLDS
+
+
+@pytest.mark.parametrize("first", seeds(range(0, 600, 15), 1))
+def test_a_random_scan_is_violated_only_if_it_is_with_many_numbers(first: int) -> None:
+    statuses = Counter[Status]()
+    for seed in range(first, first + 15):
+        short, long = scanning_spec(Random(seed))
+        statuses[status := result(verdict_of(short), "L").status] += 1
+        assert status is not Status.VIOLATED or result(verdict_of(long), "L").status is Status.VIOLATED, seed
+    assert statuses[Status.VIOLATED] >= 1
