@@ -27,6 +27,11 @@ STEPS = """\
         if v < x
             send B(v)
 
+    action shout_twice
+        require x > 0
+        send B(0)
+        send B(x)
+
     on B(m)
         require y != 1
         y := m.v + 1
@@ -151,8 +156,8 @@ class Run:
         found = RunOracle(self.writer, [self.lines], silent=self.silent, keeps_invariants=invariants).answer()
         return None if found is None else found[0]
 
-    def found(self, **options: Any) -> Conformance:
-        return checker(self.writer, self.silent, **options).check(list(with_copies(self.lines))).answer
+    def found(self, rng: random.Random | None = None, **options: Any) -> Conformance:
+        return checker(self.writer, self.silent, **options).check(list(with_copies(self.lines, rng))).answer
 
 
 @cache
@@ -160,8 +165,11 @@ def checker(writer: EventWriter, silent: tuple[str, ...], **options: Any) -> Run
     return RunChecker(writer.full_spec, NameMap(hidden=silent, lost_steps=False), ConformanceOptions(**options))
 
 
-def with_copies(lines: Sequence[Json]) -> Iterator[Json]:
-    """Return the lines with one copy of each broadcast for each node."""
+def with_copies(lines: Sequence[Json], rng: random.Random | None = None) -> Iterator[Json]:
+    """Return the lines with one copy of each broadcast for each node.
+
+    With `rng`, the copies are in any order, and some omit their fields. A trace that fits still does so.
+    """
     nodes = lines[0]["nodes"]["Node"]
     broadcasts = {m["id"] for line in lines for m in line.get("sent", ()) if m["type"] == "B"}
     for line in map(dict, lines):
@@ -173,7 +181,17 @@ def with_copies(lines: Sequence[Json]) -> Iterator[Json]:
                 for m in line["sent"]
             )
             line["sent"] = [c for each in copies for c in each]
+            if rng is not None:
+                line["sent"] = scattered(line["sent"], rng)
         yield line
+
+
+def scattered(sent: Sequence[Json], rng: random.Random) -> list[Json]:
+    """Return the messages with each copy of a broadcast in a random place, and perhaps without its fields."""
+    result, share = [m for m in sent if m["type"] != "B"], rng.choice((0, 0.5, 1))
+    for copy in (m for m in sent if m["type"] == "B"):
+        result.insert(rng.randint(0, len(result)), {**copy, "fields": {}} if rng.random() < share else copy)
+    return result
 
 
 def random_run(rng: random.Random) -> Run:

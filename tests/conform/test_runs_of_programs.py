@@ -466,6 +466,8 @@ def compared(chosen: range, **options: Any) -> Counter[Conforms]:
             found = trace.found(**options).answer
             assert found in (UNKNOWN, YES if expected else NO), seed
             answers[found] += 1
+            if expected and any(m["type"] == "B" for line in trace.lines for m in line.get("sent", ())):
+                assert trace.found(random.Random(seed), **options).answer is not NO, seed
     return answers
 
 

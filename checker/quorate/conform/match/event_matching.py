@@ -1,11 +1,12 @@
 """Comparison of a step of the spec with an event: the fields after the step, and the messages that it sends."""
 
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 
 from quorate.conform.resolve.actions import Candidate
 from quorate.conform.resolve.events import EventResolver, ResolvedEvent
-from quorate.conform.resolve.patterns import MessagePattern, possible_broadcasts
+from quorate.conform.resolve.patterns import MessagePattern, ambiguous_kinds, possible_broadcasts
 from quorate.conform.resolve.places import END, KnownValue, replace_at, value_at
 from quorate.conform.stepping.action_bodies import merged_sends, parameters_in_messages, sent_kinds, written_variables
 from quorate.conform.stepping.folding import UndecidedStep, surely_equal
@@ -158,11 +159,18 @@ class EventMatcher:
         yield from self._assignments(resolved, patterns, sent, repeatable)
         if not any(each.copy_for for each in patterns):
             return
+        self._note_guess(patterns, sent)
         for groups in (each for each in possible_broadcasts(patterns) if len(each) < len(patterns)):
             numbers = sorted((i, number) for number, group in enumerate(groups) for i in group)
             for found in self._assignments(resolved, [patterns[group[0]] for group in groups], sent, repeatable):
                 if all(patterns[i].fits(found[number][0][1]) for i, number in numbers):
                     yield tuple(found[number] for _, number in numbers)
+
+    def _note_guess(self, patterns: Sequence[MessagePattern], sent: SentMessages) -> None:
+        """Record the kinds for which another pairing of the copies could fit the messages of a step."""
+        kinds = {kind for kind, number in Counter(kind for kind, _ in set(sent)).items() if number > 1}
+        if kinds and all(any(each.kind == kind and each.fits(m) for kind, m in sent) for each in patterns):
+            self.resolver.patterns.guessed_kinds |= kinds & ambiguous_kinds(patterns)
 
     def uncounted_kinds(self, resolved: ResolvedEvent) -> frozenset[str]:
         """The kinds whose repetitions the step of an event can lose, because they are only in a set."""

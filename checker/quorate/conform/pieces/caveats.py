@@ -87,6 +87,8 @@ class RejectionCaveats:
             return "a missing line can be an input of several steps, and only one step was tried for it"
         if not self.earlier and self._has_byzantine_input():
             return "an input of a node that can be Byzantine may be a lie; log each lie with its `action`"
+        if (kinds := self.steps.matcher.resolver.patterns.guessed_kinds) and not self.earlier:
+            return f"the trace does not show which copies of `{min(kinds)}` are one broadcast; log their `fields`"
         return self.earlier or (UNCHECKED if self.steps.reported.guessed else "")
 
     def _has_byzantine_input(self) -> bool:

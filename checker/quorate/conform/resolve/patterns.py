@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import replace
+from itertools import combinations
 
 from quorate.conform.read.events import Event, Json, TraceFiles, is_node_name
 from quorate.conform.stepping.folding import surely_equal
@@ -40,13 +41,17 @@ class MessagePattern:
 
 
 class PatternResolver:
-    """Translates the messages of the events of one trace. `not_done` collects what the spec cannot confirm."""
+    """Translates the messages of the events of one trace. `not_done` collects what the spec cannot confirm.
+
+    `guessed_kinds` has the kinds of messages whose copies the search has paired by a guess; see `ambiguous_kinds`.
+    """
 
     def __init__(self, spec: ir.Spec, trace: TraceFiles, reader: ValueReader) -> None:
         self.trace, self.reader = trace, reader
         self.roles = {role.name: role.type for role in spec.roles}
         self.messages = {m.name: dict(m.layout) for m in spec.messages}
         self.not_done: dict[CheckNotDone, None] = {}
+        self.guessed_kinds: set[str] = set()
         handlers = [(a.message, a.role) for a in spec.actions if a.kind == "on" and a.role is not None]
         self._handling = {kind: {role for each, role in handlers if each == kind} for kind in self.messages}
 
@@ -176,6 +181,32 @@ def _agree_where_both_given(one: MessagePattern, other: MessagePattern) -> bool:
     return all(surely_equal(given[i], value) for i, value in other.places if i in given)
 
 
+def _may_be_paired(
+    one: MessagePattern,
+    copy: MessagePattern,
+    are_alike: Callable[[MessagePattern, MessagePattern], bool] = _agree_where_both_given,
+) -> bool:
+    """Whether a message can be of the same broadcast as a copy."""
+    return one.kind == copy.kind and one.copy_for not in (None, copy.copy_for) and are_alike(one, copy)
+
+
+def ambiguous_kinds(patterns: Sequence[MessagePattern]) -> set[str]:
+    """The kinds for which omitted fields leave open which copies are one broadcast, so that `group_copies` guesses.
+
+    This is so if a copy fits two others that cannot be one broadcast, unless these are the same whole message.
+    """
+    found = set[str]()
+    if any(each.copy_for and each.full is None for each in patterns):
+        for copy in (each for each in patterns if each.copy_for and each.kind not in found):
+            partners = (each for each in patterns if _may_be_paired(each, copy))
+            if not all(
+                _may_be_paired(one, other) or (one.full is not None and one.places == other.places)
+                for one, other in combinations(partners, 2)
+            ):
+                found.add(copy.kind)
+    return found
+
+
 def group_copies(
     patterns: Sequence[MessagePattern], are_alike: Callable[[MessagePattern, MessagePattern], bool] = _are_equal
 ) -> list[list[int]]:
@@ -183,10 +214,7 @@ def group_copies(
     groups: list[list[int]] = []
     for i, pattern in enumerate(patterns):
         for group in groups if pattern.copy_for else ():
-            if all(
-                each.kind == pattern.kind and each.copy_for not in (None, pattern.copy_for) and are_alike(each, pattern)
-                for each in map(patterns.__getitem__, group)
-            ):
+            if all(_may_be_paired(patterns[member], pattern, are_alike) for member in group):
                 group.append(i)
                 break
         else:
