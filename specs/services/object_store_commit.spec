@@ -42,7 +42,9 @@ action commit(w in Writer)
     put(w)
     w.phase := if log[w.version] == w then done else listing
 
-# The store handles the PUT, but its answer is lost. The writer tries again.
+# The store handles the PUT, but its answer is lost. The writer tries again. Left out is a PUT that
+# arrives after the writer has moved on: by then the object exists, so the store refuses it. With
+# a plain PUT or with deletes, model such late requests too (docs/language/traps.md).
 timeout lose_answer(w in Writer)
     require w.phase == putting
     put(w)
