@@ -105,11 +105,11 @@ def _describe_separation(first: Group, second: Group | None, translation: Transl
             return "Int" if isinstance(group, Integer) else "BOOLEAN"
         return group.name if isinstance(group, Sort) else translation.model.order.text(group)
 
-    match first, second:
-        case Sort(name), None:
-            return f"{name} has only {_KINDS_OF_ELEMENTS[type(next(iter(translation.ty.sorts[name])))]}"
-        case _, None:
+    if second is None:
+        if not isinstance(first, Sort):
             return f"{text(first)} is a model value"
+        return f"{first.name} has only {_KINDS_OF_ELEMENTS[type(next(iter(translation.ty.sorts[first.name])))]}"
+    match first, second:
         case Sort(), Sort() | Integer() | Boolean():
             return f"{text(first)} \\cap {text(second)} = {{}}"
         case Sort(), _:
