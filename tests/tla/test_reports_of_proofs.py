@@ -280,7 +280,7 @@ Next == x < 3000 /\ x' = x + 1
 Inv == x = 3000 => N # 50
 -- INVARIANT Inv CONSTANT N = 50"""
     assert quorate("check", text)[0] == 1
-    assert r"proved, but it assumes \A k \in Nat : k > 10 => N # k;" in quorate("prove", text)[1]
+    assert r"proved, but it assumes (\A k \in Nat : k > 10 => N # k) and N \in Int;" in quorate("prove", text)[1]
 
 
 @pytest.mark.parametrize(("sign", "code"), [(">=", 4), ("<=", 1)])
