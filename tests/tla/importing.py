@@ -9,6 +9,7 @@ from typing import NamedTuple
 import pytest
 from quorate.check.instance import check_instance
 from quorate.language.ir import InstanceDecl, Spec
+from quorate.search.liveness.vacuity import NO_FAIR_RUN
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importing.comparison import TranslationMismatch
@@ -63,6 +64,11 @@ def _confirmed(runs: VerdictMapper, verdict: Verdict) -> Verdict:
     verdict = replace(verdict, properties=tuple(map(runs.with_module_name, results)))
     if doubts and not verdict.violations:
         verdict = replace(verdict, assurance=Assurance.INCONCLUSIVE, reason=doubts[0])
+    undecided = {each.message for each in verdict.properties if each.status is Status.UNKNOWN}
+    if undecided == {NO_FAIR_RUN} and not (runs.translation.has_temporal_assumptions or verdict.violations):
+        # Each `assuming` is then the premise of a property, which holds if no run has it.
+        results = [replace(x, status=Status.HOLDS) if x.message == NO_FAIR_RUN else x for x in verdict.properties]
+        verdict = replace(verdict, properties=tuple(results), assurance=Assurance.EXHAUSTIVE, reason="")
     return runs.rename_part(verdict)
 
 

@@ -21,7 +21,7 @@ from quorate.verdict import Assurance, PropertyResult, Status, Verdict
 from quorate.verdict.notes import Note, NoteKind, note_text, prefix_fact
 
 from tests.edits import replaced
-from tests.tla.importing import verdict_of, written
+from tests.tla.importing import direct_verdict_of, verdict_of, written
 
 LOCK = r"""Notes before the module: "(*
 ---- MODULE Lock ----
@@ -578,7 +578,7 @@ VARIABLE x
 Init == x = First
 Next == x # s1 /\\ x' \\in Server
 -- CONSTANTS s1 = s1 s2 = s2 Server = {s1, s2} First = s2"""
-    assert dict(verdict_of(written(tmp_path, text)).sizes) == {"Server": "2", "First": "s2"}
+    assert dict(direct_verdict_of(written(tmp_path, text)).sizes) == {"Server": "2", "First": "s2"}
 
 
 @pytest.mark.parametrize(
