@@ -39,8 +39,9 @@ _RULES |= effects.RULES
 
 @dataclass
 class _Specification:
-    """The conjuncts of each kind. `next` has at most one."""
+    """The conjuncts of each kind. `next` has at most one. `whole` is the `SPECIFICATION`."""
 
+    whole: Term | None = None
     init: list[tuple[Term, Frame]] = field(default_factory=list)
     next: list[tuple[Term, Frame]] = field(default_factory=list)
     temporal: list[tuple[Term, Frame]] = field(default_factory=list)
@@ -324,7 +325,7 @@ class Evaluator:
         """
         with self._machine_in_state(whole := self._term_for_name(name), {}) as m:
             by_place = dict[Span, list[temporal.Conjunct]]()  # the cases of an `\\A` count as one
-            for part in (each for each in temporal.conjuncts(m, whole, self._frame) if each.is_liveness):
+            for part in (each for each in self._split_property(whole) if each.is_liveness):
                 by_place.setdefault(part.term.span, []).append(part)
         premises = {place: InitialPremises(m) for place in by_place}
 
@@ -345,9 +346,12 @@ class Evaluator:
 
     def _conjuncts_of(self, name: str, first: State) -> list[temporal.Conjunct]:
         if (key := (name, *first.values())) not in self._conjuncts:
-            with self._machine_in_state(whole := self._term_for_name(name), dict(first)) as m:
-                self._conjuncts[key] = sorted(temporal.conjuncts(m, whole, self._frame), key=lambda part: part[0])
+            with self._machine_in_state(whole := self._term_for_name(name), dict(first)):
+                self._conjuncts[key] = sorted(self._split_property(whole), key=lambda part: part[0])
         return self._conjuncts[key]
+
+    def _split_property(self, whole: Term) -> list[temporal.Conjunct]:
+        return temporal.conjuncts(self._machine, whole, self._frame, self._specification.whole)
 
     def violated_fairness(self, run: Sequence[State], loop_from: int) -> Span | None:
         """Return the place of a temporal conjunct of the specification that a lasso violates, or None.
@@ -442,6 +446,7 @@ class Evaluator:
             specification.next.append((self._term_for_name(config.next.text), self._frame))
         elif config.specification:
             with self._machine_in_state(t := self._term_for_name(config.specification.text), {}):
+                specification.whole = t
                 self._sort_conjuncts(t, self._frame, specification)
         return specification
 

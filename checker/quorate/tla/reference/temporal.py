@@ -84,15 +84,24 @@ def bound_values(body: Term, frame: Frame) -> Witnesses:
     )
 
 
-def conjuncts(m: Machine, t: Term, frame: Frame, witnesses: Witnesses = ()) -> list[Conjunct]:
-    whole, inner = bare_formula(m, t, frame)
-    if (form := form_of(m, t, frame)) is Form.LIVENESS and whole.kind == "\\land":
-        return [part for each in whole.parts for part in conjuncts(m, each, inner, witnesses)]
-    if form is Form.LIVENESS and whole.kind == "forall":
-        body = whole.parts[-1]
-        frames = binder_frames(m, whole)(inner)
-        return [part for each in frames for part in conjuncts(m, body, each, witnesses + bound_values(body, each))]
-    return [Conjunct(form is Form.LIVENESS, t, frame, witnesses)]
+def conjuncts(m: Machine, t: Term, frame: Frame, specification: Term | None) -> list[Conjunct]:
+    """Split a property. As in TLC, `Spec => P` counts as `P` if `Spec` is the `specification`."""
+    assumed = specification and bare_formula(m, specification, frame)[0]
+
+    def split(t: Term, frame: Frame, witnesses: Witnesses) -> list[Conjunct]:
+        whole, inner = bare_formula(m, t, frame)
+        if form_of(m, t, frame) is not Form.LIVENESS:
+            return [Conjunct(False, t, frame, witnesses)]
+        if whole.kind == "\\implies" and bare_formula(m, whole.parts[0], inner)[0] is assumed:
+            return split(whole.parts[1], inner, witnesses)
+        if whole.kind == "\\land":
+            return [part for each in whole.parts for part in split(each, inner, witnesses)]
+        if whole.kind == "forall":
+            body, frames = whole.parts[-1], binder_frames(m, whole)(inner)
+            return [part for each in frames for part in split(body, each, witnesses + bound_values(body, each))]
+        return [Conjunct(True, t, frame, witnesses)]
+
+    return split(t, frame, ())
 
 
 def is_left_out(m: Machine, t: Term, frame: Frame, names: Collection[str]) -> bool:

@@ -41,6 +41,7 @@ from quorate.tla.resolve.scopes import (
     name_of,
 )
 from quorate.tla.resolve.tables import assume_entries, define_by_value
+from quorate.tla.resolve.theorems import PropertyReader, theorem_error
 from quorate.tla.values.forms import ModelValue, Order, Value, is_same
 
 type _Declare = Callable[[Node, Scope, bool], Meaning]
@@ -102,6 +103,7 @@ class Model(Reader):
         self._replaced: dict[Span | str, Definition] = {}
         self._module_settings: set[Definition] = set()
         self._statements: set[Span | str] = set()
+        self._theorems: set[Span | None] = set()
         self.root = self._load_module(modules.root, self._declare, {}, None)
         check_hidden_names(modules)
         for setting in config.settings:
@@ -178,7 +180,13 @@ class Model(Reader):
             raise BadConfiguration(f"`{name}` is not defined in `{self.root.module.name}`", word.span, hint)
         if isinstance(meaning, Definition) and meaning.parameters:
             raise BadConfiguration(f"`{name}` has parameters", word.span, "name a definition without parameters")
-        return Closure(self.read_use(name, (), self.root, meaning.span), {})
+        if meaning.span in self._theorems and word in self.config.invariants:
+            raise theorem_error(name, word.span)
+        use = self.read_use(name, (), self.root, meaning.span)
+        if word in self.config.properties:
+            specification = self.formula_named(self.config.specification) if self.config.specification else None
+            use = PropertyReader(specification, self._theorems, word.span).read(use)
+        return Closure(use, {})
 
     def _formula_in_instance(self, *path: str) -> Closure:
         scope = self.root
@@ -436,6 +444,8 @@ class Model(Reader):
         if names:
             scope.names.setdefault(name, definition)
             self._statements.add(definition_key(definition, name))
+        if names and node.type == "theorem" and definition.span:
+            self._theorems.add(definition.span)
 
     def define(self, node: Node, scope: Scope, *, private: bool = False) -> None:
         if node.type == "instance":
