@@ -179,6 +179,16 @@ def test_sany_reads_no_configuration_and_evaluates_nothing(java: Java) -> None:
     assert (code, output) == (0, f"Parsing file {Path.cwd()}/Tank.tla\nSemantic processing of module Tank\n" * 2)
 
 
+def test_sany_names_each_file_that_it_reads(java: Java) -> None:
+    Path("lib").mkdir()
+    Path("lib/Owner.tla").write_text("---- MODULE Owner ----\nINSTANCE Base\n====")
+    Path("Base.tla").write_text("---- MODULE Base ----\n====")
+    module = replaced(TANK, ("EXTENDS ", "EXTENDS Owner, "))
+    code, output = java("-DTLA-Library=lib -cp tools.jar tla2sany.SANY Tank.tla", "", module)
+    files = [Path.cwd() / name for name in ("Tank.tla", "lib/Owner.tla", "Base.tla")]
+    assert (code, re.findall("Parsing file (.*)", output)) == (0, [*map(str, files)])
+
+
 @pytest.mark.parametrize("words", ["tla2sany.SANY Tank", "-tool Tank"])
 @pytest.mark.parametrize(
     ("line", "columns"),

@@ -13,7 +13,7 @@ from quorate.tla.read import word_order
 from quorate.tla.read.module_words import read_words
 from quorate.tla.read.modules import _WITHOUT_OPERATORS, parse_file
 
-LIBRARY = Path(word_order.__file__).parent / "library"
+LIBRARY = Path(word_order.__file__).parents[1] / "library"
 
 
 def read_jars():

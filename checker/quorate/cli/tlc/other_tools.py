@@ -14,7 +14,7 @@ from quorate.report.formats.tlc import TlcExit
 from quorate.report.formats.tlc_parsers import NO_ALGORITHM, pcal_error_lines, sany_error_lines, sany_success_lines
 from quorate.source import Diagnostic, Source, SpecError, printable
 from quorate.tla.errors import NoAlgorithm
-from quorate.tla.loading import check_syntax
+from quorate.tla.loading import check_syntax, module_sources
 from quorate.tla.pluscal.options import read_options
 from quorate.tla.pluscal.reading import DEFAULT_VALUE
 from quorate.tla.read.configuration import parse_configuration
@@ -29,18 +29,20 @@ def run_other_tool(arguments: TlcArguments, console: TlcConsole) -> TlcExit:
         return _translate(arguments.module, console, writes_config=arguments.writes_config)
     libraries = [*filter(os.path.isdir, [os.curdir, *arguments.libraries, *arguments.class_path])]
     for path in map(module_path, arguments.modules):
-        if errors := _find_errors(Request(path, libraries=libraries, replaces_tlc=True)):
+        files, errors = _parse(Request(path, libraries=libraries, replaces_tlc=True))
+        if errors:
             console.print_result("\n".join(sany_error_lines(path, errors)))
             return TlcExit.OTHER
-        console.print_result("\n".join(sany_success_lines([path])))
+        console.print_result("\n".join(sany_success_lines(files)))
     return TlcExit.SUCCESS
 
 
-def _find_errors(request: Request) -> Sequence[Diagnostic]:
+def _parse(request: Request) -> tuple[list[str], Sequence[Diagnostic]]:
+    """Return the user's files that a module consists of, and their errors."""
     try:
-        return select_sany_errors(check_syntax(request))
+        return [source.name for source in module_sources(request)], select_sany_errors(check_syntax(request))
     except SpecError as error:
-        return error.diagnostics
+        return [], error.diagnostics
 
 
 def _translate(file: str, console: TlcConsole, *, writes_config: bool) -> TlcExit:

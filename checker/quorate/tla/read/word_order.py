@@ -17,7 +17,7 @@ from quorate.tla.read.configuration import Configuration
 from quorate.tla.read.lexical import STRING
 from quorate.tla.read.module_words import ModuleWords, read_words
 from quorate.tla.read.modules import Modules
-from quorate.tla.values.forms import Order
+from quorate.tla.values.forms import Order, WordOrder
 
 TRACE_MODULE = "_TLCTrace"
 """TLC adds it to the root's `EXTENDS`, unless it runs with `-noGenerateSpecTE`. That can change the ranks."""
@@ -31,24 +31,39 @@ PLAIN_WORD = re.compile(
 _LAZY_UNION = re.compile(r"\bUNION\b(?!\s*\{)|\bUNION\s*\{[^:]*(?:\\in\b|∈)|\bFlattenSet\b")
 """A union whose operand is not plainly a list of sets or `{e : x \\in S}`. TLC may not sort its elements."""
 
+_WORDS = {WordOrder.TLC: "words.json", WordOrder.EARLIER_TLC: "earlier_words.json"}
+"""The files with the words of TLC's library: at the pinned commits, and in an earlier version that users still have."""
 
-def tlc_order(modules: Modules, config: Configuration, root: str | None = None) -> Order:
-    """Return the order of TLC with `-noGenerateSpecTE`. Its `other_ranks` are the ranks without that option.
+
+def choose_order(modules: Modules, config: Configuration, kind: WordOrder, root: str | None = None) -> Order:
+    return text_order(modules, config) if kind is WordOrder.TEXT else tlc_order(modules, config, root, kind)
+
+
+def tlc_order(
+    modules: Modules, config: Configuration, root: str | None = None, kind: WordOrder = WordOrder.TLC
+) -> Order:
+    """Return the order of TLC with `-noGenerateSpecTE`. Its `other_ranks` are those that TLC can have instead.
 
     `root`: the module that TLC is started with, if that is not the root of `modules`. The words that TLC does not read
     from there come last.
     """
-    loader = _Loader(modules, root or modules.root.name)
-    ranks = loader.rank_words(config)
-    if root:
-        ranks |= {word: False for word in _Loader(modules, modules.root.name).rank_words(config) if word not in ranks}
-    default_ranks = loader.rank_words(config, TRACE_MODULE)
-    other_ranks = {
-        word: rank for rank, (word, is_known) in enumerate(default_ranks.items(), 1) if is_known and ranks.get(word)
-    }
+
+    def rank(library: Mapping[str, Any], *added_modules: str) -> dict[str, bool]:
+        ranks = _Loader(modules, root or modules.root.name, library).rank_words(config, *added_modules)
+        later = _Loader(modules, modules.root.name, library).rank_words(config) if root else {}
+        return ranks | {word: False for word in later if word not in ranks}
+
+    own, other = (_read_data(file) for _, file in sorted(_WORDS.items(), key=lambda item: item[0] is not kind))
+    ranks, completed = rank(own), {**own, **other}
+    others = [
+        {word: place for place, (word, is_known) in enumerate(each.items(), 1) if is_known}
+        for each in (rank(own, TRACE_MODULE), rank(completed), rank(completed, TRACE_MODULE))
+    ]
+    known = (word for word, is_known in ranks.items() if is_known and all(word in each for each in others))
+    other_ranks = {word: tuple(each[word] for each in others) for word in known}
     code = "\n".join(module.text.code for module in modules.by_name.values() if not module.in_library)
     has_lazy_unions, has_k_subsets = bool(_LAZY_UNION.search(code)), bool(re.search(r"\bkSubset\b", code))
-    return Order(ranks, other_ranks, has_lazy_unions=has_lazy_unions, has_k_subsets=has_k_subsets)
+    return Order(ranks, other_ranks, has_lazy_unions=has_lazy_unions, has_k_subsets=has_k_subsets, kind=kind)
 
 
 def text_order(modules: Modules, config: Configuration) -> Order:
@@ -62,13 +77,13 @@ def text_order(modules: Modules, config: Configuration) -> Order:
     return Order(word.strip('"') for text in (config.code, *texts) for word in re.findall(rf"{STRING}|\w+", text))
 
 
-def recorded_words(name: str) -> ModuleWords | None:
+def _recorded_words(library: Mapping[str, Any], name: str) -> ModuleWords | None:
     """Return the words of a module in the jar of TLC or of the CommunityModules.
 
-    `library/words.json` has the result of `read_words` for each, with only the plain strings.
+    The `library` has the result of `read_words` for each, with only the plain strings.
     `python -m tests.tla.recorded_words` writes it.
     """
-    if (entry := _read_data("words.json").get(name)) is None:
+    if (entry := library.get(name)) is None:
         return None
     extends, instances, tokens = ((*entry[key].split(),) for key in ("extends", "instances", "tokens"))
     return ModuleWords(extends, instances, tokens, (*entry["strings"],))
@@ -91,19 +106,19 @@ class _Import(NamedTuple):
 class _Loader:
     """Simulates the order in which SANY, the parser of TLC, loads the files of a model."""
 
-    def __init__(self, modules: Modules, root: str) -> None:
-        self._modules, self._root = modules, root
+    def __init__(self, modules: Modules, root: str, library: Mapping[str, Any]) -> None:
+        self._modules, self._root, self._library = modules, root, library
         self._words: dict[str, ModuleWords] = {}
         self._file_of: dict[str, str] = {}
         self._unknown: set[str] = set()
         self._read_file(self._root)
-        self._root_extends = self._words[self._root].extends
 
     def rank_words(self, config: Configuration, *added_modules: str) -> dict[str, bool]:
         """Return the words in their order, each with whether its rank is known."""
-        self._words[self._root] = replace(self._words[self._root], extends=(*self._root_extends, *added_modules))
+        root = self._words[self._root]
+        self._words[self._root] = replace(root, extends=(*root.extends, *added_modules))
         imports = self._resolve_imports()
-        ranks = {word: "\\" not in word for word in config.words}
+        ranks = dict.fromkeys(config.words, True)
         is_complete = True
 
         def add(words: tuple[str, ...], unordered: tuple[str, ...] = ()) -> None:
@@ -123,7 +138,7 @@ class _Loader:
         if name in self._words:
             return
         module = self._modules.find_users_module(name)
-        words = read_words(module) if module else recorded_words(name)
+        words = read_words(module) if module else _recorded_words(self._library, name)
         if words is None or (module is None and self._modules.has_users_file(name)):
             self._unknown.add(name)
         todo = [(name, words or ModuleWords())]

@@ -6,6 +6,7 @@ for FALSE: `is_same` distinguishes them.
 
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from itertools import pairwise
 from math import inf
 from typing import Any, ClassVar
@@ -149,27 +150,37 @@ def has_one_text(value: Value) -> bool:
     return all(map(has_one_text, value)) if isinstance(value, tuple) else isinstance(value, int | ModelValue)
 
 
+class WordOrder(Enum):
+    """Words rank as in today's TLC, as with its earlier library, or by their first place in the text."""
+
+    TLC = auto()
+    EARLIER_TLC = auto()
+    TEXT = auto()
+
+
 class Order:
     """The order in which `CHOOSE` tries values, and for which values it is known to be TLC's order.
 
     `words`: the strings and the names of model values, the smallest first.
-    `other_ranks`: the rank, from 1, that TLC gives each word without `-noGenerateSpecTE`. It has only the words whose
-    rank is known with and without that option. If it is None, only numbers are known to have TLC's order.
+    `other_ranks`: the three ranks, from 1, that a word has in other setups of TLC: without `-noGenerateSpecTE`, and
+    with another version of its library, with and without that option. It has only the words of which all are known.
+    If it is None, only numbers are known to have TLC's order.
     `has_lazy_unions`: TLC may fold a set of words without sorting it.
-    `has_k_subsets`: a set of sets may come from `kSubset`, which TLC lists in an order of its own.
+    `has_k_subsets`: a set of sets may come from `kSubset`, which older versions of TLC list in an order of their own.
     """
 
     def __init__(
         self,
         words: Iterable[str],
-        other_ranks: Mapping[str, int] | None = None,
+        other_ranks: Mapping[str, tuple[int, ...]] | None = None,
         *,
         has_lazy_unions: bool = True,
         has_k_subsets: bool = False,
+        kind: WordOrder = WordOrder.TEXT,
     ) -> None:
         self._positions = {text: position for position, text in enumerate(dict.fromkeys(words))}
         self.other_ranks, self.has_lazy_unions = other_ranks, has_lazy_unions
-        self.has_k_subsets = has_k_subsets
+        self.has_k_subsets, self.kind = has_k_subsets, kind
 
     @property
     def words(self) -> list[str]:
@@ -205,7 +216,8 @@ class Order:
             case (ModelValue(), _) | (bool(), bool()):
                 return True
             case str(), str():
-                return 0 < self.other_ranks.get(lesser, 0) < self.other_ranks.get(greater, 0)
+                low, high = self.other_ranks.get(lesser), self.other_ranks.get(greater)
+                return bool(low and high and all(a < b for a, b in zip(low, high, strict=True)))
             case frozenset(), frozenset():
                 if len(lesser) != len(greater):
                     return True

@@ -541,7 +541,7 @@ class Runtime:
 def _known_order(order: Order) -> KnownOrder:
     if order.other_ranks is None:
         return KnownOrder(None, order.has_lazy_unions, order.has_k_subsets)
-    ranks = array("I", [order.other_ranks.get(word, 0) for word in order.words])
+    ranks = array("I", [rank for word in order.words for rank in order.other_ranks.get(word, (0, 0, 0))])
     return KnownOrder(ranks.tobytes(), order.has_lazy_unions, order.has_k_subsets)
 
 

@@ -82,16 +82,19 @@ HOT uint32_t position_in(Machine *m, Value set, Value v)
 
 /* --- what is known of TLC's order --------------------------------------------------------------------------------- */
 
-/* As in `Order`. `ranks` has the other rank of each string of the module, or 0. If it is NULL, only numbers are
- * known. */
+/* As in `Order`. `ranks` has the three other ranks of each string of the module, or zeros. If it is NULL, only numbers
+ * are known. */
 static struct {
     const uint32_t *ranks;
     bool has_lazy_unions, has_k_subsets;
 } known_order;
 
-HOT uint32_t other_rank(Value string)
+HOT bool is_known_less_string(Value a, Value b)
 {
-    return string < FIRST_STORED ? known_order.ranks[string - heap.first_string] : 0;
+    if (a >= FIRST_STORED || b >= FIRST_STORED) return false;
+    const uint32_t *low = known_order.ranks + 3 * (a - heap.first_string);
+    const uint32_t *high = known_order.ranks + 3 * (b - heap.first_string);
+    return low[0] && low[0] < high[0] && low[1] < high[1] && low[2] < high[2];
 }
 
 static bool is_known_less(Machine *m, Value a, Value b);
@@ -125,7 +128,7 @@ static bool is_known_less(Machine *m, Value a, Value b)
     if (is_inexact(a) || is_inexact(b)) return false;
     if (!known_order.ranks) return kind == NUMBER_KIND && kind_of(b) == NUMBER_KIND;
     if (kind != kind_of(b)) return kind == MODEL_KIND;
-    if (kind == STRING_KIND) return other_rank(a) && other_rank(a) < other_rank(b);
+    if (kind == STRING_KIND) return is_known_less_string(a, b);
     if (kind < SET_KIND || length_of(a) != length_of(b)) return true;
     check_depth(m);
     return kind == SET_KIND ? is_known_less_set(m, a, b) : is_known_less_function(m, a, b);
