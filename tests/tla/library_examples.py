@@ -81,7 +81,7 @@ _TABLES = {
         BagCardinality({_BAG}) ==> 3
         BagToSet({_BAG}) ==> {{5, 7}}
         SetToBag({{5, 7}}) ==> 5 :> 1 @@ 7 :> 1
-        BagIn(5, 5 :> 0) ==> FALSE
+        BagIn(5, 5 :> 0) ==> TRUE
         <<BagIn(5, {_BAG}), BagIn(6, {_BAG})>> ==> <<TRUE, FALSE>>
         <<IsABag({_BAG}), IsABag(5 :> 0)>> ==> <<TRUE, FALSE>>
         <<CopiesIn(5, {_BAG}), CopiesIn(6, {_BAG})>> ==> <<2, 0>>
@@ -147,6 +147,7 @@ _TABLES = {
         Pointwise(<<4, 5>>, <<1, 3>>, LAMBDA a, b : a - b) ==> <<3, 2>>
         Inverse(<<5, 4>>, 1..2, 4..6) ==> 4 :> 2 @@ 5 :> 1 @@ 6 :> 1
         AntiFunction(<<2, 3, 1>>) ==> <<3, 1, 2>>
+        AntiFunction(<<7, 5, 7, 5>>) ==> 5 :> 2 @@ 7 :> 1
         <<IsInjective(<<4, 5>>), IsInjective(<<4, 4>>)>> ==> <<TRUE, FALSE>>
         Injection(1..2, 4..5) ==> {<<4, 5>>, <<5, 4>>}
         Cardinality(Surjection(1..3, 4..5)) ==> 6
@@ -184,6 +185,15 @@ _TABLES = {
         TransitiveClosure({_NEXT}) ==> [a, b \in 1..3 |-> a < b]
         ReflexiveTransitiveClosure({_NEXT}) ==> [a, b \in 1..3 |-> a <= b]
         <<IsConnected({_OTHER}), IsConnected({_LESS})>> ==> <<TRUE, FALSE>>
+    """,
+    "Quorum": r"""
+        QuorumSystem({1, 2}) ==> {{{1, 2}}, {{1}, {1, 2}}, {{2}, {1, 2}}}
+        <<Cardinality(QuorumSystem(1..3)), QuorumSystem({})>> ==> <<11, {}>>
+    """,
+    "Combinatorics": r"""
+        <<factorial[0], factorial[1], factorial[12]>> ==> <<1, 1, 479001600>>
+        <<choose(0, 0), choose(5, 0), choose(5, 2), choose(5, 4), choose(5, 5)>> ==> <<1, 1, 10, 5, 1>>
+        <<choose(2, 3), choose(0, 1), choose(30, 15)>> ==> <<0, 0, 155117520>>
     """,
     "Graphs": rf"""
         Cardinality(EmptyGraph.node) + Cardinality(EmptyGraph.edge) ==> 0

@@ -13,7 +13,17 @@ from tests.tla.importing import written
 
 @pytest.mark.parametrize(
     "formula",
-    [r"a /\ b \/ c /\ d", "a => b => c", "a + 1 % b", r"a \cup b \ c", r"c \X SUBSET a \X b", "a = b = c", "<>a = b"],
+    [
+        r"a /\ b \/ c /\ d",
+        "a => b => c",
+        "a + 1 % b",
+        r"a \cup b \ c",
+        r"c \X SUBSET a \X b",
+        "a = b = c",
+        "<>a = b",
+        "SUBSET 1..a",
+        r"a \cup SUBSET (b)..c",
+    ],
 )
 def test_a_precedence_conflict_is_refused(formula: str, tmp_path: Path) -> None:
     with pytest.raises(BadModule, match="precedence conflict"):

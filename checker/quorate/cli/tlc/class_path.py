@@ -19,7 +19,7 @@ _MODULES_OF_KNOWN_JARS = frozenset({
     "QuorumTheorems", "Randomization", "RealTime", "Reals", "Relation", "SVG", "Sequences", "SequencesExt",
     "SequencesExtTheorems", "ShiViz", "Statistics", "TLC", "TLCExt", "Toolbox", "UndirectedGraphs", "VectorClocks",
     "_DotTrace", "_JsonTrace", "_Possible", "_TLAPlusCounterExample", "_TLCActionTrace", "_TLCTESpec", "_TLCTrace",
-    "_TLCTracePlain",
+    "_TLCTracePlain", "CBOR", "_CBORTrace",
 })  # fmt: skip
 """Those that they ship. Somebody can have added others to such a jar."""
 _APALACHE = "tla2sany/StandardModules/Apalache.tla"

@@ -3,7 +3,7 @@ EXTENDS TLC
 EmptyBag == <<>>
 BagToSet(bag) == DOMAIN bag
 SetToBag(S) == [item \in S |-> 1]
-BagIn(item, bag) == item \in DOMAIN bag /\ bag[item] > 0
+BagIn(item, bag) == item \in DOMAIN bag
 IsABag(bag) == IsFunction(bag) /\ \A item \in DOMAIN bag : bag[item] \in Int /\ bag[item] > 0
 CopiesIn(item, bag) == IF item \in DOMAIN bag THEN bag[item] ELSE 0
 BagCardinality(bag) == Fold(LAMBDA item, total : total + bag[item], 0, DOMAIN bag)

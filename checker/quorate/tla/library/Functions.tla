@@ -8,7 +8,7 @@ IsRestriction(part, whole) == \A key \in DOMAIN part : key \in DOMAIN whole /\ p
 Pointwise(left, right, Op(_, _)) == [key \in DOMAIN left |-> Op(left[key], right[key])]
 Inverse(fun, keys, values) == [value \in values |-> CHOOSE key \in keys : value \notin Range(fun) \/ fun[key] = value]
 IsInjective(fun) == Cardinality(Range(fun)) = Cardinality(DOMAIN fun)
-AntiFunction(fun) == CASE IsInjective(fun) -> [value \in Range(fun) |-> CHOOSE key \in DOMAIN fun : fun[key] = value]
+AntiFunction(fun) == [value \in Range(fun) |-> CHOOSE key \in DOMAIN fun : fun[key] = value]
 Injection(S, T) == {fun \in [S -> T] : IsInjective(fun)}
 Surjection(S, T) == {fun \in [S -> T] : Range(fun) = T}
 Bijection(S, T) == {fun \in [S -> T] : IsInjective(fun) /\ Range(fun) = T}

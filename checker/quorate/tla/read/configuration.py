@@ -231,7 +231,10 @@ class _Reader:
                 raise BadConfiguration("this set mixes numbers and Booleans", span, "use a model value for a Boolean")
             return frozenset(items)
         wanted = "a number, a string, a model value or a set; for another value, write `<-` and name a definition"
-        text = self._expect(r'-?[0-9]{1,18}|".*"|\w*[A-Za-z]\w*', wanted).text
+        text = (word := self._expect(r'-?[0-9]{1,18}|".*"|\w*[A-Za-z]\w*', wanted)).text
+        if "\\" in text:
+            hint = "define the string in the module, and name that definition after `<-`"
+            raise BadConfiguration("a string in a configuration cannot have a backslash", word.span, hint)
         if text in ("TRUE", "FALSE"):
             return text == "TRUE"
         if re.fullmatch(r"-?[0-9]+", text):

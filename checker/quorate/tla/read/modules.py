@@ -38,9 +38,11 @@ _WITHOUT_OPERATORS = {
     **dict.fromkeys(("Naturals", "Reals", "Sequences", "TLAPS"), "Integers"),
     **dict.fromkeys(("NaturalsInduction", "WellFoundedInduction"), "Integers"),
     **dict.fromkeys(("Randomization", "Json", "CSV", "SVG", "GraphViz", "Toolbox"), "Integers"),
-    **dict.fromkeys(("Statistics", "ShiViz", "HTML"), "Integers"),
+    **dict.fromkeys(("Statistics", "ShiViz", "HTML", "CBOR", "DifferentialEquations"), "Integers"),
     **dict.fromkeys(("FiniteSetTheorems", "FunctionTheorems"), "Functions, FiniteSets"),
     **{f"{base}Theorems": base for base in ("FiniteSetsExt", "SequencesExt", "Bags")},
+    "GraphTheorems": "Graphs",
+    "QuorumTheorems": "Quorum, Integers, FiniteSets",
     "FoldsTheorems": "Folds, FiniteSets",
     "SequenceTheorems": "Sequences, Functions, FiniteSets",
 }

@@ -15,11 +15,11 @@ _PRECEDENCES = {
         (7, 7): "map_to map_from",
         (8, 8): "cap cup setminus",
         (9, 9): "dots_2 dots_3",
-        (9, 13): "dol doldol excl hashhash qq sqcap sqcup uplus",
+        (9, 13): "powerset union domain dol doldol excl hashhash qq sqcap sqcup uplus",
         (9, 14): "wr",
         (10, 10): "plus plusplus oplus",
         (10, 11): "mod modmod vert vertvert",
-        (10, 13): "times powerset union domain",
+        (10, 13): "times",
         (11, 11): "minus minusminus ominus",
         (12, 12): "negative",
         (13, 13): "mul mulmul div slash slashslash amp ampamp circ bigcirc bullet star odot oslash otimes",
@@ -28,7 +28,11 @@ _PRECEDENCES = {
     }.items()
     for name in names.split()
 }
-"""The least and the greatest precedence of each operator in TLC's parser. All other operators are relations."""
+"""The least and the greatest precedence of each operator in TLC's parser. All other operators are relations.
+
+`SUBSET`, `UNION` and `DOMAIN` had 10 to 13, which the grammar follows, and now have 8 or 9. Their range here makes it a
+conflict wherever today's TLC groups in another way, as in `SUBSET 1..3`.
+"""
 _RELATION_PRECEDENCE = 5, 5
 _NOT_ASSOCIATIVE = frozenset({
     "implies", "equiv", "iff", "leads_to", "plus_arrow", "map_to", "map_from", "setminus", "dots_2", "dots_3", "excl",

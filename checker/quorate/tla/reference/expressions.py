@@ -224,7 +224,7 @@ def _compile_record(m: Machine, t: Term, loose: bool) -> Code:
 def _compile_function(m: Machine, t: Term, loose: bool) -> Code:
     *domains, body = t.parts
     count = len(domains)
-    if not loose or t.scope.module.in_library:
+    if not loose or (t.scope.module.in_library and t.node.type != "function_definition"):
         frames = binder_frames(m, t)
         code = with_uncertain_errors(without_registers(m, t, m.compile(body)))
         return lambda frame: make_function(

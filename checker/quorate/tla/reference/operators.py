@@ -83,6 +83,7 @@ def _check_bit_length(number: int) -> int:
 
 def _quotient(a: int, b: int) -> int:
     _require(b, "this divides by zero")
+    _require(b > 0, "the divisor of `\\div` is negative")
     return a // b
 
 

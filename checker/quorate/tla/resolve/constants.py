@@ -20,7 +20,8 @@ _ANY, _BOOL, _INT, _SET = (), (bool,), (int,), (frozenset,)
 _SEQ, _TEXT, _TABLE = (tuple,), (tuple, str), (tuple, Function)
 
 _SIGNS: dict[str, Callable[[Any, Any], Any]] = {
-    "+": operator.add, "-": operator.sub, "*": operator.mul, "/": operator.floordiv,
+    "+": operator.add, "-": operator.sub, "*": operator.mul,
+    "/": lambda number, divisor: number // divisor if divisor > 0 else _fail(),
     "%": lambda number, divisor: number % divisor if divisor > 0 else _fail(),
     "^": lambda base, power: base**power if 0 <= power < 64 and (base or power) else _fail(),
     "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge,

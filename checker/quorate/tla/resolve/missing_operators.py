@@ -11,7 +11,9 @@ _NAMES = {
     "Apalache": "Gen Guess",
     "BagsExt": "MapThenFoldBag",
     "Bitwise": "And Or Xor Not NotR",
+    "CBOR": "ToCBOR FromCBOR CBORSerialize CBORDeserialize",
     "CSV": "CSVWrite CSVWriteRecord CSVRead CSVRecords",
+    "DifferentialEquations": "Integrate",
     "DyadicRationals": "PrettyPrint",
     "GraphViz": "DotDiGraph",
     "Graphs": "DirectedSubgraph UndirectedSubgraph Path ConnectionsIn IsBipartiteWithPartitions",
@@ -33,7 +35,7 @@ _NAMES = {
     "ShiViz": "Host Clock _TETrace _TEPosition",
     "Statistics": "ChiSquare",
     "TLC": "JavaTime TLCGet TLCSet RandomElement Any",
-    "TLCExt": """AssertError TLCGetOrDefault TLCGetAndSet Trace CounterExample ToTrace TLCModelValue TLCDefer
+    "TLCExt": """AssertError TLCGetOrDefault TLCGetAndSet CounterExample ToTrace TLCModelValue TLCDefer
         PickSuccessor TLCFP TLCEvalDefinition""",
     "Toolbox": "_TETrace _TEPosition",
     "UndirectedGraphs": "UndirectedSubgraph Path SimplePath",

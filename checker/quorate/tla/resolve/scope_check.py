@@ -73,7 +73,7 @@ _DEFINING_MODULES = {
 }
 _WITHOUT_BASES = frozenset({
     "Naturals", "Sequences", "TLAPS", "Randomization", "Json", "CSV", "SVG", "GraphViz", "Toolbox", "HTML", "IOUtils",
-    "Apalache",
+    "Apalache", "CBOR", "DifferentialEquations",
 })  # fmt: skip
 """TLC's copies of these modules extend nothing, unlike those of the library."""
 _PARTLY_KNOWN = ("Theorems", "Induction")

@@ -138,8 +138,8 @@ CHECKED(times, __builtin_mul_overflow)
 
 ON_INTEGERS(quotient)
 {
-    require(m, b);
-    return result(m, a / b - (a % b && (a < 0) != (b < 0)), false);
+    require(m, b > 0);
+    return result(m, a / b - (a % b < 0), false);
 }
 
 ON_INTEGERS(remainder)
