@@ -11,7 +11,7 @@ from hypothesis import HealthCheck, settings
 from quorate.native import build
 from quorate.verdict.outcome import HasOutcome
 
-pytest_plugins = ["tests.plugins.tiers", "tests.plugins.cpu_times", "tests.plugins.strict"]
+pytest_plugins = ["tests.plugins.tiers", "tests.plugins.cpu_times", "tests.plugins.strict", "tests.tla.oracle"]
 
 GOLDEN = Path(__file__).parent / "golden"
 

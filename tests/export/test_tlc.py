@@ -1,4 +1,4 @@
-"""TLC finds the same states and violations as Quorate. Needs Java and `TLA2TOOLS`, the path of `tla2tools.jar`."""
+"""TLC finds the same states and violations as Quorate. The inputs are generated, so no answer is recorded."""
 
 import re
 from collections.abc import Callable, Iterator

@@ -12,9 +12,9 @@ from quorate.export.tla import ExportedModule
 
 from tests import loopback
 
-TOOLS = os.environ.get("TLA2TOOLS")
+JARS = {variable: os.environ.get(variable, "") for variable in ("TLA2TOOLS", "COMMUNITY_MODULES")}
 
-needs_tlc = pytest.mark.skipif(not TOOLS, reason="TLA2TOOLS does not name a jar of the TLA+ tools")
+needs_tlc = pytest.mark.skipif(not all(JARS.values()), reason="TLA2TOOLS and COMMUNITY_MODULES do not name the jars")
 
 _QUICK_START = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g")
 
@@ -25,23 +25,26 @@ def _without_network() -> list[str]:
     return loopback.unshare()
 
 
-def tlc(
-    module: ExportedModule,
-    configuration: str,
-    directory: Path,
-    libraries: Collection[str] = (),
-    *,
-    writes_traces: bool = False,
-) -> str:
-    """The output of TLC for the text of a configuration. With one worker, it finds shortest counterexamples."""
-    (directory / f"{module.name}.tla").write_text(module.text, encoding="utf-8")
-    (directory / f"{module.name}.cfg").write_text(configuration, encoding="utf-8")
-    jars = os.pathsep.join(str(Path(each).resolve()) for each in (str(TOOLS), *libraries))
-    java = ["java", *_QUICK_START, f"-Djava.io.tmpdir={directory}", "-cp", jars, "tlc2.TLC"]
-    options = ["-workers", "1", "-fpmem", "0.05", *["-noGenerateSpecTE"] * (not writes_traces), "-cleanup"]
-    command = [*_without_network(), *java, *options, module.name]
+def run_java(directory: Path, *arguments: str) -> str:
+    """Return the output of a class in the jars."""
+    jars = os.pathsep.join(str(Path(jar).resolve()) for jar in JARS.values())
+    java = ["java", *_QUICK_START, f"-Djava.io.tmpdir={directory}", "-cp", jars]
+    command = [*_without_network(), *java, *arguments]
     ran = subprocess.run(command, cwd=directory, capture_output=True, text=True, timeout=900)
     return ran.stdout + ran.stderr
+
+
+def run_tlc(path: Path, *, writes_traces: bool = False) -> str:
+    """Return the output of TLC for a module. With one worker, it finds shortest counterexamples."""
+    options = ["-workers", "1", "-fpmem", "0.05", *["-noGenerateSpecTE"] * (not writes_traces), "-cleanup"]
+    return run_java(path.parent, "tlc2.TLC", *options, path.stem)
+
+
+def tlc(module: ExportedModule, configuration: str, directory: Path) -> str:
+    """Write a module and the text of its configuration, and return the output of TLC."""
+    (directory / f"{module.name}.tla").write_text(module.text, encoding="utf-8")
+    (directory / f"{module.name}.cfg").write_text(configuration, encoding="utf-8")
+    return run_tlc(directory / f"{module.name}.tla")
 
 
 def checking(configuration: str, names: Collection[str]) -> str:
@@ -64,6 +67,15 @@ def states_without_error(output: str) -> int:
 
 def is_violated(output: str) -> bool:
     return bool(re.search(r"^Error: (Deadlock reached|.* (is|was|were) violated)", output, re.MULTILINE))
+
+
+def outcome(output: str) -> str:
+    """Return the number of states, `deadlock`, `violated`, or `error` if the evaluation fails."""
+    if "No error has been found" in output:
+        return str(states_without_error(output))
+    assert "Error: " in output, output
+    assert not re.search("Semantic errors|Parse Error|error in the configuration file", output), output
+    return "deadlock" if "Deadlock reached" in output else "violated" if is_violated(output) else "error"
 
 
 def steps_of_counterexample(output: str) -> int:

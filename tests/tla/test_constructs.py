@@ -1,15 +1,11 @@
 """Each supported construct of TLA+ gets TLC's result."""
 
-import re
-from pathlib import Path
-
 import pytest
-from quorate.export.tla import ExportedModule
 from quorate.formatting.formatter import format_source
 from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 
-from tests.export.tlc import is_violated, needs_tlc, states_without_error, tlc
+from tests.export.tlc import outcome
 from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of, written
 from tests.tla.library_examples import ALSO_EXTENDED, EXAMPLES
 
@@ -53,19 +49,9 @@ def test_each_operator_of_the_library_has_its_value(module, tmp_path):
 
 
 @each_direct_model
-@pytest.mark.tlc
-@needs_tlc
-def test_tlc_confirms_the_result(model, tmp_path, monkeypatch):
-    monkeypatch.setenv("JAVA_TOOL_OPTIONS", "-Dtlc2.tool.impl.Tool.cdot=true")
-    path = Path(written(tmp_path, model.text))
-    output = tlc(ExportedModule("Main", path.read_text(), {}), path.with_suffix(".cfg").read_text(), tmp_path)
-    if "No error has been found" in output:
-        assert str(states_without_error(output)) == model.result, output
-    else:
-        assert not re.search("Semantic errors|Parse Error|ConfigFileException", output), output
-        assert model.result == (
-            "deadlock" if "Deadlock reached" in output else "violated" if is_violated(output) else "error"
-        ), output
+def test_tlc_confirms_the_result(model, oracle, tmp_path, monkeypatch):
+    monkeypatch.setenv("JAVA_TOOL_OPTIONS", "-Dtlc2.tool.impl.Tool.cdot=true", prepend=" ")
+    assert oracle.tlc(written(tmp_path, model.text), outcome) == model.result
 
 
 @pytest.mark.compiler

@@ -6,9 +6,8 @@ import pytest
 from quorate.tla.loading import check_syntax
 from quorate.tla.request import Request
 
-from tests.export.tlc import needs_tlc
 from tests.tla.importing import written
-from tests.tla.test_scope_mistakes import is_refused_by_sany
+from tests.tla.oracle import Oracle
 
 OTHERS = """
 ++ Plain
@@ -71,8 +70,6 @@ def test_a_mistake_gets_one_warning(text: str, tmp_path: Path) -> None:
     assert [(each.code, CASES[text] in each.message) for each in warnings] == ([("Q1120", True)] if CASES[text] else [])
 
 
-@pytest.mark.tlc
-@needs_tlc
 @pytest.mark.parametrize("text", CASES)
-def test_sany_refuses_exactly_the_mistakes(text: str, tmp_path: Path) -> None:
-    assert is_refused_by_sany(module_with(text, tmp_path)) == bool(CASES[text])
+def test_sany_refuses_exactly_the_mistakes(text: str, oracle: Oracle, tmp_path: Path) -> None:
+    assert oracle.is_refused_by_sany(module_with(text, tmp_path)) == bool(CASES[text])

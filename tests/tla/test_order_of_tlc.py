@@ -6,7 +6,6 @@ import re
 from pathlib import Path
 
 import pytest
-from quorate.export.tla import ExportedModule
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importing.importer import Import
@@ -14,18 +13,14 @@ from quorate.tla.loading import LoadedModule
 from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH
-from tests.export.tlc import needs_tlc, tlc
+from tests.export.tlc import needs_tlc, outcome
 from tests.tla.importing import direct_verdict_of, models, result_of, verdict_of, was_repeated, written
 from tests.tla.random_ties import RandomModel
 from tests.tla.recorded_words import LIBRARY, derive_words
 
-COMMUNITY_MODULES = os.environ.get("COMMUNITY_MODULES")
 FIRST_SEED = int(os.environ.get("QUORATE_TIES_SEED", "0"))
 MODELS = models("ties.txt")
 
-needs_community_modules = pytest.mark.skipif(
-    not COMMUNITY_MODULES, reason="COMMUNITY_MODULES does not name a jar of the community modules"
-)
 each_model = pytest.mark.parametrize("model", MODELS, ids=lambda model: model.name)
 
 
@@ -34,12 +29,6 @@ def check_directly(path, **request):
     check = DirectCheck(Request(path, **request))
     verdict = check.check(Options(threads=1))
     return verdict, {each.span.line for each in check.warnings if each.code == "Q1108"}
-
-
-def run_tlc(path, *, writes_traces=False):
-    root = Path(path)
-    module, config = ExportedModule(root.stem, root.read_text(), {}), root.with_suffix(".cfg").read_text()
-    return tlc(module, config, root.parent, [COMMUNITY_MODULES], writes_traces=writes_traces)
 
 
 @pytest.mark.compiler
@@ -121,34 +110,31 @@ def test_both_evaluators_agree_on_random_ties(tmp_path):
 def picks_of_tlc(output):
     found = re.search(r"picks = (<<[\s\d,<>]*>>)", output)
     assert found, output
-    listed = json.loads(found[1].replace("<<", "[").replace(">>", "]"))
-    return [tuple(each) if isinstance(each, list) else each for each in listed]
+    return json.loads(found[1].replace("<<", "[").replace(">>", "]"))
 
 
-@pytest.mark.tlc
-@needs_tlc
-@needs_community_modules
+@pytest.mark.compiler
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + 30))
-def test_tlc_takes_the_same_value_in_each_random_tie_without_a_warning(seed, tmp_path, record_property):
+def test_tlc_takes_the_same_value_in_each_random_tie_without_a_warning(seed, oracle, tmp_path, record_property):
     path, known, picks = known_picks(tmp_path, seed)
-    plain, with_traces = (picks_of_tlc(run_tlc(path, writes_traces=each)) for each in (False, True))
+    answers = [oracle.tlc(path, picks_of_tlc, writes_traces=each) for each in (False, True)]
+    plain, with_traces = ([tuple(pick) if isinstance(pick, list) else pick for pick in each] for each in answers)
     record_property("ties", (len(picks), len(known), sum(a == b for a, b in zip(picks, plain, strict=True))))
     assert known == {number: plain[number] for number in known} == {number: with_traces[number] for number in known}
 
 
-@pytest.mark.tlc
-@needs_tlc
-@needs_community_modules
 @pytest.mark.parametrize("model", [x for x in MODELS if " " not in x.result], ids=lambda model: model.name)
-def test_tlc_has_the_result_of_each_model_without_a_warning(model, tmp_path):
-    output = run_tlc(written(tmp_path, model.text))
-    wanted = {"violated": "Invariant Inv is violated", "error": "Attempted to apply Head to the empty sequence"}
-    assert wanted.get(model.result, f" {model.result} distinct states found, 0 states left") in output
-    assert ("No error has been found" in output) == model.result.isdecimal()
+def test_tlc_has_the_result_of_each_model_without_a_warning(model, oracle, tmp_path):
+    def read(output):
+        wanted = {"violated": "Invariant Inv is violated", "error": "Attempted to apply Head to the empty sequence"}
+        assert wanted.get(outcome(output), "") in output, output
+        return outcome(output)
+
+    assert oracle.tlc(written(tmp_path, model.text), read) == model.result
 
 
 @pytest.mark.tlc
 @needs_tlc
-@needs_community_modules
 def test_the_recorded_words_are_those_of_the_jars():
     assert json.loads((LIBRARY / "words.json").read_text()) == derive_words()

@@ -1,7 +1,6 @@
 """A module for whose names SANY refuses it gets a warning, and a module that SANY accepts gets none."""
 
 import re
-import subprocess
 from pathlib import Path
 from random import Random
 
@@ -13,10 +12,9 @@ from quorate.tla.resolve.reader import BUILT_IN
 from quorate.tla.resolve.scope_check import find_scope_mistakes
 from quorate.tla.values.forms import ONLY_IN_LIBRARY
 
-from tests import loopback
 from tests.catalogue import seeds
-from tests.export.tlc import TOOLS, needs_tlc
 from tests.tla.importing import written
+from tests.tla.oracle import Oracle
 
 OTHERS = """
 ++ Hidden
@@ -33,6 +31,7 @@ Inner == INSTANCE Hidden
 COUNTER = "I == INSTANCE Counter WITH limit <- 1, Op <- LAMBDA a : a\n"
 
 CASES = {
+    "F(S) == SUBSET S \\ {{}}": "",
     "F == G\nG == 1": "`G` is used before its declaration in line 4",
     "F == x\nVARIABLE x": "`x` is used before",
     "F == LET a == b b == 1 IN a": "`b` is used before",
@@ -108,26 +107,19 @@ def messages(path: str) -> list[str]:
     return [warning.message for warning in find_scope_mistakes(Modules(path))]
 
 
-def is_refused_by_sany(path: str) -> bool:
-    directory = Path(path).parent
-    java = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", f"-Djava.io.tmpdir={directory}"]
-    command = [*loopback.unshare(), *java, "-cp", str(Path(str(TOOLS)).resolve()), "tla2sany.SANY", path]
-    output = subprocess.run(command, cwd=directory, capture_output=True, text=True, timeout=900).stdout
-    assert "Semantic processing of module Main" in output, output
-    return "*** Errors" in output
-
-
 @pytest.mark.parametrize("text", CASES)
 def test_a_mistake_has_one_warning(text: str, tmp_path: Path) -> None:
     found = messages(written(tmp_path, text + OTHERS))
     assert len(found) == bool(CASES[text]) and CASES[text] in "".join(found), found
 
 
-@needs_tlc
-@pytest.mark.tlc
-@pytest.mark.parametrize("text", CASES)
-def test_sany_refuses_the_modules_with_a_warning(text: str, tmp_path: Path) -> None:
-    assert is_refused_by_sany(written(tmp_path, text + OTHERS)) == bool(CASES[text])
+_STILL_ACCEPTED = pytest.mark.xfail(strict=True, reason="only today's SANY refuses it, and its meaning is clear")
+_OF_OLDER_SANY = ("EXTENDS Bags\nF == 1 :> 2", "F(S) == SUBSET S \\ {{}}")
+
+
+@pytest.mark.parametrize("text", [pytest.param(x, marks=[_STILL_ACCEPTED] * (x in _OF_OLDER_SANY)) for x in CASES])
+def test_sany_refuses_the_modules_with_a_warning(text: str, oracle: Oracle, tmp_path: Path) -> None:
+    assert oracle.is_refused_by_sany(written(tmp_path, text + OTHERS)) == bool(CASES[text])
 
 
 def test_each_built_in_operator_is_in_the_language_or_in_a_standard_module() -> None:
@@ -234,14 +226,12 @@ def test_a_planted_mistake_has_a_warning(mistake: str, tmp_path: Path) -> None:
         assert found and all(MISTAKES[mistake] in message for message in found), faulty
 
 
-@needs_tlc
-@pytest.mark.tlc
 @pytest.mark.parametrize("mistake", MISTAKES)
-@pytest.mark.parametrize("seed", seeds(range(10), 1))
-def test_sany_agrees_about_a_planted_mistake(seed: int, mistake: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize("seed", range(3))
+def test_sany_agrees_about_a_planted_mistake(seed: int, mistake: str, oracle: Oracle, tmp_path: Path) -> None:
     for text, is_faulty in zip(random_modules(seed, mistake), (False, True), strict=True):
         path = written(tmp_path, text)
-        assert is_refused_by_sany(path) == bool(messages(path)) == is_faulty, text
+        assert oracle.is_refused_by_sany(path) == bool(messages(path)) == is_faulty, text
 
 
 # --- commands ---------------------------------------------------------------------------------------

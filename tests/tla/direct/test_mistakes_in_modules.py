@@ -1,12 +1,10 @@
 """A mistake in a module is reported as what it is, and each line about a run is true."""
 
 import re
-from pathlib import Path
 from random import Random
 
 import pytest
 from quorate.check.modules import ModuleInstance
-from quorate.export.tla import ExportedModule
 from quorate.report.text.exploration import answer
 from quorate.search.options import Options
 from quorate.source import SpecError
@@ -16,7 +14,7 @@ from quorate.tla.request import ForProof, Request
 from quorate.verdict import Outcome, Status
 
 from tests.catalogue import THOROUGH
-from tests.export.tlc import is_violated, needs_tlc, tlc
+from tests.export.tlc import outcome
 from tests.tla.importing import direct_verdict_of, remove_compiler, result_of, written
 
 pytestmark = [pytest.mark.compiler, pytest.mark.slow]
@@ -332,11 +330,9 @@ def test_a_random_module_is_an_error_exactly_if_it_has_a_mistake(first, tmp_path
     assert outcomes == {"error", "holds", "violated"}
 
 
-@pytest.mark.tlc
-@needs_tlc
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(60))
-def test_tlc_has_the_same_outcome_for_a_random_mistake(seed, tmp_path):
-    path = Path(written(tmp_path, module_with_mistakes(seed)[0]))
-    output = tlc(ExportedModule("Main", path.read_text(), {}), path.with_suffix(".cfg").read_text(), tmp_path)
-    theirs = "holds" if "No error has been found" in output else "violated" if is_violated(output) else "error"
-    assert outcome_of(str(path)) == theirs, output
+def test_tlc_has_the_same_outcome_for_a_random_mistake(seed, oracle, tmp_path):
+    path = written(tmp_path, module_with_mistakes(seed)[0])
+    theirs = oracle.tlc(path, lambda output: "error" if "Unknown operator" in output else outcome(output))
+    assert outcome_of(path) == ("holds" if theirs.isdigit() else theirs)

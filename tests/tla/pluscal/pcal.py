@@ -58,13 +58,20 @@ def module_text(file: Path) -> Text:
     return separate_comments(source, module_starts(source)[0])
 
 
-def different_definitions(file: Path) -> list[str]:
-    """Return the names in which the translation in a file differs from Quorate's, in meaning or in order."""
+def normal_definitions(file: Path, *, translates: bool) -> dict[str, str]:
+    """Return the normal form of each definition in the translation in a file. Raises BadAlgorithm.
+
+    `translates`: take Quorate's translation of the algorithm instead.
+    """
     algorithm = find_algorithm(text := module_text(file))
     assert algorithm is not None
-    trees = (parse_code(each.code) for each in (text, algorithm.insert_translation().text))
+    tree = parse_code((algorithm.insert_translation().text if translates else text).code)
     header = len("\n".join(text.code.split("\n")[: algorithm.header.line - 1]).encode())
-    theirs, ours = (normal_units(module_at(tree, header)) for tree in trees)
-    texts = [{name: form.text for name, form in units.items()} for units in (theirs, ours)]
-    names = [name for name in theirs | ours if texts[0].get(name) != texts[1].get(name)]
+    return {name: form.text for name, form in normal_units(module_at(tree, header)).items()}
+
+
+def different_definitions(file: Path) -> list[str]:
+    """Return the names in which the translation in a file differs from Quorate's, in meaning or in order."""
+    theirs, ours = (normal_definitions(file, translates=each) for each in (False, True))
+    names = [name for name in theirs | ours if theirs.get(name) != ours.get(name)]
     return names or [name for name, other in zip(theirs, ours, strict=True) if name != other]
