@@ -3,7 +3,8 @@
 from collections.abc import Set as AbstractSet
 from dataclasses import replace
 
-from quorate.hunt.liveness import ROUNDS_PER_TURN, LivenessHunt
+from quorate.hunt.fair_walker import ROUNDS_PER_TURN
+from quorate.hunt.liveness import LivenessHunt
 from quorate.hunt.rounds import Hunt, run_rounds
 from quorate.language import ir
 from quorate.search.answer import Answer, End
