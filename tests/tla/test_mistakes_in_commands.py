@@ -83,6 +83,7 @@ NOT_DISABLED_BY_IT = [
     r"Up /\ (y < 2 => (Node # {} => Keep(<<x, y>>)))",
     r"Up /\ \A n \in Node : n # Nil => UNCHANGED x",
     r"IF Node # {} THEN Up /\ UNCHANGED x ELSE Up",
+    r"LET Frozen == Up /\ UNCHANGED x IN IF Node # {} THEN Frozen ELSE Up",
     r"(Node # {} /\ Up /\ UNCHANGED x) \/ (Node = {} /\ Up)",
     r"x < 2 /\ x' = x + 1 /\ ((x' = x /\ y' = y) \/ (x' # x /\ y' = 1 - y)) /\ UNCHANGED rest",
     r"LET C == (UNCHANGED <<x, y>> \/ y' = 1) /\ UNCHANGED rest IN (x < 2 /\ x' = x + 1 /\ C) \/ (x' = 0 /\ C)",
