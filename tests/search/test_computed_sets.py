@@ -85,3 +85,40 @@ def test_a_random_scan_is_violated_only_if_it_is_with_many_numbers(first: int) -
         statuses[status := result(verdict_of(short), "L").status] += 1
         assert status is not Status.VIOLATED or result(verdict_of(long), "L").status is Status.VIOLATED, seed
     assert statuses[Status.VIOLATED] >= 1
+
+
+FORTY_STEPS = """
+order Job from zero
+state jobs: Set[Job] = {}
+state steps: 0..40 = 0
+state done: Bool = false
+action work
+    fair
+    require steps < 40
+    steps := steps + 1
+    WORK
+action finish(i in Job)
+    fair
+    require i == zero and steps == 40 and LEFT
+    done := true
+liveness L
+    eventually done
+instance small
+    Job = 2
+    allow deadlock
+"""
+FILL = "if steps == 1\n        jobs := {j in Job | true}\n    else\n        "
+TAKE = "if exists j in Job: j not in jobs\n        jobs := jobs union {min j in Job where j not in jobs}"
+USING_UP = {
+    "filter": (FILL + "jobs := {j in jobs | exists k in jobs: k < j}", "jobs != {}", ""),
+    "remove": (FILL + "if jobs != {}\n            jobs := jobs minus {min j in jobs}", "jobs != {}", ""),
+    "allocate": (TAKE, "exists j in Job: j not in jobs", ""),
+    "table": (TAKE, "exists j in late: j not in jobs", "state late: Set[Job] = {j in Job | j != zero}\n"),
+}
+
+
+@pytest.mark.parametrize(("work", "left", "more"), USING_UP.values(), ids=USING_UP)
+def test_a_run_that_uses_up_the_further_elements_is_no_violation(work: str, left: str, more: str) -> None:
+    """With over 40 jobs, one is left, and `finish` is enabled."""
+    text = replaced(FORTY_STEPS, ("WORK", work), ("LEFT", left)) + more
+    assert result(verdict_of(text), "L").status is Status.UNKNOWN

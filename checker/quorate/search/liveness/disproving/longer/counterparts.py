@@ -73,31 +73,34 @@ class Counterparts:
             return frozenset(filter(is_same, self.longer.enabled(counterpart).groups))
         return frozenset()
 
-    def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int], *, only_uniform: bool) -> bool | None:
+    def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int], *, starts_uniform: bool) -> bool | None:
         """Return whether the steps of the run are a fair run with the longer orders.
 
-        None if they could not be repeated. With `only_uniform`, a repetition counts only if it has the states of the
-        run, and the new elements are all alike in each.
+        None if they could not be repeated. A fair repetition counts only if it has the states of the run, and keeps the
+        new elements alike: any other may use them up. Unless it `starts_uniform`, this is only required of the
+        variables in which they start alike.
         """
         is_fair = None
         for first in self.initial_counterparts(run.start):
             with suppress(SpecError, EvaluationError):
                 if (lasso := self._repeat_until_lasso(first, run.steps[:loop_from], run.steps[loop_from:])) is not None:
                     states, start = lasso
-                    if only_uniform and not self._is_uniform_extension(run, loop_from, states):
-                        continue
                     fairest = label_fair_run(self.longer, states, start, excluded)
-                    if not unserved_groups(self.longer, loop_from_state(self.longer, fairest, start)):
+                    if unserved_groups(self.longer, loop_from_state(self.longer, fairest, start)):
+                        is_fair = False
+                    elif self._is_uniform_extension(run, loop_from, states, starts_uniform):
                         return True
-                    is_fair = False
         return is_fair
 
-    def _is_uniform_extension(self, run: Run, loop_from: int, states: Sequence[State]) -> bool:
+    def _is_uniform_extension(self, run: Run, loop_from: int, states: Sequence[State], starts_uniform: bool) -> bool:
         """Return whether the states are those of the run and its repeated loop, with new elements that are alike."""
         resizing, after = self._resizings[run.start[-1]], [step.state for step in run.steps]
         originals = chain([run.start], after[:loop_from], cycle(after[loop_from:]))
         return all(map(self.agree, originals, states)) and all(
-            resizing.is_uniform(variable.type, value) for state in states for variable, value in self._values(state)
+            resizing.is_uniform(variable.type, state[number])
+            for number, (variable, first) in enumerate(self._values(states[0]))
+            if starts_uniform or resizing.is_uniform(variable.type, first)
+            for state in states
         )
 
     def _repeat_until_lasso(

@@ -9,6 +9,7 @@ from quorate.search.liveness.assumptions import join_words
 from quorate.search.liveness.disproving.longer.bounds import Bounds
 from quorate.search.liveness.disproving.longer.counterparts import Counterparts
 from quorate.search.liveness.disproving.longer.headroom import headroom
+from quorate.search.liveness.disproving.longer.start import InitialFacts
 from quorate.search.liveness.disproving.longer.within import StepsWithin
 from quorate.search.liveness.fair_steps import FairSteps
 from quorate.search.progress import OnProgress, stage_progress
@@ -38,7 +39,8 @@ class LongerOrders:
             return True
         if self._bounds.counted or self._long_enough is None:
             return None
-        return self._long_enough.has_fair_run(run, loop_from, excluded, only_uniform=self._headroom is None)
+        start = InitialFacts(self._bounds.spec, self._bounds.orders)
+        return self._long_enough.has_fair_run(run, loop_from, excluded, starts_uniform=start.is_uniform)
 
     @cached_property
     def steps_within(self) -> FairSteps | None:
@@ -51,15 +53,10 @@ class LongerOrders:
         )
 
     @cached_property
-    def _headroom(self) -> int | None:
-        """The number of further elements that is enough for any run."""
-        return None if self._bounds.obstacle else headroom(self._bounds.spec, self._bounds.orders)
-
-    @cached_property
     def _long_enough(self) -> Counterparts | None:
         """The counterparts with orders so long that longer ones would enable the same fair steps.
 
-        Without a `_headroom`, this is so only in runs that keep the further elements alike.
+        This is so only in runs that keep the further elements alike.
         """
         more = None if self._bounds.obstacle else headroom(self._bounds.spec, self._bounds.orders, stays_uniform=True)
         return None if more is None else self._counterparts_with_more(max(more, _EXTRA_ELEMENTS))
