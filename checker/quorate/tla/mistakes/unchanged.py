@@ -171,9 +171,7 @@ def find_switches(arm: Closure, arms: Sequence[Closure]) -> list[Closure]:
 
     `IF P THEN A /\\ UNCHANGED x ELSE A` means `A /\\ (P => UNCHANGED x)`, so it excludes steps of A on purpose.
     """
-    while inner := unfold_action(arm):
-        arm = inner
-    conjuncts = _action_conjuncts(arm)
+    conjuncts = _action_conjuncts(arm.unfold())
     switches = [part for part in conjuncts if read_use(part, 0)[1]]
     shared = [part for part in conjuncts if not read_use(part, 0)[1]]
     for others in map(_action_conjuncts, arms if switches and shared else ()):
