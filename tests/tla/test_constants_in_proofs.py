@@ -226,3 +226,21 @@ def test_a_proof_keeps_the_bound_of_a_setting_that_it_keeps(edits, bound, tmp_pa
     proof = ModuleTranslation(Request(written(tmp_path, replaced(SCAN, *edits))))
     verdict = prove_with_algorithm(proof, ProofOptions(cache=False, jobs=1))
     assert not verdict.violations and bound in verdict.size_limit
+
+
+@pytest.mark.parametrize(
+    ("definitions", "claim", "setting", "limit"),
+    [
+        (r"None == CHOOSE v : v \notin 1..Top", r"None \notin 1..Top", "None = 0", "None = 0"),
+        ("Most == 3", "Most > 0", "Most = 5", "Most = 5"),
+        ("Ids == 1..2", "Cardinality(Ids) = 2", "Ids = {c, d}", "Cardinality(Ids) = 2"),
+        ("Later == {n \\in Nat : n > x}\nFew == {n \\in 0..Top : n > x}", r"2 \in Later", "Later <- Few", "Top = 2"),
+        ("Ids == 1..Top", r"Ids \subseteq 1..Top", "Ids = {1, 2}", "Top = 2"),
+    ],
+    ids=["chosen", "number", "set", "bound", "operand"],
+)
+def test_a_proof_keeps_the_value_of_a_replaced_definition(definitions, claim, setting, limit, tmp_path):
+    text = f"CONSTANT Top\nVARIABLE x\n{definitions}\nInit == x = 0\nNext == x' = x\nInv == x = 0 /\\ {claim}\n"
+    proof = ModuleTranslation(Request(written(tmp_path, f"{text}-- CONSTANTS Top = 2 {setting} INVARIANT Inv")))
+    verdict = prove_with_algorithm(proof, OPTIONS)
+    assert verdict.outcome is api.Outcome.PASSED and limit in verdict.size_limit

@@ -121,6 +121,23 @@ def test_an_assumption_that_cannot_be_read_may_name_each_constant(tmp_path):
     assert LEAD in limits_of(tmp_path, module(r"AXIOM \E v : Lead = v", LEAD))
 
 
+@pytest.mark.parametrize(
+    ("excluded", "limits"), [("Key", [r"None \notin Node"]), ("Node", []), (r"Key \cup Node", []), ("All", [])]
+)
+def test_a_chosen_value_is_only_outside_of_the_set_that_its_definition_names(excluded, limits, tmp_path):
+    statements = f"ASSUME {FILLED}\nAll == Key \\cup Node\nNone == CHOOSE v : v \\notin {excluded}"
+    assert limits_of(tmp_path, module(statements, r"None \notin Node", "-- CONSTANT None = None")) == limits
+
+
+@pytest.mark.parametrize("saved", [f"ASSUME {LEAD}", rf"ASSUME N > 0 /\ {LEAD}", f"AXIOM {LEAD}"])
+def test_a_fact_that_only_a_saved_proof_assumes_is_a_limit(saved, tmp_path, capsys):
+    written(tmp_path, module(r"ASSUME Lead \in Node \cup {Nil} /\ Nil \notin Node", LEAD))
+    path = tmp_path / "MainProved.tla"
+    path.write_text(f"---- MODULE MainProved ----\n\\* quorate: prove --config Main.cfg\nEXTENDS Main\n{saved}\n====\n")
+    assert run(["prove", str(path), "--jobs=1"]) == 0
+    assert f" {LEAD};" in capsys.readouterr().out
+
+
 def test_the_last_line_and_json_have_the_limit(tmp_path, capsys):
     path = written(tmp_path, module(r"ASSUME Lead \in Node \cup {Nil} /\ Nil \notin Node", LEAD))
     assert run(["prove", path, "--jobs=1"]) == 0

@@ -5,13 +5,14 @@ that is missing here only adds words to a verdict, or keeps a constant as config
 `W \\in [Voter -> Nat]` does not imply that `W` is a function on all nodes, even if each configured node is a voter.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.tla.errors import Refusal
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
+from quorate.tla.resolve.limits import read_fresh_value_facts
 from quorate.tla.resolve.tables import find_argument_sets
 from quorate.tla.translate.translation import Translation
 from quorate.tla.translate.typed.terms import Form
@@ -39,22 +40,25 @@ class _Subject(NamedTuple):
 class ImpliedFacts:
     """Answers what all assumptions imply together: each `ASSUME` and `AXIOM`, also those of instances.
 
-    The constants in `typed` are taken to have their types, because the verdict says so.
+    The constants in `typed` are taken to have their types, because the verdict says so. The `ignored` conjuncts
+    of assumptions imply nothing.
     """
 
-    def __init__(self, translation: Translation) -> None:
+    def __init__(self, translation: Translation, ignored: Container[Expr] = ()) -> None:
         self.typed: set[Definition] = set()
         self._model, self._parameters = translation.model, translation.parameters
-        self._formulas = [*self._read_formulas()]
+        self._formulas = [x for x in self._read_formulas() if x not in ignored]
         self._sets_of_names: dict[Binder, Expr] = {}
         self._pending: set[tuple[str, object]] = set()
 
     def _read_formulas(self) -> Iterator[Expr]:
-        """Yield those that are only about constants. That of an instance can depend on its arguments instead."""
+        """Yield the conjuncts about constants. The assumption of an instance can depend on its arguments instead."""
+        with suppress(Refusal):
+            yield from read_fresh_value_facts(self._model)
         for assumption in (*self._model.assumptions, *self._model.other_assumptions):
             with suppress(Refusal):
                 if not (assumption.facts.free or assumption.facts.level):
-                    yield assumption.body
+                    yield from assumption.body.conjuncts
 
     def _follows(self, question: tuple[str, object], test: Callable[[Expr], bool]) -> bool:
         """Whether the assumptions imply a formula that passes a test. No answer is a reason for itself."""

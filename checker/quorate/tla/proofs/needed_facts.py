@@ -5,12 +5,12 @@ values differ as they do there. Once an assumption names it, the assumptions des
 needs beyond them is a limit of the verdict.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from itertools import combinations, product
 
 from quorate.tla.errors import Refusal
 from quorate.tla.proofs.implied_facts import Group, ImpliedFacts
-from quorate.tla.resolve.expressions import Definition, Op
+from quorate.tla.resolve.expressions import Definition, Expr, Op
 from quorate.tla.resolve.model import Model
 from quorate.tla.translate.translation import Translation
 from quorate.tla.translate.typed.types import INT, Boolean, Enum, Integer, Member, SetOf, Sort, Type
@@ -31,9 +31,14 @@ def find_unstated_settings(translation: Translation) -> Iterator[Definition]:
     return (setting for setting in settings if not (setting in implied.typed or implied.has_stated_type(setting)))
 
 
-def describe_unstated_facts(translation: Translation, types: Mapping[str, str]) -> Iterator[str]:
-    """Yield each limit in the words of the module. `types` has the set of all values of each constant of the spec."""
-    implied, parameters = ImpliedFacts(translation), translation.parameters
+def describe_unstated_facts(
+    translation: Translation, types: Mapping[str, str], ignored: Container[Expr] = ()
+) -> Iterator[str]:
+    """Yield each limit in the words of the module. `types` has the set of all values of each constant of the spec.
+
+    The `ignored` conjuncts of assumptions name constants, but imply nothing.
+    """
+    implied, parameters = ImpliedFacts(translation, ignored), translation.parameters
     named = _find_named_settings(translation.model)
     inhabited = set[Member]()
     constants = (x for x in named if x not in parameters.fixed and x.name in types)
@@ -80,11 +85,10 @@ def _find_separated_groups(translation: Translation) -> Iterator[tuple[Group, Gr
     """
     ty, parameters = translation.ty, translation.parameters
     words = ty.words()
-    defined = {ModelValue(x.name) for x in translation.model.replaced_definitions}  # the module says what they are
 
     def split(member: Member | None) -> list[Group | None]:
         if isinstance(member, Enum):
-            return [x for x in (ty.atoms(member) if member.atom in words else [member.atom]) if x not in defined]
+            return [*ty.atoms(member)] if member.atom in words else [member.atom]
         return [member if isinstance(member, Sort | Integer | Boolean) else None]
 
     pairs = [pair for first, second in ty.meetings for pair in product(split(first), split(second))]

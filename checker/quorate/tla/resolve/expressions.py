@@ -87,6 +87,10 @@ class Expr:
     def facts(self) -> Facts:
         return self.cached_facts or _expression_facts(self, ())[0]
 
+    @property
+    def conjuncts(self) -> tuple[Expr, ...]:
+        return self.args if self.op is Op.AND else (self,)
+
     def derive(self, op: Op, *args: Expr) -> Expr:
         """Return another expression at the same place."""
         return Expr(op, args, self.span)

@@ -47,14 +47,17 @@ def drop_limiting_settings(modules: Modules, config: Configuration, order: Order
 def find_bounds_of_settings(model: Model) -> Iterator[Definition]:
     """Yield the constants that size a setting in place of an infinite set, as `Top` does if `Nat` is `0..Top`.
 
-    Another value of such a constant gives another part of that set, and not another instance of the module.
+    Another value of such a constant gives another part of that set, and not another instance of the module. The same
+    goes for `N` if `Ids == 1..N` is replaced by a value that does not follow it.
     """
     for new in model.replaced_definitions:
         _, old = model.originals[new]
         if not isinstance(old, Definition) or is_of_library(old):
             yield from new.facts.settings
-        elif not old.facts.level and any(map(_names_infinite_set, walk_reachable([old]))):
+        elif any(map(_names_infinite_set, walk_reachable([old]))):
             yield from new.facts.settings - old.facts.settings
+        elif not old.facts.level:
+            yield from old.facts.settings - new.facts.settings
 
 
 def _names_infinite_set(part: Expr | Definition) -> bool:
@@ -117,3 +120,15 @@ def is_fresh_value_setting(model: Model, replaced: Definition) -> bool:
     return setting.value.name == replaced.name and bool(
         _CHOOSE_NOT_IN.fullmatch(model.modules.one_line_text(old.body.span))
     )
+
+
+def read_fresh_value_facts(model: Model) -> Iterator[Expr]:
+    """Yield `None \\notin S` and `None \\notin T` for `None == CHOOSE v : v \\notin S \\cup T`, if these are names."""
+    for replaced in (x for x in model.replaced_definitions if is_fresh_value_setting(model, x)):
+        setting, old = model.originals[replaced]
+        assert isinstance(old, Definition) and old.body.span
+        excluded = model.modules.one_line_text(old.body.span).partition("\\notin")[2]
+        names = [name.strip() for name in re.split(r"\\cup|\\union", excluded)]
+        if not setting.module and all(model.root.find(name) for name in names):
+            for among in (model.read_use(name, (), model.root, old.span) for name in names):
+                yield among.derive(Op.NOT, among.derive(Op.IN, replaced.body, among))

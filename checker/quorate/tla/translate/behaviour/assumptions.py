@@ -23,8 +23,7 @@ def translate_assumptions(
     """
     parameters = formulas.parameters
     formulas.calls.keeps_settings_free = True
-    bodies = (assumption.body for assumption in model.assumptions)
-    todo = [Closure(expr, {}) for body in bodies for expr in (body.args if body.op is Op.AND else [body])][::-1]
+    todo = [Closure(expr, {}) for assumption in model.assumptions for expr in assumption.body.conjuncts][::-1]
     while todo:
         part = todo.pop()
         if term := _translate_conjunct(part, formulas, numbers):

@@ -67,6 +67,7 @@ class Parameters:
         ty.sorts = {name: sort_elements(sort) for name, sort in self.sorts.items()}
         self._sort_of = {item: sort.word for sort in self._model_value_sorts for item in sort_elements(sort)}
         self.fix(setting for setting in self._settings if not self.find_parameter(setting))
+        self.fix(model.replaced_definitions if for_proof else ())  # no assumption says which other values would fit
         bounds = {*find_bounds_of_settings(model)} if for_proof else set()
         self.fix(setting for setting, value in self._settings.items() if setting in bounds and type(value) is int)
 
