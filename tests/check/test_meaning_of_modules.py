@@ -117,6 +117,11 @@ def test_what_needs_a_compiler_says_so(command, capsys):
 
 
 @pytest.mark.usefixtures("_without_compiler")
+def test_a_set_of_incomparable_values_is_an_error_without_a_compiler():
+    assert check('VARIABLE x\nInit == x = {}\nNext == x = {} /\\ x\' = {1, "a"}')[0] == 1
+
+
+@pytest.mark.usefixtures("_without_compiler")
 def test_a_simulation_needs_no_compiler():
     assert quorate.load(written(Path(), MODULES["overflow"][0])).simulate().outcome is Outcome.VIOLATED
 

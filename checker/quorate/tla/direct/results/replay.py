@@ -66,6 +66,16 @@ class ClaimEvaluator:
                 return word.text
         return None
 
+    def check_comparable(self, state: State, span: Span | None) -> None:
+        """Raise Undefined if a set in a state has incomparable values."""
+        for name, value in state.items():
+            if kinds := incomparable_within(value, self._system.model.order):
+                if isinstance(kinds, InexactNumber):
+                    error = incomparable_error(kinds)
+                    raise Undefined(error.message, span, error.hint)
+                message = "`{}` gets a set that has both {} and {}".format(name, *kinds)
+                raise Undefined(message, span, incomparable_error(kinds).hint)
+
     def violation_at_end(self, claim: Claim, run: Sequence[Row]) -> PropertyResult | None:
         """Return the result without a trace if the end of a run violates a claim of safety, or else None."""
         is_invariant = any(word.text == claim.origin for word in self._config.invariants)
@@ -188,7 +198,7 @@ class Replay(ClaimEvaluator):
         """Return the exception to raise if the search has failed to list the initial states."""
         try:
             for state in self._reference.initial_states():
-                self._check_comparable(state, self._system.model.behaviour().inits[0].expr.span)
+                self.check_comparable(state, self._system.model.behaviour().inits[0].expr.span)
                 self.is_within_constraints((*state.values(), *[1] * self._system.has_level), None)
         except Undefined as error:
             return error
@@ -219,7 +229,7 @@ class Replay(ClaimEvaluator):
         for word in filter(None, [self._config.view]):
             self._reference.value(word.text, self.state_of(last))
         for after in self.successors(last):
-            self._check_comparable(self.state_of(after), system.model.behaviour().next.expr.span)
+            self.check_comparable(self.state_of(after), system.model.behaviour().next.expr.span)
             try:
                 self.is_within_constraints(after, last)
             except Undefined as error:
@@ -228,16 +238,6 @@ class Replay(ClaimEvaluator):
             states = [*map(self.state_of, run[-length:])]
             self._reference.evaluate_liveness([claim.origin for claim in system.liveness_claims], states)
         return None
-
-    def _check_comparable(self, state: State, span: Span | None) -> None:
-        """Raise Undefined if a set in a state has incomparable values."""
-        for name, value in state.items():
-            if kinds := incomparable_within(value, self._system.model.order):
-                if isinstance(kinds, InexactNumber):
-                    error = incomparable_error(kinds)
-                    raise Undefined(error.message, span, error.hint)
-                message = "`{}` gets a set that has both {} and {}".format(name, *kinds)
-                raise Undefined(message, span, incomparable_error(kinds).hint)
 
     def _error_result(self, error: Undefined, run: Sequence[Row]) -> PropertyResult:
         return self._add_slice(error_result(error, self.traces.trace(run)), run)

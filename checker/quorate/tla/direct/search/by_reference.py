@@ -58,7 +58,7 @@ class OrderedSearch:
         self._uses_view = uses_view
         self._system, self._reference, self._host, self._options = system, reference, host, options
         self._config = system.model.config
-        self._order = system.model.order
+        self._order, self._behaviour = system.model.order, system.model.behaviour()
         self._wording = TraceFormatter(system)
         self._claims = ClaimEvaluator(system, reference, self._wording)
         self._visits: list[Visit] = []
@@ -109,6 +109,7 @@ class OrderedSearch:
         """Store and check the initial states. Return whether a violation ends the search."""
         for state in self._reference.initial_states():
             self._report_progress(progress)
+            self._claims.check_comparable(state, self._behaviour.inits[0].expr.span)
             self._store_and_check(Visit((*state.values(), *[1] * self._system.has_level)))
             if self._should_stop():
                 return True
@@ -138,6 +139,7 @@ class OrderedSearch:
         level = [visit.depth + 2] * self._system.has_level
         for choice, state in self._reference.named_successors(self._claims.state_of(visit.row)):
             self._report_progress(progress)
+            self._claims.check_comparable(state, self._behaviour.next.expr.span)
             self._current = after = Visit((*state.values(), *level), visit.depth + 1, visit, choice)
             self._store_and_check(after)
             self._current, has_step = visit, True
