@@ -37,7 +37,7 @@ from quorate.verdict import PropertyResult
 
 NOT_VIOLATED = "not violated so far"
 """The message of a property that has had its rounds, and for which nothing is suspect."""
-_SLOWDOWN = 20  # of a step of the evaluator, against one of a compiled spec
+_SLOWDOWN = 10  # of a step of the evaluator, against one of a compiled spec
 
 type _Target = tuple[Claim, Case]
 
