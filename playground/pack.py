@@ -16,7 +16,7 @@ USED = (
     "quorate.playground.answers",
     "quorate.check.instance",
     "quorate.check.beyond.search",
-    "quorate.proving.specs",
+    "quorate.proof_driver.specs",
     "quorate.prove.solver.process.worker",
     "jinja2",
 )

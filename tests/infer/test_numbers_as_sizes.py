@@ -1,14 +1,14 @@
 """A number such as `N` in `Map[1..N, T]` grows like the size of a sort when a proof fails."""
 
 import pytest
-from quorate.failed_proofs.growing import ShortSearches
-from quorate.failed_proofs.suspects import find_refutation
 from quorate.infer.repair import repair
 from quorate.infer.results import RepairOptions
 from quorate.infer.search.sizes import ScopeSizes
 from quorate.language.analyses.sizes import all_sizes, with_sizes
 from quorate.prove.options import ProofOptions
 from quorate.prove.prove import build_full_plan
+from quorate.refute.growing import ShortSearches
+from quorate.refute.suspects import find_refutation
 from quorate.support.budget import UNLIMITED
 
 from tests.prove.proving import spec

@@ -4,7 +4,6 @@ from dataclasses import replace
 from unittest import mock
 
 import pytest
-from quorate.failed_proofs import growing
 from quorate.infer.repair import repair
 from quorate.infer.search.fallbacks import Fallbacks
 from quorate.infer.search.sizes import ScopeSizes
@@ -15,6 +14,7 @@ from quorate.prove.options import Effort, ProofOptions, Recall
 from quorate.prove.prove import build_full_plan, prove
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.queries import QuerySession
+from quorate.refute import growing
 from quorate.verdict import Assurance, Status
 
 from tests.edits import replaced

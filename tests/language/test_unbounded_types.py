@@ -4,13 +4,13 @@ from pathlib import Path
 
 import pytest
 from quorate.conform.conformance import conform
-from quorate.failed_proofs.growing import ShortSearches
 from quorate.interpret.instance import instantiate, selected_instances
 from quorate.interpret.metered import instantiate_metered
 from quorate.interpret.watching import Watcher
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.prove.instance.induction import prove_instance
+from quorate.refute.growing import ShortSearches
 from quorate.search.check import check
 from quorate.search.options import Options
 from quorate.source import Source, SpecError

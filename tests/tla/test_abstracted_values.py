@@ -10,10 +10,10 @@ from quorate.cli import run
 from quorate.interpret.instance import instantiate
 from quorate.interpret.interpreter import Interpreter
 from quorate.language.passes.pipelines import prepare_for_stepping
+from quorate.proof_driver.prover import NO_OBSERVER
+from quorate.proof_driver.scopes import prove_with_algorithm
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove.options import Effort, ProofOptions
-from quorate.proving.prover import NO_OBSERVER
-from quorate.proving.scopes import prove_with_algorithm
-from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.source import SpecError
 from quorate.tla.errors import Difference, Unsupported

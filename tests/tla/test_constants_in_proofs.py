@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 import quorate as api
 from quorate.cli import run
+from quorate.proof_driver import by_search
+from quorate.proof_driver.by_search import prove_by_search
+from quorate.proof_driver.scopes import prove_with_algorithm
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove.options import ProofOptions
-from quorate.proving import by_search
-from quorate.proving.by_search import prove_by_search
-from quorate.proving.scopes import prove_with_algorithm
-from quorate.proving.translation import ModuleTranslation
-from quorate.tla.proofs.assumptions import propose_conjuncts, propose_fixed_factors
+from quorate.tla.proof_mapping.assumptions import propose_conjuncts, propose_fixed_factors
 from quorate.tla.request import Request
 
 from tests.edits import replaced

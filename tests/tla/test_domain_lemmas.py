@@ -1,9 +1,9 @@
 """A proof gets the lemma that a function keeps its domain, but only if no step can change that domain."""
 
 import pytest
+from quorate.proof_driver.scopes import prove_with_algorithm
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove.options import ProofOptions
-from quorate.proving.scopes import prove_with_algorithm
-from quorate.proving.translation import ModuleTranslation
 from quorate.tla.request import Request
 
 from tests.tla.importing import written

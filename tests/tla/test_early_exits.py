@@ -5,9 +5,9 @@ import re
 import pytest
 from quorate.check.instance import check_instance
 from quorate.language.load import reload
+from quorate.proof_driver.scopes import prove_with_algorithm
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove.options import ProofOptions
-from quorate.proving.scopes import prove_with_algorithm
-from quorate.proving.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request

@@ -1,7 +1,7 @@
 """The forms that the translation for a proof rewrites keep their meaning. Each import is compared with its module."""
 
 import pytest
-from quorate.proving.translation import ModuleTranslation
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.tla.request import Request
 
 from tests.catalogue import THOROUGH

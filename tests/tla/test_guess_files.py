@@ -2,11 +2,11 @@
 
 import pytest
 from quorate.source import Source
-from quorate.tla.proofs.guesses import ModuleGuesses
+from quorate.tla.proof_mapping.guesses import ModuleGuesses
 from quorate.tla.read.guess_file import read_units, split_conjuncts
 from quorate.tla.request import ForProof, Request
 
-from tests.proving.lease import LEASE, write_lease
+from tests.proof_driver.lease import LEASE, write_lease
 
 
 def conjuncts(text):

@@ -1,9 +1,9 @@
 """A proof gets the lemma that a place has only elements of a constant set, but only if no step can put others there."""
 
 import pytest
+from quorate.proof_driver.scopes import prove_with_algorithm
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove.options import ProofOptions
-from quorate.proving.scopes import prove_with_algorithm
-from quorate.proving.translation import ModuleTranslation
 from quorate.tla.request import Request
 from quorate.tla.translate import translation
 from quorate.tla.translate.typed import logic

@@ -19,7 +19,7 @@ from quorate.language.load import make_expression_reader
 from quorate.language.passes.pipelines import prepare_for_stepping
 from quorate.tla.importing.decoding import Decoder
 from quorate.tla.importing.importer import Import
-from quorate.tla.proofs.printer import ModulePrinter
+from quorate.tla.proof_mapping.printer import ModulePrinter
 from quorate.tla.request import ForProof, Request
 
 from tests.catalogue import THOROUGH

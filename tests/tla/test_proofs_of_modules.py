@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 import quorate as api
 from quorate.cli import run
+from quorate.proof_driver.scopes import prove_with_algorithm
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove.options import ProofOptions
-from quorate.proving.scopes import prove_with_algorithm
-from quorate.proving.translation import ModuleTranslation
 from quorate.report.text.proof import answer
 from quorate.search.options import Options
 from quorate.source import SpecError

@@ -8,17 +8,17 @@ from unittest.mock import Mock
 import pytest
 import quorate as api
 from quorate.cli import run
+from quorate.proof_driver.scopes import prove_with_algorithm
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove import prove
 from quorate.prove.options import ProofOptions
-from quorate.proving.scopes import prove_with_algorithm
-from quorate.proving.translation import ModuleTranslation
 from quorate.tla.errors import Difference, Refusal
 from quorate.tla.importing import importer
 from quorate.tla.importing.comparison import Comparison
 from quorate.tla.importing.samples import Samples
-from quorate.tla.proofs.assumptions import unconfigured_constants
-from quorate.tla.proofs.printer import ModulePrinter
-from quorate.tla.proofs.saved import with_saved_options
+from quorate.tla.proof_mapping.assumptions import unconfigured_constants
+from quorate.tla.proof_mapping.printer import ModulePrinter
+from quorate.tla.proof_mapping.saved import with_saved_options
 from quorate.tla.request import Request
 from quorate.tla.translate.typed.terms import Constant
 from quorate.tla.values.forms import Function, ModelValue
@@ -100,7 +100,7 @@ def test_infer_assumes_only_what_is_needed_and_does_not_prove_a_mutant(text, ass
 def test_infer_imports_each_text_once(text, imports, proofs, quorate, monkeypatch):
     """A text is the module alone, with its configured sets, with the proposals, with the repair, or as saved."""
     imported, proved = Mock(wraps=importer.Import), Mock(wraps=prove._run_proof)
-    monkeypatch.setattr("quorate.proving.translation.Import", imported)
+    monkeypatch.setattr("quorate.proof_driver.translation.Import", imported)
     monkeypatch.setattr(prove, "_run_proof", proved)
     assert quorate("infer Main.tla --write --no-cache", text)[0] == 0
     requests = [repr(call.args[0]) for call in imported.call_args_list]

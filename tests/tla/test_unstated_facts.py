@@ -5,11 +5,11 @@ from contextlib import suppress
 
 import pytest
 from quorate.cli import run
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove.options import ProofOptions
-from quorate.proving.translation import ModuleTranslation
 from quorate.source import SpecError
 from quorate.tla.loading import LoadedModule
-from quorate.tla.proofs.scope import describe_size_limit
+from quorate.tla.proof_mapping.scope import describe_size_limit
 from quorate.tla.request import Request
 from quorate.verdict import Status
 

@@ -7,6 +7,7 @@ from random import Random
 import pytest
 from quorate.interpret.initial.states import InitialPredicate
 from quorate.language.load import load_source
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.prove.options import ProofOptions, Recall
 from quorate.prove.planning import obligations
 from quorate.prove.preview import ProofPreview
@@ -16,13 +17,12 @@ from quorate.prove.solver.discharge import Discharger
 from quorate.prove.solver.finite_scope import FiniteCheck
 from quorate.prove.solver.queries import QuerySession
 from quorate.prove.witness.start import InitialStateSearch
-from quorate.proving.translation import ModuleTranslation
 from quorate.source import Source
 from quorate.tla.errors import Difference
 from quorate.tla.importing import samples
 from quorate.tla.importing.comparison import Comparison
 from quorate.tla.importing.importer import Import
-from quorate.tla.proofs.free_constants import find_freeable_values
+from quorate.tla.proof_mapping.free_constants import find_freeable_values
 from quorate.tla.request import ForProof, Request
 from quorate.verdict import Assurance
 

@@ -16,7 +16,7 @@ from quorate.verdict import Verdict
 
 if TYPE_CHECKING:
     from quorate.check.checker import Checker
-    from quorate.proving.prover import Prover
+    from quorate.proof_driver.prover import Prover
 
 
 class Module(Spec):
@@ -69,7 +69,7 @@ class Module(Spec):
         return Module([*map(ModuleInstance.load_variant, self._loaded, added)], self.warnings)
 
     def _open_prover(self) -> Prover:
-        from quorate.proving.modules import ModuleProver
+        from quorate.proof_driver.modules import ModuleProver
 
         if len(self._loaded) > 1:
             message, hint = f"`{self.name}` has several configurations", "load it with one, as in `configs=[…]`"

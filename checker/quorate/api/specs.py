@@ -9,7 +9,7 @@ from quorate.files import text_of
 from quorate.language import ir
 from quorate.language.canonical import canonical_form
 from quorate.language.load import LoadedSpec, reload_with_invariants
-from quorate.proving.prover import NO_OBSERVER, Diagnosis, InferOptions, Observer, Prover
+from quorate.proof_driver.prover import NO_OBSERVER, Diagnosis, InferOptions, Observer, Prover
 from quorate.search.progress import Progress
 from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Budget
@@ -227,7 +227,7 @@ class Spec:
         return self._open_prover().prove(options, Diagnosis(hunt, "all" if suggest else "none"))
 
     def _open_prover(self) -> Prover:
-        from quorate.proving.specs import SpecProver
+        from quorate.proof_driver.specs import SpecProver
 
         return SpecProver(self.typed)
 

@@ -17,7 +17,7 @@ from quorate.ci.spec_files import files_in, is_tla_file
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, invalid_result
 from quorate.source import Diagnostic, SpecError, digests
-from quorate.tla.proofs.saved import find_saved_proof, saved_proofs_in
+from quorate.tla.proof_mapping.saved import find_saved_proof, saved_proofs_in
 from quorate.tla.read import toolbox
 from quorate.tla.read.lexical import read_source
 from quorate.tla.request import Request

@@ -12,7 +12,7 @@ from quorate.ci.spec_files import matching_paths, shown_path
 from quorate.files import may_be_file
 from quorate.source import INSTANCE_OF_MODULES, Diagnostic, Severity, SpecError, did_you_mean, is_module
 from quorate.support.frozen import frozen
-from quorate.tla.proofs.saved import extended_modules, is_proof_of, is_saved_proof, with_saved_options
+from quorate.tla.proof_mapping.saved import extended_modules, is_proof_of, is_saved_proof, with_saved_options
 from quorate.tla.request import ModuleOptions, Request
 
 

@@ -19,7 +19,7 @@ from quorate.files import read_bytes
 from quorate.source import SpecError, is_module
 from quorate.tla.errors import MissingModule
 from quorate.tla.loading import allow_deep_calls, read_configuration, read_model
-from quorate.tla.proofs.saved import is_saved_proof
+from quorate.tla.proof_mapping.saved import is_saved_proof
 from quorate.tla.read.configuration import Configuration
 from quorate.tla.read.embedded import is_recorded_run
 from quorate.tla.read.modules import OF_APALACHE, Modules

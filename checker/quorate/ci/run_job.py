@@ -17,10 +17,10 @@ from quorate.verdict.check import ERROR_NAMES
 
 if TYPE_CHECKING:
     from quorate.language.ir import Spec
-    from quorate.proving.prover import Prover
+    from quorate.proof_driver.prover import Prover
 
 MODULES = {
-    "proof": ("quorate.language.load", "quorate.proving.specs"),
+    "proof": ("quorate.language.load", "quorate.proof_driver.specs"),
     "instance": ("quorate.language.load", "quorate.check.specs", "quorate.check.instance", "quorate.native.engine"),
     "model": ("quorate.check.modules",),
 }
@@ -56,10 +56,10 @@ def open_checker(job: Job) -> Checker:
 def _open_prover(job: Job) -> Prover:
     """Load the proof of a job. The liveness of a module is left to its instance, unless the settings demand a proof."""
     if job.request is not None:
-        from quorate.proving.modules import ModuleProver
+        from quorate.proof_driver.modules import ModuleProver
 
         return ModuleProver(job.request, has_liveness=job.limits.assurance == "proved")
-    from quorate.proving.specs import SpecProver
+    from quorate.proof_driver.specs import SpecProver
 
     return SpecProver(_load_spec(job), job.file)
 

@@ -7,7 +7,7 @@ from quorate.ci.models import ProjectModel, listed_models
 from quorate.ci.settings import ProjectSettings
 from quorate.report.results import Result, invalid_result
 from quorate.source import Diagnostic, SpecError
-from quorate.tla.proofs.saved import extended_modules, is_proof_of, saved_config, saved_proofs_in
+from quorate.tla.proof_mapping.saved import extended_modules, is_proof_of, saved_config, saved_proofs_in
 from quorate.tla.request import Request
 
 

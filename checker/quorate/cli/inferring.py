@@ -22,8 +22,8 @@ from quorate.cli.output.spec_files import apply_changes, edit_in_place, is_curre
 from quorate.cli.solver_options import SolverOptions
 from quorate.files import read_text
 from quorate.language.load import LoadedSpec, load
-from quorate.proving.prover import InferOptions, Prover
-from quorate.proving.specs import SpecProver
+from quorate.proof_driver.prover import InferOptions, Prover
+from quorate.proof_driver.specs import SpecProver
 from quorate.report.formats.json import decode, encode, report_to_json
 from quorate.report.formats.repair import repair_to_json
 from quorate.report.results import Result, interrupted_result, invalid_result, out_of_budget_result, verdict_result
@@ -37,13 +37,13 @@ from quorate.support.digests import digest, program_digest
 from quorate.support.frozen import frozen
 from quorate.support.resource_limits import ResourceGuard
 from quorate.support.store import Store
-from quorate.tla.proofs import saved
+from quorate.tla.proof_mapping import saved
 from quorate.tla.request import ModuleOptions, Request
 from quorate.verdict import Verdict
 from quorate.verdict.repair import ProofRepair
 
 if TYPE_CHECKING:
-    from quorate.proving.modules import ModuleProver
+    from quorate.proof_driver.modules import ModuleProver
 
 
 @frozen
@@ -230,7 +230,7 @@ class _ModuleSearch(_FileSearch):
 
         An unfinished proof replaces no other.
         """
-        from quorate.proving.saving import additions_to_save
+        from quorate.proof_driver.saving import additions_to_save
 
         own, path = self.prover.request, saved.saved_path(self.prover.request)
         if not (_is_safety_proved(found) or (found.is_unfinished and (own.is_saved or not path.exists()))):
@@ -257,7 +257,7 @@ class _ModuleSearch(_FileSearch):
 
     def _prove_saved(self, path: str, found: ProofRepair) -> Verdict:
         """Return the verdict of the saved module. Raises SpecError (Q0715) unless its proof succeeds."""
-        from quorate.proving.saving import SavedProofFails, prove_saved_module
+        from quorate.proof_driver.saving import SavedProofFails, prove_saved_module
 
         unsaved = tuple(lemma for lemma in self.prover.request.lemmas if lemma not in self.request.choice.lemmas)
         request = replace(self.prover.request, path=path, lemmas=unsaved)

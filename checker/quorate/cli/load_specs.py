@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from quorate.check.modules import ModuleInstance
     from quorate.interpret.watching import Watcher
     from quorate.language.load import LoadedSpec
-    from quorate.proving.modules import ModuleProver
-    from quorate.proving.prover import Prover
+    from quorate.proof_driver.modules import ModuleProver
+    from quorate.proof_driver.prover import Prover
     from quorate.tla.request import ModuleOptions, Request
 
 
@@ -56,7 +56,7 @@ class LoadedSpecs:
     @property
     def provers(self) -> tuple[Prover, ...]:
         """A prover for each spec, and then for each module."""
-        from quorate.proving.specs import SpecProver
+        from quorate.proof_driver.specs import SpecProver
 
         return *(SpecProver(loaded.spec, path) for path, loaded in self.loaded), *self.proofs
 
@@ -138,7 +138,7 @@ def read_with_modules(
 def _load_proofs(
     requests: Sequence[Request], watches: Sequence[str], line: ProgressLine, *, is_lazy: bool
 ) -> list[ModuleProver]:
-    from quorate.proving.modules import ModuleProver
+    from quorate.proof_driver.modules import ModuleProver
 
     def tick() -> None:
         if line.is_due(elapsed := line.clock.seconds):

@@ -291,7 +291,7 @@ def _advice_for_proof(verdict: Verdict, file: str, context: click.Context) -> Ne
         word for name, option in options.items() for each in context.params.get(name, ()) for word in (option, each)
     )
     if is_module(file) and not has_searched and not context.params.get("configs"):
-        from quorate.tla.proofs.saved import find_saved_proof
+        from quorate.tla.proof_mapping.saved import find_saved_proof
         from quorate.tla.request import Request
 
         with suppress(SpecError):

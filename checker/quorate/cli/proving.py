@@ -13,7 +13,7 @@ from quorate.cli.output.proof_progress import ProofObserver
 from quorate.cli.output.report_files import STDOUT
 from quorate.cli.solver_options import SolverOptions
 from quorate.language import ir
-from quorate.proving.prover import Diagnosis, Prover
+from quorate.proof_driver.prover import Diagnosis, Prover
 from quorate.report.formats.cache import VerdictCache
 from quorate.report.results import Result, interrupted_result, invalid_result, out_of_budget_result, verdict_result
 from quorate.report.text.proof import answer, proof_graph_to_dot, report

@@ -9,7 +9,6 @@ from dataclasses import replace
 from itertools import count
 from textwrap import dedent, indent
 
-from quorate.failed_proofs.growing import BRIEF_LISTING, ShortSearches
 from quorate.infer.text.formulas import INDENT
 from quorate.infer.text.patch import make_patch
 from quorate.language import ir
@@ -17,6 +16,7 @@ from quorate.language.analyses.expressions import Analysis
 from quorate.language.load import reload, reload_with_warnings
 from quorate.language.traverse import rewrite_bottom_up
 from quorate.prove.prove import build_full_plan, spec_for_every_size
+from quorate.refute.growing import BRIEF_LISTING, ShortSearches
 from quorate.source import Source, SpecError
 from quorate.support.budget import Budget
 from quorate.support.frozen import frozen

@@ -2,8 +2,8 @@
 
 from collections.abc import Collection
 
-from quorate.failed_proofs.growing import ShortSearches
-from quorate.failed_proofs.suspects import MAX_HUNT_SECONDS, find_refutation
+from quorate.refute.growing import ShortSearches
+from quorate.refute.suspects import MAX_HUNT_SECONDS, find_refutation
 from quorate.support.budget import Budget
 from quorate.verdict import Verdict
 

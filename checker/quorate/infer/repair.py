@@ -10,7 +10,6 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from functools import partial
 
-from quorate.failed_proofs.growing import ROUNDS
 from quorate.infer.checkpoints import Checkpoints
 from quorate.infer.clauses.conjectures import Conjecture
 from quorate.infer.clauses.source import ClauseSource
@@ -29,6 +28,7 @@ from quorate.language import ir
 from quorate.native.build import find_compiler
 from quorate.prove.liveness.interference import with_helpers_only
 from quorate.prove.prove import spec_for_every_size
+from quorate.refute.growing import ROUNDS
 from quorate.search.capabilities import Unavailable
 from quorate.source import Diagnostic, SpecError
 from quorate.support.budget import STOPS, Stopwatch, cause_of

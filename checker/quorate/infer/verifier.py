@@ -5,10 +5,6 @@ from dataclasses import replace
 from enum import Enum, auto
 from typing import cast
 
-from quorate.failed_proofs.growing import BRIEF_LISTING, ShortSearches
-from quorate.failed_proofs.spurious import SpuriousSearch
-from quorate.failed_proofs.suspects import search_both_networks, suspected_properties, unproved_properties
-from quorate.failed_proofs.unproved_liveness import find_liveness_refutation
 from quorate.infer.hunting import HuntInTurns, seconds_at_end, seconds_due
 from quorate.infer.open_ranges import OpenRanges
 from quorate.infer.results import RepairOptions
@@ -24,6 +20,10 @@ from quorate.prove.planning.obligations import ProofPlan
 from quorate.prove.prove import build_full_plan, prove, prove_abstract_specs, spec_with_proof_network
 from quorate.prove.solver.budget import Budget
 from quorate.prove.solver.cache import HintCache
+from quorate.refute.growing import BRIEF_LISTING, ShortSearches
+from quorate.refute.spurious import SpuriousSearch
+from quorate.refute.suspects import search_both_networks, suspected_properties, unproved_properties
+from quorate.refute.unproved_liveness import find_liveness_refutation
 from quorate.support import budget as limits
 from quorate.support.cache_directory import directory
 from quorate.verdict import Assurance, ObligationResult, PropertyResult, Status, Verdict

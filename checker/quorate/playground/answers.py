@@ -12,7 +12,7 @@ from quorate.interpret.instance import default_instance
 from quorate.language import ir
 from quorate.language.load import load_source
 from quorate.language.syntax.parser import source_of
-from quorate.proving.prover import Observer
+from quorate.proof_driver.prover import Observer
 from quorate.report.html import page as html
 from quorate.report.text import verdicts as text
 from quorate.report.text.style import Style, sanitize
@@ -135,8 +135,8 @@ class _ProofObserver(Observer):
 
 def _prove(spec: ir.Spec, notify: Notify) -> Verdict:
     """Prove a spec. No hunt follows a failure, because that needs a C compiler."""
+    from quorate.proof_driver.specs import SpecProver
     from quorate.prove.options import ProofOptions
-    from quorate.proving.specs import SpecProver
 
     return SpecProver(spec).prove(ProofOptions(explore=_EXPLORE, jobs=1), observer=_ProofObserver(notify))
 

@@ -7,7 +7,7 @@ A `request` says what is wanted, and `loading` takes the first two steps of this
 3. `direct/` runs that tree as a model of the kernels in `native/`, and `reporting/` completes the verdict.
 4. For an import or a proof, `translate/` gives the tree types and statements, `write/` prints the spec, and
    `importing/` joins the two. The elaborator then checks that text like any other.
-5. `proofs/` turns the prover's answers about such a spec back into TLA+.
+5. `proof_mapping/` says which constants a proof of such a spec covers, and turns its answers back into TLA+.
 
 None of these is trusted. `reference/` evaluates the module on its syntax tree, with its own resolution of names, and
 replays each counterexample. `importing/comparison.py` tests each translation against it. The evaluators share the

@@ -11,7 +11,7 @@ from quorate import files
 from quorate.cli import run
 from quorate.hunt.rounds import Hunt
 from quorate.native.disk.storage import Storage
-from quorate.proving.translation import ModuleTranslation
+from quorate.proof_driver.translation import ModuleTranslation
 from quorate.search.options import Options
 from quorate.tla.direct.check import DirectCheck
 from quorate.tla.direct.evaluator import acceleration

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import FIRST_PLAIN_SECONDS, ProofProgressLine
 from quorate.cli.proof_limits import ProofLimits
+from quorate.proof_driver.prover import Observer, Stage
 from quorate.prove.solver.budget import hang_timeout_seconds, seconds_to_steps
-from quorate.proving.prover import Observer, Stage
 from quorate.report.text.proof import render_failure
 from quorate.report.text.style import format_seconds
 from quorate.support.budget import UNLIMITED, Budget, Stopwatch

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from quorate.cli.output.console import Console
 from quorate.cli.output.progress import FIRST_PLAIN_SECONDS, ProgressLine
 from quorate.cli.proof_limits import ProofLimits
-from quorate.proving.prover import Observer, Stage
+from quorate.proof_driver.prover import Observer, Stage
 from quorate.report.stored_names import strip_branch
 from quorate.report.text.repair import (
     dropped_guess_lines,

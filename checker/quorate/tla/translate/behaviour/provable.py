@@ -17,7 +17,7 @@ module may be left out:
 * Other temporal conjuncts of the specification are left out.
 
 A ranking ends only if its sets are finite. The prover shows that for numbers. The sets of the constants and of the
-initial state are finite by an assumption that the verdict states (`tla/proofs/scope.py`).
+initial state are finite by an assumption that the verdict states (`tla/proof_mapping/scope.py`).
 
 The translation always has fair runs, since its fair steps are steps. The module may have none, if a fair action is not
 part of `Next` or a conjunct is left out. The verdict then says that it does not cover this.
