@@ -52,7 +52,7 @@ def conclude(loaded: LoadedSearch, search: FinishedSearch, forecast: Forecast) -
         if ties.may_have_false_runs:
             raise SymmetryBroken from None
         raise
-    notes = filter(None, [forecast.final_note(answer), orbits and orbits.describe(search.rows)])
+    notes = filter(None, [forecast.final_note(answer), orbits.describe(search.rows) if orbits else ""])
     verdict = replace(verdict, notes=(*verdict.notes, *notes))
     verdict = with_view(verdict, system) if loaded.plan.uses_view else verdict
     verdict, restart = _with_declared_symmetry(loaded, verdict)
