@@ -5,37 +5,17 @@ import os
 import sys
 from dataclasses import replace
 from functools import partial
-from pathlib import Path
 
 import pytest
 import quorate
 from quorate.harness import simulation
-from quorate.harness.options import HarnessOptions, prepare_campaign
 from quorate.harness.plan import Request, kind_of
 from quorate.harness.plan_file import plan_text, read_plan
 from quorate.harness.shrink import deletions, shrink
 from quorate.harness.steps import Message, Step, Translator
-from quorate.harness.trials import Job, try_job
 from quorate.verdict import Conforms
 
-PROGRAMS = Path(__file__).parent / "programs"
-SPEC = (PROGRAMS / "highest.spec").read_text()
-NODE = [sys.executable, "-S", str(PROGRAMS / "highest.py")]
-IDLE = """echo '{"idle": null}'"""
-
-
-def prepare(command=NODE, text=SPEC, **options):
-    return prepare_campaign(quorate.loads(text).typed, command, HarnessOptions(**options))
-
-
-def trials(campaign):
-    checker = campaign.subject.open_checker()
-    return [try_job(campaign.subject, checker, Job(plan)) for plan in campaign.plans()]
-
-
-def failure_of(command, **options):
-    campaign = prepare(command, **options)
-    return simulation.simulate(campaign.subject.spec, campaign.subject.program, next(campaign.plans())).failure
+from tests.harness.running import IDLE, SPEC, failure_of, prepare, trials
 
 
 @pytest.mark.costly(per_commit=1)

@@ -10,6 +10,7 @@ from quorate.files import read_text
 from quorate.harness.plan import Plan, draw_plan
 from quorate.harness.plan_file import MAX_SECONDS, read_plan
 from quorate.harness.simulation import Program
+from quorate.harness.steps import ENVELOPE
 from quorate.harness.system import NodeRequest, check_nodes, choose_faults, choose_nodes, option_error
 from quorate.harness.trials import Subject
 from quorate.harness.workloads import find_action, find_workload
@@ -89,7 +90,7 @@ def prepare_campaign(spec: ir.Spec, command: Sequence[str], options: HarnessOpti
     calls = tuple(find_action(spec, name) for name in dict.fromkeys(names))
     first = replace(first, calls=tuple(action.qualified for action in calls))
     renaming = _choose_renaming(spec, options.map, calls)
-    program = _prepare_program(command, options, renaming)
+    program = _prepare_program(spec, command, options, renaming)
     subject = Subject(spec, program, renaming, options.overrides, options.max_states, options.out)
     return Campaign(subject, options, first, calls, choose_faults(spec, options.without))
 
@@ -125,7 +126,7 @@ def _choose_renaming(spec: ir.Spec, path: str | None, calls: Sequence[ir.ActionD
     return replace(renaming, lost_steps=False, requested=frozenset(action.qualified for action in calls))
 
 
-def _prepare_program(command: Sequence[str], options: HarnessOptions, renaming: NameMap) -> Program:
+def _prepare_program(spec: ir.Spec, command: Sequence[str], options: HarnessOptions, renaming: NameMap) -> Program:
     words = list(command)
     variables = {name: os.environ.get(name, "") for name in ("PYTHONPATH", "PYTHONSAFEPATH")}  # not those of a worker
     variables["PYTHONHASHSEED"] = "0"
@@ -135,4 +136,15 @@ def _prepare_program(command: Sequence[str], options: HarnessOptions, renaming: 
         words, more = with_preload(options.preload, words)
         variables |= more
     glue = None if options.glue is None else Source(options.glue, read_text(options.glue))
-    return Program(tuple(words), variables, glue, options.answer_limit, renaming.messages)
+    declared = frozenset(_declared_members(spec, renaming))
+    return Program(tuple(words), variables, glue, options.answer_limit, renaming.messages, declared)
+
+
+def _declared_members(spec: ir.Spec, renaming: NameMap) -> Iterator[tuple[str, str]]:
+    """Return each type of a body with each member of the envelope that is a field of its message in the spec."""
+    fields = {message.name: dict(message.fields) for message in spec.messages}
+    for written, kind in ({name: name for name in fields} | dict(renaming.messages)).items():
+        for member in ENVELOPE:
+            names = (renaming.fields.get(key) for key in (f"{written}.{member}", f"{kind}.{member}", member))
+            if next(filter(None, names), member) in fields.get(kind, ()):
+                yield written, member

@@ -42,13 +42,17 @@ _HARNESS = "c0"
 
 @frozen
 class Program:
-    """How to start a node, and how to read its messages. `message_names` has those that a map file translates."""
+    """How to start a node, and how to read its messages.
+
+    `message_names` has those that a map file translates, and `declared` is that of each `Step`.
+    """
 
     command: tuple[str, ...]
     variables: Mapping[str, str]
     glue: Source | None
     answer_seconds: float
     message_names: Mapping[str, str]
+    declared: frozenset[tuple[str, str]]
 
 
 @frozen
@@ -207,7 +211,7 @@ class _Simulation:
 
     def _client_message(self, client: str, node: str, body: Json) -> Message:
         number = next(self.ids)
-        return Message(str(number), client, node, {**body, "msg_id": number})
+        return Message(str(number), client, node, {**body, "msg_id": body.get("msg_id", number)})
 
     def _kill(self, host: _Host) -> None:
         if host.process is not None:
@@ -238,7 +242,7 @@ class _Simulation:
         while message is not None and host.wake is not None and host.wake <= self.now:
             self._tick(host, host.wake)
         has_handler = message is not None and (host.role, self.trace.kinds.get(message.id)) in self.handlers
-        step = Step(host.name, self.now, message, has_handler)
+        step = Step(host.name, self.now, message, has_handler, declared=self.program.declared)
         line = {} if message is None else {"src": message.src, "dest": message.dest, "body": message.body}
         wake = self._read_answer(host, {**line, "now": self.now}, step)
         if request and request.action and not any(m.dest == request.client and m.type == "error" for m in step.sent):

@@ -5,7 +5,7 @@ import json
 import os
 import sys
 import traceback
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -16,8 +16,8 @@ from quorate.source import Diagnostic, Source, SpecError
 from quorate.support.budget import Stopped
 from quorate.support.resource_limits import ResourceGuard
 
-_ENVELOPE = ("type", "msg_id", "in_reply_to")
-"""The members of a body that are not fields of a message of the spec."""
+ENVELOPE = ("msg_id", "in_reply_to")
+"""The members that any body can have, also if its message in the spec has no such fields."""
 
 type Translate = Callable[[Json], Json | None]
 
@@ -47,6 +47,7 @@ class Step:
     `logged` has the events that the node has printed, and `logged_after` the number of messages before each. `call`
     has `action` and `args` if the node has accepted a call. `has_handler`: the trace has the received message,
     and the role of the node has an `on` for it. Other messages are no steps, but the spec can read them with `sent`.
+    `declared` has the type and the name of each member of the `ENVELOPE` that is a field in the spec.
     """
 
     node: str
@@ -57,6 +58,7 @@ class Step:
     logged: list[Json] = field(default_factory=list)
     logged_after: list[int] = field(default_factory=list)
     call: Json = field(default_factory=dict)
+    declared: Container[tuple[str, str]] = ()
 
     @property
     def stamp(self) -> Json:
@@ -70,26 +72,26 @@ class Step:
         spec, or None if the spec has no such message.
         """
         receipt = {"received": self.received.id} if self.received and self.has_handler else {}
-        return {**self.call, **receipt, "sent": _trace_messages(self.sent, translate), **members}
+        return {**self.call, **receipt, "sent": self._trace_messages(self.sent, translate), **members}
 
     def logged_events(self) -> Iterator[Json]:
         """Return the printed events. Each has sent the messages up to the next one, unless it lists its own."""
         ends = [*self.logged_after[1:], len(self.sent)]
-        if first := _trace_messages(self.sent[: self.logged_after[0]], lambda body: body):
+        if first := self._trace_messages(self.sent[: self.logged_after[0]], lambda body: body):
             yield {"sent": first}
         for event, begin, end in zip(self.logged, self.logged_after, ends, strict=True):
             if event.get("received") is True and self.received is not None:
                 event = event | {"received": self.received.id}
-            yield {"sent": _trace_messages(self.sent[begin:end], lambda body: body), **event}
+            yield {"sent": self._trace_messages(self.sent[begin:end], lambda body: body), **event}
 
-
-def _trace_messages(messages: Iterable[Message], translate: Translate) -> list[Json]:
-    traced = []
-    for message in messages:
-        if not is_client(message.dest) and (body := translate(message.body)) is not None:
-            fields = {name: value for name, value in body.items() if name not in _ENVELOPE}
-            traced.append({"id": message.id, "type": body["type"], "to": message.dest, "fields": fields})
-    return traced
+    def _trace_messages(self, messages: Iterable[Message], translate: Translate) -> list[Json]:
+        traced = []
+        for message in messages:
+            if not is_client(message.dest) and (body := translate(message.body)) is not None:
+                dropped = ["type", *(name for name in ENVELOPE if (str(body["type"]), name) not in self.declared)]
+                fields = {name: value for name, value in body.items() if name not in dropped}
+                traced.append({"id": message.id, "type": body["type"], "to": message.dest, "fields": fields})
+        return traced
 
 
 def _events_without_glue(step: Step) -> Iterable[Json]:

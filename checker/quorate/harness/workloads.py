@@ -114,7 +114,7 @@ def draw_arguments(spec: ir.Spec, action: ir.ActionDecl, groups: Groups, rng: ra
     arguments: Json = {}
     for parameter in action.parameters[1:]:
         match parameter.type:
-            case _ if parameter.domain is not None or parameter.name in ("type", "msg_id"):
+            case _ if parameter.domain is not None or parameter.name == "type":
                 pass
             case ir.Sort(name) | ir.Order(name) if name in groups:
                 arguments[parameter.name] = rng.choice(groups[name])

@@ -1,0 +1,48 @@
+"""Small programs with one bug each do not pass, and pass without it."""
+
+import sys
+
+import pytest
+import quorate
+
+from tests.harness.running import SPEC, failure_of, prepare, python, trials
+
+pytestmark = pytest.mark.slow
+
+
+def faults(command, text, **options):
+    return {run.judgement.fault.partition(" ")[0] for run in trials(prepare(command, text, **options))} - {""}
+
+
+ECHO = """spec Echo
+message Ping(FIELD: 0..9) from Asker to Peer
+message Pong(in_reply_to: 0..9) from Peer to Asker
+network lossy, duplicating, reordering
+single role Asker
+    timeout ask
+        send Ping(1) to Peer
+single role Peer
+    on Ping(m)
+        send Pong(m.FIELD) to Asker
+"""
+ASKS = """
+if kind == "init" and me == "Asker":
+    send("Peer", type="Ping", msg_id=1)
+"""
+
+
+@pytest.mark.parametrize("field", ["msg_id", "number"])
+@pytest.mark.parametrize(("answer", "expected"), [(1, set()), (6, {"deviation"})])
+def test_a_field_with_a_name_of_the_envelope_is_checked(field, answer, expected, tmp_path):
+    (names := tmp_path / "map.toml").write_text(f'[fields]\n"Ping.msg_id" = "{field}"\n')
+    node = python(f'{ASKS}if kind == "Ping": send("Asker", type="Pong", in_reply_to={answer}, msg_id=77)')
+    options = {"seeds": 1, "without": ("loss", "partition"), "map": None if field == "msg_id" else str(names)}
+    (run,) = trials(prepare(node, ECHO.replace("FIELD", field), **options))
+    assert {run.judgement.fault.partition(" ")[0]} - {""} == expected
+    assert run.record.trace.given_fields == {"Ping": {"msg_id"}, "Pong": {"in_reply_to"}}
+
+
+def test_a_call_has_a_parameter_with_a_name_of_the_envelope():
+    text = SPEC.replace("action bump", "action bump(msg_id in 500..500)")
+    node = python('if kind == "bump": assert body["msg_id"] == 500; reply()')
+    assert faults(node, text, calls=("bump",), seeds=1, nodes=1, without=("crash",)) == set()
