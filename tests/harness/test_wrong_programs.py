@@ -46,3 +46,43 @@ def test_a_call_has_a_parameter_with_a_name_of_the_envelope():
     text = SPEC.replace("action bump", "action bump(msg_id in 500..500)")
     node = python('if kind == "bump": assert body["msg_id"] == 500; reply()')
     assert faults(node, text, calls=("bump",), seeds=1, nodes=1, without=("crash",)) == set()
+
+
+DYING = """
+import asyncio, concurrent.futures, sys
+def fail():
+    {}["peer"]
+async def work():
+    await asyncio.sleep(1)
+    fail()
+async def handle_late(task):
+    await asyncio.sleep(4)
+    await asyncio.gather(task, return_exceptions=True)
+async def main():
+    loop, pool = asyncio.get_running_loop(), concurrent.futures.ThreadPoolExecutor()
+    START
+    while await asyncio.to_thread(sys.stdin.readline):
+        pass
+asyncio.run(main())
+"""
+
+
+@pytest.mark.parametrize(
+    ("start", "kind"),
+    [
+        ("kept = asyncio.create_task(work())", "exception"),
+        ("kept = asyncio.gather(work())", "exception"),
+        ("pool.submit(fail)", "exception"),
+        ("asyncio.create_task(work())", "exit"),
+        ("loop.call_later(1, fail)", "exit"),
+        ("kept = asyncio.create_task(handle_late(asyncio.create_task(work())))", None),
+        ("kept = asyncio.create_task(handle_late(loop.run_in_executor(pool, fail)))", None),
+        ("loop.set_exception_handler(lambda *_: None); asyncio.create_task(work())", None),
+        ("loop.create_future().set_exception(TimeoutError()); asyncio.create_task(work()).cancel()", None),
+    ],
+)
+def test_an_exception_that_ends_a_task_fails_the_node_unless_it_is_handled(start, kind):
+    command = [sys.executable, "-c", DYING.replace("START", start)]
+    failure = failure_of(command, preload="python", nodes=1, seconds=2, without=("crash",))
+    assert (failure and failure.kind) == kind
+    assert kind != "exception" or failure.line == "KeyError: 'peer', at <string>:4"

@@ -169,12 +169,21 @@ def _is_too_deep(value: Any, levels: int) -> bool:
     return not levels or any(_is_too_deep(part, levels - 1) for part in parts if type(part) in (dict, list))
 
 
+def _is_exception(unhandled: Any) -> bool:
+    """Whether the member `unhandled` of a preload is null, or has a time and a description."""
+    match unhandled:
+        case None | [int() | float(), str()]:
+            return True
+        case _:
+            return False
+
+
 def _why_invalid(output: Any) -> str:
     """Return why a line is neither a message, an event nor `idle`; empty if it is one of them."""
     if _is_too_deep(output, _MAX_DEPTH):
         return f"is nested more than {_MAX_DEPTH} levels deep"
     match output:
-        case {"idle": wake, **rest} if rest.keys() <= {"unread"}:
+        case {"idle": wake, **rest} if rest.keys() <= {"unread", "unhandled"} and _is_exception(rest.get("unhandled")):
             is_time = wake is None or (type(wake) in (int, float) and abs(wake) < 1e300)
             return "" if is_time else "needs a number of seconds or null as `idle`"
         case {"event": dict(), **rest} if not rest:

@@ -83,6 +83,7 @@ class _Host:
     last_tick: float = 0.0
     ticks_at_once: int = 0
     unread_since: float | None = None  # since then, its program has had input that it has not read
+    unhandled: tuple[float, str] | None = None  # the time and the text of an exception that has ended a task
 
 
 def simulate(spec: ir.Spec, program: Program, plan: Plan, until: float | None = None) -> Record:
@@ -127,6 +128,7 @@ class _Simulation:
             if until is None:
                 self._advance(self.plan.seconds + self.plan.calm)
                 self._check_inputs_read()
+                self._check_exceptions_handled()
                 self.clients.check_calls_answered()
                 for requests in self.clients.last_requests():
                     for request in requests:
@@ -152,6 +154,16 @@ class _Simulation:
             if host.unread_since is not None and host.unread_since <= self.plan.seconds + self.plan.calm / 2:
                 message = f"{host.name} leaves input unread from {host.unread_since:g} s to the end of the run"
                 raise NodeFailed("no answer", host.name, message)
+
+    def _check_exceptions_handled(self) -> None:
+        """Fail a node that leaves the exception of a task unhandled, although it gets the time of a second run."""
+        end = self.now
+        for host in self.hosts.values():
+            while host.unhandled is not None and host.unhandled[0] <= end:
+                if self.now >= 2 * end:
+                    message = f"{host.name} never handles the exception that ended a task at {host.unhandled[0]:g} s"
+                    raise NodeFailed("exception", host.name, message, host.unhandled[1])
+                self._advance(self.now + self.plan.calm / LAST_TRIES)
 
     def _begin(self) -> None:
         timed = (item for item in self.plan.items if not isinstance(item, MessageFault))
@@ -217,7 +229,7 @@ class _Simulation:
         if host.process is not None:
             host.process.kill()
             self.stderr[host.name] = host.process.stderr
-        host.process = host.wake = host.unread_since = None
+        host.process = host.wake = host.unread_since = host.unhandled = None
 
     def _crash(self, host: _Host, down: float) -> None:
         assert host.process is not None
@@ -286,6 +298,7 @@ class _Simulation:
             step.sent.append(Message(str(next(self.ids)), src, dest, output["body"]))
             if len(step.sent) > MAX_MESSAGES:
                 raise host.process.wrong_output(output, f"follows {MAX_MESSAGES:,} messages of one answer", "flood")
+        host.unhandled = output.get("unhandled") and tuple(output["unhandled"])
         if not output.get("unread"):
             host.unread_since = None
         elif host.unread_since is None:

@@ -8,12 +8,12 @@ from quorate.verdict.coverage import BranchCoverage
 from quorate.verdict.history import Consistency
 from quorate.verdict.outcome import Cut, HasOutcome, Outcome
 
-type Misbehaviour = Literal["exit", "hang", "flood", "output", "no answer"]
+type Misbehaviour = Literal["exit", "exception", "hang", "flood", "output", "no answer"]
 
 
 @frozen
 class NodeFailure:
-    """A failure that needs no spec. `line` is the output that is wrong, or else the input that was not answered."""
+    """A failure that needs no spec. `line` is the wrong output, the exception, or the input without an answer."""
 
     kind: Misbehaviour
     node: str

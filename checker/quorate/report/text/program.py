@@ -28,6 +28,7 @@ _FAULT_NOUNS = {
 }
 _QUOTED = {
     "exit": "its last input",
+    "exception": "the exception",
     "hang": "its last input",
     "flood": "the last line",
     "output": "the line",

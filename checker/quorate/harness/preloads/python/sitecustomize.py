@@ -7,6 +7,7 @@ waiting, and runs unchanged.
 
 import _thread
 import datetime
+import gc
 import io
 import json
 import math
@@ -18,7 +19,9 @@ import selectors
 import sys
 import threading
 import time
+import weakref
 from collections.abc import Callable
+from importlib.machinery import ModuleSpec, PathFinder
 from typing import Any, Self
 
 EPOCH_SECONDS = 1_700_000_000  # `time.time()` at the start of a run
@@ -41,6 +44,109 @@ class Waiter:
         self.turn.acquire()
 
 
+class ImportHooks:
+    """Changes a module when the program imports it. To import `asyncio` here would slow down each start."""
+
+    def __init__(self, changes: dict[str, Callable[[Any], None]]) -> None:
+        self.changes = changes
+
+    def find_spec(self, name: str, path: Any, target: Any = None) -> ModuleSpec | None:
+        spec: Any = PathFinder.find_spec(name, path, target) if name in self.changes else None
+        if spec is None:
+            return None
+        execute = spec.loader.exec_module
+
+        def execute_and_change(module: Any) -> None:
+            execute(module)
+            self.changes[name](module)
+
+        spec.loader.exec_module = execute_and_change
+        return spec  # type: ignore[no-any-return]
+
+
+class Tasks:
+    """Finds the tasks of `asyncio` and of pools that have ended with an exception which the program has not taken."""
+
+    def __init__(self) -> None:
+        self.watched: weakref.WeakKeyDictionary[Any, tuple[float, str] | None] = weakref.WeakKeyDictionary()
+        self.kept: set[Any] = set()  # unlike `asyncio`, a pool does not report the exception of a dropped future
+
+    def oldest_unhandled(self, now: float) -> tuple[float, str] | None:
+        """Return the time and the description of an exception."""
+        if self.note_ended(now):
+            gc.collect()  # `asyncio` then reports a task that the program cannot reach
+        return min(filter(None, self.watched.values()), default=None)
+
+    def note_ended(self, now: float) -> bool:
+        """Forget the tasks that need no handling, and return whether another one has failed."""
+        has_failed = False
+        for task, failure in list(self.watched.items()):
+            is_of_pool = task in self.kept
+            if not (task._state in ("PENDING", "RUNNING") or task._log_traceback):
+                del self.watched[task]
+                self.kept.discard(task)
+            elif task._log_traceback and failure is None:
+                self.watched[task] = now, describe_exception(task.error if is_of_pool else task._exception)
+                has_failed = True
+        return has_failed
+
+    def watching(self, create: Callable[..., Any]) -> Callable[..., Any]:
+        def create_and_watch(*arguments: Any, **options: Any) -> Any:
+            task = create(*arguments, **options)
+            self.watched[task] = None
+            return task
+
+        return create_and_watch
+
+    def watch_asyncio(self, asyncio: Any) -> None:
+        loop, report = asyncio.BaseEventLoop, asyncio.BaseEventLoop.default_exception_handler
+
+        def report_and_exit(self: Any, context: dict[str, Any]) -> None:
+            report(self, context)
+            if getattr(context.get("exception"), "__traceback__", None):  # one that was only set has ended nothing
+                exit_with_error()
+
+        loop.default_exception_handler = report_and_exit
+        loop.create_task, loop.run_in_executor = self.watching(loop.create_task), self.watching(loop.run_in_executor)
+        asyncio.gather = self.watching(asyncio.gather)
+
+    def watch_pools(self, pools: Any) -> None:
+        class Future(pools._base.Future):  # type: ignore[misc, name-defined]
+            """Has `_log_traceback` as in `asyncio`: it is true until something reads the exception."""
+
+            @property
+            def _exception(self) -> BaseException | None:
+                self._log_traceback = False
+                return self.error
+
+            @_exception.setter
+            def _exception(self, error: BaseException | None) -> None:
+                self.error = error
+                self._log_traceback = isinstance(error, Exception)
+
+        def submit(*arguments: Any, **options: Any) -> Any:
+            future = submit_and_watch(*arguments, **options)
+            error, future.__class__ = future._exception, Future
+            future._exception = error
+            self.kept.add(future)
+            return future
+
+        submit_and_watch = self.watching(pools.ThreadPoolExecutor.submit)
+        pools.ThreadPoolExecutor.submit = submit
+
+
+def describe_exception(error: BaseException) -> str:
+    import traceback
+
+    places = [f", at {each.filename}:{each.lineno}" for each in traceback.extract_tb(error.__traceback__)]
+    return traceback.format_exception_only(error)[0].strip()[:1000] + "".join(places[-1:])
+
+
+def exit_with_error() -> None:
+    sys.stderr.flush()
+    os._exit(1)
+
+
 class Scheduler:
     """Chooses the thread that runs, and exchanges `idle` for the next input if there is none.
 
@@ -50,6 +156,7 @@ class Scheduler:
     def __init__(self) -> None:
         self.now = 0.0
         self.waiters: list[Waiter] = []
+        self.tasks = Tasks()
         self.polls = 0
         self.max_polls = POLLS_TO_DETECT
         self.inputs = os.fdopen(os.dup(0), "rb")
@@ -90,12 +197,13 @@ class Scheduler:
                 self.read_input()
 
     def print_idle(self) -> None:
+        unhandled = self.tasks.oldest_unhandled(self.now)
         for stream in (sys.stdout, sys.__stdout__, sys.stderr):
             if stream and not stream.closed:
                 stream.flush()
         deadline = min(waiter.deadline for waiter in self.waiters)
         is_unread = bool(real_select([self.reader], [], [], 0)[0])
-        idle = {"idle": None if deadline == math.inf else deadline, "unread": is_unread}
+        idle = {"idle": None if deadline == math.inf else deadline, "unread": is_unread, "unhandled": unhandled}
         os.write(1, json.dumps(idle).encode() + b"\n")
 
     def read_input(self) -> None:
@@ -212,8 +320,7 @@ def replace_threads(scheduler: Scheduler) -> None:
     def report_and_exit(arguments: threading.ExceptHookArgs) -> None:
         threading.__excepthook__(arguments)
         if arguments.exc_type is not SystemExit:  # otherwise the node would go on without this thread, and pass
-            sys.stderr.flush()
-            os._exit(1)
+            exit_with_error()
 
     threading.excepthook = report_and_exit
     vars(threading).update(_start_joinable_thread=start, _thread_shutdown=join_all)
@@ -238,3 +345,5 @@ if __name__ == "sitecustomize":
     _scheduler = Scheduler()
     for _replace in (replace_clocks, replace_input, replace_locks, replace_threads):
         _replace(_scheduler)
+    _changes = {"asyncio": _scheduler.tasks.watch_asyncio, "concurrent.futures.thread": _scheduler.tasks.watch_pools}
+    sys.meta_path.insert(0, ImportHooks(_changes))
