@@ -86,3 +86,15 @@ def test_an_exception_that_ends_a_task_fails_the_node_unless_it_is_handled(start
     failure = failure_of(command, preload="python", nodes=1, seconds=2, without=("crash",))
     assert (failure and failure.kind) == kind
     assert kind != "exception" or failure.line == "KeyError: 'peer', at <string>:4"
+
+
+def test_nodes_that_only_reply_to_clients_do_not_pass():
+    node = python('if kind == "bump": reply()')
+    verdict = quorate.loads(SPEC).test(node, calls=["bump"], seeds=1, jobs=1, without=["crash"])
+    assert (verdict.outcome, "no node has sent a message" in verdict.reason) == (quorate.Outcome.NOTHING, True)
+
+
+def test_a_node_that_never_answers_a_message_does_not_pass():
+    spec = quorate.loads(ECHO.replace("FIELD", "msg_id"))
+    verdict = spec.test(python(ASKS), seeds=1, jobs=1, without=["loss", "partition"])
+    assert (verdict.outcome, "`Ping` has reached Peer" in verdict.reason) == (quorate.Outcome.UNKNOWN, True)

@@ -142,6 +142,8 @@ class _Tester:
             reason = f"{self.undecided_runs:,} of {count(tally.runs, 'run')} could not be decided, and none has failed"
         elif reason := tally.why_vacuous():
             outcome = Outcome.NOTHING
+        elif reason := tally.why_open():
+            outcome = Outcome.UNKNOWN
         else:
             outcome = Outcome.PASSED
         shown = self.failed or self.undecided

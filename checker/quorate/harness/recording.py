@@ -26,7 +26,8 @@ class Recording:
 
     `kinds` has the kind in the spec of each message, by its id, and `given_fields` the fields that all messages of
     a kind have had. `untraced` counts the messages between nodes that have no line, by their type. `first_guess` is
-    the first line of a restart whose messages another step may have sent.
+    the first line of a restart whose messages another step may have sent. `arrived` has the role and the kind of each
+    message that has reached a node with a handler for it.
     """
 
     message_names: Mapping[str, str]
@@ -36,6 +37,7 @@ class Recording:
     given_fields: dict[str, set[str]] = field(default_factory=dict)
     untraced: Counter[str] = field(default_factory=Counter)
     first_guess: int | None = None
+    arrived: set[tuple[str, str]] = field(default_factory=set)
 
     def kind_of(self, message: Json) -> str:
         name = str(message.get("type"))

@@ -254,6 +254,8 @@ class _Simulation:
         while message is not None and host.wake is not None and host.wake <= self.now:
             self._tick(host, host.wake)
         has_handler = message is not None and (host.role, self.trace.kinds.get(message.id)) in self.handlers
+        if message is not None and has_handler:
+            self.trace.arrived.add((host.role, self.trace.kinds[message.id]))
         step = Step(host.name, self.now, message, has_handler, declared=self.program.declared)
         line = {} if message is None else {"src": message.src, "dest": message.dest, "body": message.body}
         wake = self._read_answer(host, {**line, "now": self.now}, step)

@@ -4,7 +4,9 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from quorate.conform.resolve.actions import is_free_step
 from quorate.conform.runs import RunCoverage
+from quorate.conform.stepping.action_bodies import always_sends, sent_kinds
 from quorate.harness.options import Campaign
 from quorate.harness.plan import kind_of
 from quorate.harness.system import FAULTS, faults_left_out
@@ -29,6 +31,7 @@ class Tally:
     untested: dict[str, str] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)  # those that each run has
     given_fields: dict[str, set[str]] = field(default_factory=dict)
+    arrived: set[tuple[str, str]] = field(default_factory=set)
 
     def add(self, trial: Trial) -> None:
         record = trial.record
@@ -38,6 +41,7 @@ class Tally:
         self.succeeded.update(event["f"] for event in record.history if event["type"] == "ok")
         self.items.update(map(kind_of, record.plan.items))
         self.untraced += record.trace.untraced
+        self.arrived |= record.trace.arrived
         self.coverage |= trial.coverage
         answer = trial.judgement.trace
         self.unchecked |= dict.fromkeys(each.text for each in answer.not_done)
@@ -64,6 +68,37 @@ class Tally:
         workload = find_workload(campaign.first.workload)
         if workload is not None and workload.changes and self.succeeded.keys() <= {workload.last["type"]}:
             return "no request that changes anything has succeeded"
+        if campaign.subject.spec.messages and not self._has_messages():
+            return "no node has sent a message of the spec; check `--nodes`, the clients and the glue"
+        return ""
+
+    def _has_messages(self) -> bool:
+        """Whether a trace has a message. Glue can also leave out the messages, and name the steps that send them."""
+        spec = self.campaign.subject.spec
+        taken = (each for each in spec.actions if each.qualified in self.coverage.steps)
+        return bool(self.given_fields or (self.untraced and any(sent_kinds(spec, each) for each in taken)))
+
+    def why_open(self) -> str:
+        """Return a kind of message that needs an answer and has never got one, as a reason; empty if there is none.
+
+        A node may ignore each single message, so no run fails for this.
+        """
+        spec = self.campaign.subject.spec
+        for role, kind in () if self.campaign.is_replay else sorted(self.arrived):
+            steps = [each for each in spec.actions if each.role == role]
+            handlers = [each for each in steps if each.kind == "on" and each.message == kind]
+            unprompted = {sent for each in filter(is_free_step, steps) for sent in sent_kinds(spec, each)}
+            ambiguous = unprompted & self.given_fields.keys()  # such an answer can count for another step
+            if all(
+                always_sends(each)
+                and each.qualified not in self.coverage.steps
+                and not sent_kinds(spec, each) & ambiguous
+                for each in handlers
+            ):
+                return (
+                    f"`{kind}` has reached {role}, but no node has ever answered it as `on {kind}` does; "
+                    "repair the program, or use more `--seeds` if this step is rare"
+                )
         return ""
 
     def list_gaps(self) -> Iterator[str]:
