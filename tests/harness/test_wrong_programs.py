@@ -98,3 +98,40 @@ def test_a_node_that_never_answers_a_message_does_not_pass():
     spec = quorate.loads(ECHO.replace("FIELD", "msg_id"))
     verdict = spec.test(python(ASKS), seeds=1, jobs=1, without=["loss", "partition"])
     assert (verdict.outcome, "`Ping` has reached Peer" in verdict.reason) == (quorate.Outcome.UNKNOWN, True)
+
+
+PAYMENTS = """spec Payments
+sort Key
+message Charge(key: Key) from Shop to Bank
+network lossy, reordering
+single role Shop
+    volatile seen: Set[Key] = {}
+    action pay(key in Key, amount in 1..50)
+        if key not in seen
+            seen := seen union {key}
+            send Charge(key) to Bank
+single role Bank
+    volatile charged: Set[Key] = {}
+    on Charge(m)
+        charged := charged union {m.key}
+"""
+SHOP = """
+if kind == "pay":
+    if IS_NEW:
+        send("Bank", type="Charge", key=body["key"])
+    state[body["key"]] = state.get(body["key"], []) + [body["amount"]]
+    reply()
+"""
+
+
+@pytest.mark.parametrize(
+    ("is_new", "expected"),
+    [
+        ('body["key"] not in state', set()),
+        ('body["key"] not in state or body["amount"] in state[body["key"]]', {"deviation"}),
+        ('body["amount"] not in state.get(body["key"], ())', {"deviation"}),
+    ],
+)
+def test_clients_retry_calls_and_reuse_keys(is_new, expected):
+    node = python(SHOP.replace("IS_NEW", is_new))
+    assert faults(node, PAYMENTS, calls=("pay",), seeds=3, operations=12, without=("crash",)) == expected

@@ -127,11 +127,25 @@ def _draw_requests(
     for _ in range(operations):
         is_close = bool(times) and rng.random() < crowding
         times.append(times[-1] + rng.uniform(0, 4) * plan.latency if is_close else rng.uniform(0, plan.seconds))
-    requests = []
+    requests: list[Request] = []
+    choices = random.Random(f"requests {plan.seed}")
+    reuse = choices.choice((0.0, 0.3, 0.6))  # the share of the calls that are retries, and of the keys that are old
+    elements: dict[str, list[str]] = {}
+
+    def choose_element(sort: str, new: str) -> str:
+        used = elements.setdefault(sort, [])
+        used.append(choices.choice(used) if used and choices.random() < reuse else new)
+        return used[-1]
+
     for number, at in enumerate(sorted(_short(min(time, plan.seconds)) for time in times), 1):
         if (action := rng.choices(kinds, weights)[0]) is not None:
-            body = {"type": action.name, **draw_arguments(spec, action, plan.groups, rng, number)}
-            requests.append(Request(at, rng.choice(plan.groups[action.role or ""]), f"c{number}", body, action.name))
+            body = {"type": action.name, **draw_arguments(spec, action, plan.groups, rng, number, choose_element)}
+            node = rng.choice(nodes := plan.groups[action.role or ""])
+            earlier = [each for each in requests if each.action == action.name and each.node in nodes]
+            if len(body) > 1 and earlier and choices.random() < reuse:
+                retried = choices.choice(earlier)
+                body, node = retried.body, choices.choice((retried.node, node))
+            requests.append(Request(at, node, f"c{number}", body, action.name))
         elif plan.workload is not None:
             body = WORKLOADS[plan.workload].draw(rng, number)
             requests.append(Request(at, rng.choice(plan.servers), f"c{number}", body))

@@ -109,8 +109,18 @@ def find_action(spec: ir.Spec, name: str) -> ir.ActionDecl:
     return matches[0]
 
 
-def draw_arguments(spec: ir.Spec, action: ir.ActionDecl, groups: Groups, rng: random.Random, number: int) -> Json:
-    """Return values for the parameters that a client can choose. An element of a sort is new, unless it is a node."""
+def draw_arguments(
+    spec: ir.Spec,
+    action: ir.ActionDecl,
+    groups: Groups,
+    rng: random.Random,
+    number: int,
+    choose_element: Callable[[str, str], str] = lambda _, new: new,
+) -> Json:
+    """Return values for the parameters that a client can choose.
+
+    `choose_element` gets a sort that has no nodes and a new element, and returns this or an earlier one.
+    """
     arguments: Json = {}
     for parameter in action.parameters[1:]:
         match parameter.type:
@@ -118,8 +128,8 @@ def draw_arguments(spec: ir.Spec, action: ir.ActionDecl, groups: Groups, rng: ra
                 pass
             case ir.Sort(name) | ir.Order(name) if name in groups:
                 arguments[parameter.name] = rng.choice(groups[name])
-            case ir.Sort():
-                arguments[parameter.name] = f"{parameter.name}{number}"
+            case ir.Sort(name):
+                arguments[parameter.name] = choose_element(name, f"{parameter.name}{number}")
             case ir.Bool():
                 arguments[parameter.name] = rng.random() < 0.5
             case ir.Enum(name):
