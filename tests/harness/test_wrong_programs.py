@@ -135,3 +135,32 @@ if kind == "pay":
 def test_clients_retry_calls_and_reuse_keys(is_new, expected):
     node = python(SHOP.replace("IS_NEW", is_new))
     assert faults(node, PAYMENTS, calls=("pay",), seeds=3, operations=12, without=("crash",)) == expected
+
+
+STORE = """spec Store
+sort Node
+message Sync from Node to Node
+network lossy, duplicating, reordering
+role Node
+    durable heard: Bool = false
+    timeout sync(n in Node)
+        send Sync to n
+    on Sync(m)
+        heard := true
+"""
+ALONE = {"nodes": 1, "without": ("crash",)}
+COUNTER = """
+if kind == "add":
+    state["sum"] = state.get("sum", 0) + AMOUNT
+    reply()
+if kind == "read":
+    reply(value=state.get("sum", 0))
+"""
+
+
+@pytest.mark.parametrize("workload", ["g-counter", "pn-counter"])
+@pytest.mark.parametrize(
+    ("amount", "expected"), [('body["delta"]', set()), ('max(-1, min(1, body["delta"]))', {"inconsistency"})]
+)
+def test_a_counter_gets_several_amounts(workload, amount, expected):
+    assert faults(python(COUNTER.replace("AMOUNT", amount)), STORE, workload=workload, seeds=2, **ALONE) == expected

@@ -81,8 +81,8 @@ _READ, _GENERATE = {"type": "read"}, {"type": "generate"}
 _OF_REGISTERS = {"read": {"key"}, "write": {"key", "value"}, "cas": {"key", "from", "to"}}
 WORKLOADS: Mapping[str, Workload] = {
     "lin-kv": Workload("kv", "linearizable", _OF_REGISTERS, _draw_register_request, {**_READ, "key": 0}),
-    "g-counter": _counter(1),
-    "pn-counter": _counter(1, 1, -1),
+    "g-counter": _counter(*range(5)),
+    "pn-counter": _counter(*range(-5, 5)),
     "g-set": _growing_set("add", "element", "value"),
     "broadcast": _growing_set("broadcast", "message", "messages"),
     "unique-ids": Workload("generator", "linearizable", {"generate": set()}, lambda *_: _GENERATE, _GENERATE, "id"),
