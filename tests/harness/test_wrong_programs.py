@@ -1,9 +1,11 @@
 """Small programs with one bug each do not pass, and pass without it."""
 
+import json
 import sys
 
 import pytest
 import quorate
+from quorate.harness.plan_file import plan_text, read_plan
 
 from tests.harness.running import SPEC, failure_of, prepare, python, trials
 
@@ -164,3 +166,37 @@ if kind == "read":
 )
 def test_a_counter_gets_several_amounts(workload, amount, expected):
     assert faults(python(COUNTER.replace("AMOUNT", amount)), STORE, workload=workload, seeds=2, **ALONE) == expected
+
+
+BROADCAST = """
+own, heard = state.setdefault("own", set()), state.setdefault("heard", set())
+if kind == "topology":
+    peers, wake = body["topology"][me], 2
+elif kind == "broadcast":
+    own.add(body["message"])
+    reply()
+elif kind == "read":
+    reply(messages=[*own | heard])
+elif kind == "sync":
+    heard.update(body["values"])
+elif kind is None:
+    wake += 2
+    for peer in peers:
+        send(peer, type="sync", values=[*VALUES])
+"""
+
+
+@pytest.mark.parametrize(("values", "expected"), [("own | heard", set()), ("own", {"inconsistency"})])
+def test_a_broadcast_must_be_relayed(values, expected, tmp_path):
+    (glue := tmp_path / "glue.py").write_text("def events(step):\n    yield step.event(lambda _: {'type': 'Sync'})\n")
+    options = {"workload": "broadcast", "glue": str(glue), "seeds": 1, "without": ("crash",)}
+    assert faults(python(BROADCAST.replace("VALUES", values)), STORE, **options) == expected
+
+
+def test_a_saved_plan_keeps_its_topology(tmp_path):
+    saved, path = json.loads(plan_text(prepare(workload="broadcast", nodes=4).first)), tmp_path / "plan.json"
+    path.write_text(json.dumps(saved))
+    assert read_plan(str(path)).neighbours["n1"] == ["n2", "n3"]
+    del saved["topology"]
+    path.write_text(json.dumps(saved))
+    assert read_plan(str(path)).neighbours["n1"] == ["n2", "n3", "n4"]

@@ -1,15 +1,19 @@
 """The plan of a run: its nodes, and a list of requests and faults. Times are in simulated seconds."""
 
 import json
+import math
 import random
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import asdict, field, replace
+from typing import Literal
 
 from quorate.harness.faults import Crash, MessageFault, Mishap, Partition, draw_partition
 from quorate.harness.system import Groups, all_nodes, crashing_roles, is_breaking
 from quorate.harness.workloads import WORKLOADS, Json, draw_arguments
 from quorate.language import ir
 from quorate.support.frozen import frozen
+
+type Topology = Literal["grid", "total"]
 
 _MISHAPS: tuple[Mishap, ...] = ("loss", "duplication", "delay")
 
@@ -52,6 +56,7 @@ class Plan:
     calls: tuple[str, ...] = ()  # the actions that clients can call
     rates: Mapping[Mishap, float] = field(default_factory=dict)
     mean_delay: float = 0.0
+    topology: Topology = "grid"  # of the workload `broadcast`
 
     @property
     def latency(self) -> float:
@@ -62,6 +67,17 @@ class Plan:
     def servers(self) -> tuple[str, ...]:
         """The nodes that get the requests of the workload."""
         return next(iter(self.groups.values()))
+
+    @property
+    def neighbours(self) -> dict[str, list[str]]:
+        """The neighbours of each node. In a grid, the servers fill the rows of a square. Other nodes adjoin all."""
+        names, width = all_nodes(self.groups), math.ceil(math.sqrt(len(self.servers)))
+        places = {name: divmod(i, width) for i, name in enumerate(self.servers) if self.topology == "grid"}
+
+        def adjoin(a: str, b: str) -> bool:
+            return math.dist(places[a], places[b]) == 1 if a in places and b in places else a != b
+
+        return {a: [b for b in names if adjoin(a, b)] for a in names}
 
     def draw_mishaps(self, sender: str, receiver: str, number: int) -> dict[Mishap, float]:
         """Return the faults of the message with this number on a link by the `rates`, each with its delay."""

@@ -1,6 +1,7 @@
 """A plan as a file. It has no command and no glue, so replaying it runs only what the user names."""
 
 import json
+from dataclasses import replace
 from typing import Any
 
 from quorate.files import read_text
@@ -18,6 +19,7 @@ def plan_text(plan: Plan) -> str:
     """Return the JSON of a plan, with one item on each line."""
     members = {"format": FORMAT, "version": VERSION, "seed": plan.seed, "nodes": dict(plan.groups)}
     members |= {"seconds": plan.seconds, "calm": plan.calm, "workload": plan.workload, "calls": plan.calls}
+    members |= {"topology": plan.topology} if plan.workload == "broadcast" else {}
     items = ",".join(f"\n  {json.dumps(item_to_json(item))}" for item in plan.items)
     return f'{json.dumps(members).removesuffix("}")}, "items": [{items}\n]}}\n'
 
@@ -44,6 +46,10 @@ def _parse_plan(data: Any) -> Plan:
             plan = Plan(seed, groups, seconds, calm, workload, tuple(map(_parse_item, items)), calls)
         case _:
             raise ValueError("it needs `seed`, `nodes`, `workload` and `items`")
+    if plan.workload == "broadcast":
+        plan = replace(plan, topology=data.get("topology", "total"))
+    if plan.topology not in ("grid", "total"):
+        raise ValueError("`topology` must be `grid` or `total`")
     if not (plan.seconds and plan.calm):
         raise ValueError("`seconds` and `calm` must be positive")
     if plan.workload not in (None, *WORKLOADS):

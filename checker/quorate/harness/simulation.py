@@ -212,7 +212,7 @@ class _Simulation:
         body = {"type": "init", "node_id": host.name, "node_ids": names, "role": host.role, "roles": roles}
         self._tell(host, body)
         if self.plan.workload == "broadcast":
-            self._tell(host, {"type": "topology", "topology": {a: [b for b in names if b != a] for a in names}})
+            self._tell(host, {"type": "topology", "topology": self.plan.neighbours})
 
     def _tell(self, host: _Host, body: Json) -> None:
         self._give(host, self._client_message(_HARNESS, host.name, body))
