@@ -15,7 +15,7 @@ from quorate.harness.shrink import deletions, shrink
 from quorate.harness.steps import Message, Step, Translator
 from quorate.verdict import Conforms
 
-from tests.harness.running import IDLE, SPEC, failure_of, prepare, trials
+from tests.harness.running import IDLE, SPEC, failure_of, prepare, python, trials
 
 
 @pytest.mark.costly(per_commit=1)
@@ -108,13 +108,14 @@ def test_a_node_that_never_replies_fails(options):
         ('{"type": "error", "code": 11}', "never succeeds with a last request"),
         ('{"type": "fine"}', "must have the type"),
         ('{"type": "generate_ok"}', "must have the member `id`"),
+        ('{"id": 1, "in_reply_to": None}', "as `in_reply_to`"),
+        ('{"type": "error", "in_reply_to": 0}', "as `in_reply_to`"),
     ],
 )
 @pytest.mark.slow
 def test_a_node_that_replies_wrongly_fails(body, message):
-    reply = f"""x=${{x#*: }}; echo '{{"dest": '${{x%%,*}}', "body": {body}}}'"""
-    script = f"read x; {IDLE}; while read x; do {reply}; {IDLE}; done"
-    assert message in failure_of(["sh", "-c", script], workload="unique-ids").message
+    node = python(f'if kind == "generate": reply(**{body})')
+    assert message in failure_of(node, workload="unique-ids").message
 
 
 def test_a_node_that_exits_after_its_last_answer_fails(monkeypatch):

@@ -18,11 +18,12 @@ class Clients:
         self.history: list[Json] = []
         self._plan, self._workload = plan, find_workload(plan.workload)
         self._waiting: dict[str, Request] = {}  # by client
+        self._ids: dict[str, int] = {}  # the `msg_id` of each client's request
         self._last_clients: set[str] = set()
         self._last_replies: dict[str, set[str]] = {}  # by node: ok, fail or info
 
-    def send(self, request: Request) -> None:
-        self._waiting[request.client] = request
+    def send(self, request: Request, message: Message) -> None:
+        self._waiting[request.client], self._ids[request.client] = request, message.body["msg_id"]
         if self._workload is not None and not request.action:
             self.history.append(self._workload.invocation(request.client, request.body))
 
@@ -33,6 +34,8 @@ class Clients:
             return
         try:
             event = self._workload.completion(request.client, request.body, message.body)
+            if message.body.get("in_reply_to") != (number := self._ids[request.client]):
+                raise ValueError(f"the reply must have the `msg_id` of its request, {number}, as `in_reply_to`")
         except ValueError as error:
             raise NodeFailed("output", node, f"{node} replies wrongly: {error}", message.line) from None
         self.history.append(event)

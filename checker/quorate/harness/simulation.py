@@ -218,8 +218,9 @@ class _Simulation:
         self._give(host, self._client_message(_HARNESS, host.name, body))
 
     def _request(self, request: Request) -> None:
-        self.clients.send(request)
-        self._give(self.hosts[request.node], self._client_message(request.client, request.node, request.body), request)
+        message = self._client_message(request.client, request.node, request.body)
+        self.clients.send(request, message)
+        self._give(self.hosts[request.node], message, request)
 
     def _client_message(self, client: str, node: str, body: Json) -> Message:
         number = next(self.ids)

@@ -13,6 +13,8 @@ if os.path.exists(DISK) and BUG != "forgets":
 
 
 def send(dest, **body):
+    if dest == message.get("src"):
+        body["in_reply_to"] = message["body"]["msg_id"]
     print(json.dumps({"src": me, "dest": dest, "body": body}))
 
 
