@@ -200,3 +200,34 @@ def test_a_saved_plan_keeps_its_topology(tmp_path):
     del saved["topology"]
     path.write_text(json.dumps(saved))
     assert read_plan(str(path)).neighbours["n1"] == ["n2", "n3", "n4"]
+
+
+REGISTERS = """
+key, disk = KEY, os.environ["QUORATE_DATA"] + "/values"
+if kind == "init" and (has_restarted := os.path.exists(disk)):
+    state = dict(json.load(open(disk)))
+elif kind == "read":
+    reply(value=state.get(key))
+elif kind in ("write", "cas") and (REFUSES or state.get(key) != body.get("from", state.get(key))):
+    reply(type="error", code=22)
+elif kind in ("write", "cas"):
+    state[key] = body.get("value", body.get("to"))
+    reply()
+with open(disk, "w") as file:
+    json.dump([*state.items()], file)
+"""
+
+
+def registers(key='body.get("key")', refuses="False"):
+    return python(REGISTERS.replace("KEY", key).replace("REFUSES", refuses))
+
+
+@pytest.mark.parametrize(("key", "expected"), [('body.get("key")', set()), ("0", {"inconsistency"})])
+def test_a_store_gets_several_keys(key, expected):
+    assert faults(registers(key), STORE, workload="lin-kv", nodes=1, seeds=4) == expected
+
+
+def test_each_key_is_read_at_the_end():
+    for run in trials(prepare(registers(), STORE, workload="lin-kv", seeds=4, **ALONE)):
+        reads = {each["key"] for each in run.record.history if len(each["process"]) > 3 and each["f"] == "read"}
+        assert reads == {each["key"] for each in run.record.history}

@@ -1,6 +1,7 @@
 """The clients of a run: the history of their operations, and the requests that must be answered."""
 
 import itertools
+import json
 from collections.abc import Iterator
 
 from quorate.harness.node import NodeFailed
@@ -53,18 +54,25 @@ class Clients:
                 raise _no_answer(request, f"never replies to the call at {request.at:g} s, even in the calm phase")
 
     def last_requests(self) -> Iterator[list[Request]]:
-        """Return rounds of requests, of which the caller sends each before it asks for the next. Raises NodeFailed.
-
-        Each node must succeed. A linearizable service needs one success, and a reply from each node, which may refuse.
-        """
+        """Return rounds of requests, of which the caller sends each before it asks for the next. Raises NodeFailed."""
         if self._workload is None:
             return
+        planned = [item for item in self._plan.items if isinstance(item, Request)]
+        clients = (f"c{n}" for n in itertools.count(max([1000, *(int(each.client[1:]) for each in planned)]) + 1))
+        keys = {
+            json.dumps(each.body["key"]): each.body["key"] for each in planned if "key" in each.body and not each.action
+        }
+        for body in [self._workload.last | {"key": key} for key in keys.values()] or [self._workload.last]:
+            yield from self._try_until_success(itertools.repeat(body), clients)
+
+    def _try_until_success(self, bodies: Iterator[Json], clients: Iterator[str]) -> Iterator[list[Request]]:
+        """Each node must succeed. A linearizable service needs one success, and a reply from each node."""
+        assert self._workload is not None
         servers, end = self._plan.servers, self._plan.seconds + self._plan.calm
-        taken = (int(item.client[1:]) for item in self._plan.items if isinstance(item, Request))
-        clients = (f"c{number}" for number in itertools.count(max(1000, *taken, 0) + 1))
         silent = refusing = list(servers)
+        self._last_clients, self._last_replies = set(), {}
         for _ in range(LAST_TRIES):
-            requests = {node: Request(end, node, next(clients), self._workload.last) for node in refusing}
+            requests = {node: Request(end, node, next(clients), next(bodies)) for node in refusing}
             self._last_clients.update(each.client for each in requests.values())
             yield list(requests.values())
             silent = [node for node in servers if node not in self._last_replies]

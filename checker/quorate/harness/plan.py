@@ -146,6 +146,7 @@ def _draw_requests(
     requests: list[Request] = []
     choices = random.Random(f"requests {plan.seed}")
     reuse = choices.choice((0.0, 0.3, 0.6))  # the share of the calls that are retries, and of the keys that are old
+    keys = choices.choice((1, 1, 2, 3))  # with one key, most requests are in conflict
     elements: dict[str, list[str]] = {}
 
     def choose_element(sort: str, new: str) -> str:
@@ -164,6 +165,7 @@ def _draw_requests(
             requests.append(Request(at, node, f"c{number}", body, action.name))
         elif plan.workload is not None:
             body = WORKLOADS[plan.workload].draw(rng, number)
+            body = body | {"key": choices.randrange(keys)} if "key" in body else body
             requests.append(Request(at, rng.choice(plan.servers), f"c{number}", body))
     return requests
 
