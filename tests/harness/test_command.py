@@ -77,7 +77,7 @@ def test_the_history_shows_what_the_spec_does_not_have(command):
     [
         ([], "idle", "no node took a step"),
         (["--call", "bump"], "refuses", "each call with an error"),
-        (["--workload", "lin-kv"], "refuses", "no request that changes anything"),
+        (["--workload", "lin-kv"], "refuses early", "no request that changes anything"),
     ],
 )
 def test_runs_that_show_nothing_do_not_pass(command, options, bug, reason):

@@ -231,3 +231,15 @@ def test_each_key_is_read_at_the_end():
     for run in trials(prepare(registers(), STORE, workload="lin-kv", seeds=4, **ALONE)):
         reads = {each["key"] for each in run.record.history if len(each["process"]) > 3 and each["f"] == "read"}
         assert reads == {each["key"] for each in run.record.history}
+
+
+def test_a_write_must_succeed_after_the_calm_phase():
+    runs = trials(prepare(registers(refuses="has_restarted"), STORE, workload="lin-kv", nodes=1, seeds=3))
+    failures = [run.judgement.failure for run in runs if run.judgement.fault]
+    assert failures
+    assert all("never succeeds" in each.message and '"write"' in each.line for each in failures)
+
+
+def test_an_add_must_succeed_after_the_calm_phase():
+    node = COUNTER.replace("AMOUNT", 'body["delta"]').replace('kind == "add"', 'kind == "add" and now < 25')
+    assert "never replies to a last request" in failure_of(python(node), workload="g-counter", **ALONE).message

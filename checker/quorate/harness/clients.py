@@ -20,12 +20,13 @@ class Clients:
         self._plan, self._workload = plan, find_workload(plan.workload)
         self._waiting: dict[str, Request] = {}  # by client
         self._ids: dict[str, int] = {}  # the `msg_id` of each client's request
+        self._is_recording = True
         self._last_clients: set[str] = set()
         self._last_replies: dict[str, set[str]] = {}  # by node: ok, fail or info
 
     def send(self, request: Request, message: Message) -> None:
         self._waiting[request.client], self._ids[request.client] = request, message.body["msg_id"]
-        if self._workload is not None and not request.action:
+        if self._workload is not None and not request.action and self._is_recording:
             self.history.append(self._workload.invocation(request.client, request.body))
 
     def receive(self, node: str, message: Message) -> None:
@@ -39,7 +40,8 @@ class Clients:
                 raise ValueError(f"the reply must have the `msg_id` of its request, {number}, as `in_reply_to`")
         except ValueError as error:
             raise NodeFailed("output", node, f"{node} replies wrongly: {error}", message.line) from None
-        self.history.append(event)
+        if self._is_recording:
+            self.history.append(event)
         if request.client in self._last_clients:
             self._last_replies.setdefault(request.node, set()).add(event["type"])
 
@@ -58,12 +60,16 @@ class Clients:
         if self._workload is None:
             return
         planned = [item for item in self._plan.items if isinstance(item, Request)]
-        clients = (f"c{n}" for n in itertools.count(max([1000, *(int(each.client[1:]) for each in planned)]) + 1))
+        highest = max((int(each.client[1:]) for each in planned), default=0)
+        clients = (f"c{number}" for number in itertools.count(max(1000, highest) + 1))
         keys = {
             json.dumps(each.body["key"]): each.body["key"] for each in planned if "key" in each.body and not each.action
         }
         for body in [self._workload.last | {"key": key} for key in keys.values()] or [self._workload.last]:
             yield from self._try_until_success(itertools.repeat(body), clients)
+        if self._workload.change is not None:
+            self._is_recording = False  # the history must end with reads that can show all of its changes
+            yield from self._try_until_success(map(self._workload.change, itertools.count(highest + 1)), clients)
 
     def _try_until_success(self, bodies: Iterator[Json], clients: Iterator[str]) -> Iterator[list[Request]]:
         """Each node must succeed. A linearizable service needs one success, and a reply from each node."""

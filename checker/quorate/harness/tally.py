@@ -66,7 +66,7 @@ class Tally:
         if campaign.calls and not self.accepted_calls:
             return "the nodes replied to each call with an error"
         workload = find_workload(campaign.first.workload)
-        if workload is not None and workload.changes and self.succeeded.keys() <= {workload.last["type"]}:
+        if workload is not None and workload.change and self.succeeded.keys() <= {workload.last["type"]}:
             return "no request that changes anything has succeeded"
         if campaign.subject.spec.messages and not self._has_messages():
             return "no node has sent a message of the spec; check `--nodes`, the clients and the glue"

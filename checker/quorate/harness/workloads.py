@@ -24,6 +24,7 @@ class Workload:
 
     `members` has the members of each type of request. `draw` returns a request, for which it gets a number that is new
     in the run. `last` is the request that each node gets after the calm phase, and `result` the member of its reply.
+    `change` returns a request that changes the object, and that a working service cannot refuse for good.
     """
 
     model: str
@@ -32,11 +33,7 @@ class Workload:
     draw: Callable[[random.Random, int], Json]
     last: Json
     result: str = "value"
-
-    @property
-    def changes(self) -> bool:
-        """Whether it has other requests than the last one."""
-        return len(self.members) > 1
+    change: Callable[[int], Json] | None = None
 
     def invocation(self, client: str, request: Json) -> Json:
         """Return the event of the history for a request."""
@@ -61,26 +58,38 @@ class Workload:
         return event | {"type": "ok", "value": reply[self.result]}
 
 
+def _write(number: int) -> Json:
+    return {"type": "write", "value": number, "key": 0}
+
+
 def _draw_register_request(rng: random.Random, number: int) -> Json:
-    write = {"type": "write", "value": number}
+    write = _write(number)
     swap = {"type": "cas", "from": max(1, number - rng.randint(1, 4)), "to": number}
     return {**rng.choice([{"type": "read"}, {"type": "read"}, write, write, swap]), "key": 0}
 
 
 def _counter(*amounts: int) -> Workload:
     members = {"add": {"delta"}, "read": set[str]()}
-    return Workload("counter", "eventual", members, lambda r, _: {"type": "add", "delta": r.choice(amounts)}, _READ)
+
+    def add(delta: int) -> Json:
+        return {"type": "add", "delta": delta}
+
+    return Workload("counter", "eventual", members, lambda r, _: add(r.choice(amounts)), _READ, change=lambda _: add(1))
 
 
 def _growing_set(add: str, member: str, result: str) -> Workload:
     members = {add: {member}, "read": set[str]()}
-    return Workload("set", "eventual", members, lambda _, number: {"type": add, member: number}, _READ, result)
+
+    def change(number: int) -> Json:
+        return {"type": add, member: number}
+
+    return Workload("set", "eventual", members, lambda _, number: change(number), _READ, result, change)
 
 
 _READ, _GENERATE = {"type": "read"}, {"type": "generate"}
 _OF_REGISTERS = {"read": {"key"}, "write": {"key", "value"}, "cas": {"key", "from", "to"}}
 WORKLOADS: Mapping[str, Workload] = {
-    "lin-kv": Workload("kv", "linearizable", _OF_REGISTERS, _draw_register_request, {**_READ, "key": 0}),
+    "lin-kv": Workload("kv", "linearizable", _OF_REGISTERS, _draw_register_request, {**_READ, "key": 0}, change=_write),
     "g-counter": _counter(*range(5)),
     "pn-counter": _counter(*range(-5, 5)),
     "g-set": _growing_set("add", "element", "value"),

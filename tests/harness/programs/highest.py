@@ -40,7 +40,7 @@ for line in sys.stdin:
             save(count=count if BUG == "overwrites" else max(count, state["count"]))
         case {"type": "read"} if BUG != "mute":
             send(message["src"], type="read_ok", value=state["value"])
-        case {"type": "write", "value": value} if BUG != "refuses":
+        case {"type": "write", "value": value} if BUG != "refuses early" or len(message["src"]) > 3:
             save(value=value)
             send(message["src"], type="write_ok")
         case {"type": "write" | "cas"}:
