@@ -326,3 +326,23 @@ def test_a_dying_thread_and_a_negative_sleep_end_the_node(start, text):
     with start("py", text) as give:
         print('{"now": 0}', file=give.process.stdin, flush=True)
         assert (give.process.stdout.readline(), give.process.wait()) == ("", 1)
+
+
+def test_each_clock_and_calendar_of_python_is_simulated(start):
+    text = """
+        import calendar, datetime, logging, uuid
+        from time import CLOCK_MONOTONIC, CLOCK_REALTIME
+        say([time.clock_gettime(CLOCK_MONOTONIC) - time.monotonic(), time.clock_gettime(CLOCK_REALTIME) - time.time(),
+             time.clock_gettime_ns(CLOCK_MONOTONIC) - time.monotonic_ns(),
+             calendar.timegm(time.gmtime()) - int(time.time())])
+        now = datetime.datetime
+        say([time.localtime().tm_year, time.strftime("%Y"), time.ctime()[-4:], time.asctime()[-4:], now.today().year,
+             datetime.date.today().year, now.now().year, now.utcnow().year,
+             time.gmtime(uuid.uuid7().time / 1e3).tm_year,
+             logging.Formatter().formatTime(logging.makeLogRecord({}), "%Y")])
+        say([isinstance(now.max, now), time.gmtime(0).tm_year])
+        input(), input()
+    """
+    with start("py", text) as give:
+        (differences, years, others), _ = give(5, "init")
+    assert (differences, {*map(int, years)}, others) == ([0] * 4, {2023}, [True, 1970])

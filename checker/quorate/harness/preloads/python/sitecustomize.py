@@ -22,7 +22,7 @@ import time
 import weakref
 from collections.abc import Callable
 from importlib.machinery import ModuleSpec, PathFinder
-from typing import Any, Self
+from typing import Any
 
 EPOCH_SECONDS = 1_700_000_000  # `time.time()` at the start of a run
 UPTIME_SECONDS = 1000  # `time.monotonic()` at the start of a run
@@ -229,17 +229,38 @@ def replace_clocks(scheduler: Scheduler) -> None:
 
     vars(time)["sleep"] = sleep
 
-    class Datetime(datetime.datetime):
-        @classmethod
-        def now(cls, tz: datetime.tzinfo | None = None) -> Self:
-            return cls.fromtimestamp(time.time(), tz)
+    steady_names = ("MONOTONIC", "MONOTONIC_RAW", "BOOTTIME", "UPTIME", "UPTIME_RAW")
+    steady_ids = {getattr(time, f"CLOCK_{name}", None) for name in steady_names}
 
-        @classmethod
-        def utcnow(cls) -> Self:
-            return cls.now(datetime.UTC).replace(tzinfo=None)
+    def read_by_id(real: Callable[[int], float], wall: Callable[[], float], steady: Callable[[], float]) -> object:
+        def read(clock: int, /) -> float:
+            if clock in steady_ids:
+                return steady()
+            if clock in (time.CLOCK_REALTIME, getattr(time, "CLOCK_TAI", None)):
+                return wall()
+            return real(clock)
 
-    Datetime.__module__ = Datetime.__name__ = Datetime.__qualname__ = "datetime"  # for `pickle` and `repr`
-    vars(datetime)["datetime"] = Datetime
+        return read
+
+    vars(time)["clock_gettime"] = read_by_id(time.clock_gettime, time.time, time.monotonic)
+    vars(time)["clock_gettime_ns"] = read_by_id(time.clock_gettime_ns, time.time_ns, time.monotonic_ns)
+
+
+def replace_calendars(_: Scheduler) -> None:
+    """Functions in C that take the present time by default do not call `time.time`."""
+    clock, localtime, strftime, asctime = time.time, time.localtime, time.strftime, time.asctime
+    # Like those, a `staticmethod` gets no `self` as a member of a class, such as `logging.Formatter.converter`.
+    for name in ("gmtime", "localtime", "ctime"):
+        real = getattr(time, name)
+        setattr(time, name, staticmethod(lambda at=None, real=real: real(clock() if at is None else at)))
+    vars(time)["strftime"] = staticmethod(lambda form, at=None: strftime(form, at or localtime(clock())))
+    vars(time)["asctime"] = staticmethod(lambda at=None: asctime(at or localtime(clock())))
+
+    # These types are immutable. With subclasses in their place, `datetime.max` would be no `datetime`.
+    of_date, of_datetime = (gc.get_referents(vars(each))[0] for each in (datetime.date, datetime.datetime))
+    of_date["today"] = classmethod(lambda cls: cls.fromtimestamp(clock()))
+    of_datetime["now"] = classmethod(lambda cls, tz=None: cls.fromtimestamp(clock(), tz))
+    of_datetime["utcnow"] = classmethod(lambda cls: cls.now(datetime.UTC).replace(tzinfo=None))
 
 
 def replace_input(scheduler: Scheduler) -> None:
@@ -336,6 +357,8 @@ def seed_randomness(seed: str) -> None:
     random.Random.seed = seed_generator  # type: ignore[assignment, method-assign]
     vars(random)["seed"] = vars(random)["_inst"].seed
     vars(os)["urandom"] = vars(random)["_urandom"] = source.randbytes  # for `uuid` and `secrets`
+    if hasattr(os, "getrandom"):
+        vars(os)["getrandom"] = lambda size, flags=0: source.randbytes(size)
     random.seed()
 
 
@@ -343,7 +366,7 @@ if __name__ == "sitecustomize":
     os.environ["PYTHONPATH"] = os.environ["PYTHONPATH"].partition(os.pathsep)[2]
     seed_randomness(os.environ["QUORATE_SEED"])
     _scheduler = Scheduler()
-    for _replace in (replace_clocks, replace_input, replace_locks, replace_threads):
+    for _replace in (replace_clocks, replace_calendars, replace_input, replace_locks, replace_threads):
         _replace(_scheduler)
     _changes = {"asyncio": _scheduler.tasks.watch_asyncio, "concurrent.futures.thread": _scheduler.tasks.watch_pools}
     sys.meta_path.insert(0, ImportHooks(_changes))
