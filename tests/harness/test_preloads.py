@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import sys
+import uuid
 from contextlib import contextmanager
 from textwrap import dedent
 
@@ -346,3 +347,38 @@ def test_each_clock_and_calendar_of_python_is_simulated(start):
     with start("py", text) as give:
         (differences, years, others), _ = give(5, "init")
     assert (differences, {*map(int, years)}, others) == ([0] * 4, {2023}, [True, 1970])
+
+
+def test_each_clock_of_node_is_simulated(start):
+    text = """
+        import { uptime } from "node:os";
+        import { randomUUIDv7 } from "node:crypto";
+        const { Now } = Temporal, format = new Intl.DateTimeFormat("en", { year: "numeric" });
+        say([Now.zonedDateTimeISO().year, Now.plainDateTimeISO("UTC").year, Now.plainDateISO().year, format.format(),
+             format.formatToParts()[0].value, new (new Date().constructor)().getFullYear(),
+             new Date(parseInt(randomUUIDv7().replace("-", "").slice(0, 12), 16)).getFullYear()]);
+        say([Now.plainTimeISO("UTC").second - 20, uptime(), (Date.now() - performance.timeOrigin) / 1e3,
+             performance.mark("a").startTime / 1e3, performance.measure("b").duration / 1e3,
+             performance.measure("c", "a").duration + 5]);
+        lines();
+    """
+    with start("mjs", text) as give:
+        (years, seconds), _ = give(5, "init")
+    assert ({*map(int, years)}, seconds) == ({2023}, [5] * 6)
+
+
+def test_each_source_of_random_bytes_of_node_is_seeded(start):
+    text = """
+        import { getRandomValues, randomFill, randomFillSync, randomUUIDv7 } from "node:crypto";
+        say([randomUUIDv7(), ...randomFillSync(new Uint32Array(3), 1, 1), ...getRandomValues(new Uint32Array(1))]);
+        randomFill(Buffer.alloc(8), (_, bytes) => say([bytes.toString("hex")]));
+        lines();
+    """
+
+    def draw(seed):
+        with start("mjs", text, seed) as give:
+            return [value for values in give(0, "init")[0] for value in values]
+
+    first = draw(1)
+    assert first == draw(1)
+    assert (uuid.UUID(first[0]).version, first[1], first[3], len({*first, *draw(2)})) == (7, 0, 0, 9)

@@ -8,6 +8,7 @@
 const crypto = require("node:crypto");
 const fs = require("node:fs");
 const { syncBuiltinESMExports } = require("node:module");
+const os = require("node:os");
 const { PassThrough } = require("node:stream");
 const timers = require("node:timers");
 const timerPromises = require("node:timers/promises");
@@ -118,14 +119,45 @@ function replaceClocks() {
     construct: (real, args, target) => Reflect.construct(real, args.length ? args : [real.now()], target),
     apply: () => new Date().toString(),
   });
-  if (globalThis.Temporal) Temporal.Now.instant = () => Temporal.Instant.fromEpochMilliseconds(Date.now());
+  Date.prototype.constructor = Date;
   performance.now = () => nanoseconds() / 1e6;
-  process.uptime = () => now;
+  Object.defineProperty(performance, "timeOrigin", { value: EPOCH_MS });
+  process.uptime = os.uptime = () => now;
   process.hrtime = ([seconds, rest] = [0, 0]) => {
     const elapsed = nanoseconds() - seconds * 1e9 - rest;
     return [Math.floor(elapsed / 1e9), elapsed % 1e9];
   };
   process.hrtime.bigint = () => BigInt(nanoseconds());
+}
+
+// These functions take the present time by default, and do not call the clocks above for it.
+function replaceDefaultTimes() {
+  if (globalThis.Temporal) {
+    const { Now } = Temporal;
+    Now.instant = () => Temporal.Instant.fromEpochMilliseconds(Date.now());
+    Now.zonedDateTimeISO = (zone = Now.timeZoneId()) => Now.instant().toZonedDateTimeISO(zone);
+    for (const kind of ["DateTime", "Date", "Time"]) {
+      Now[`plain${kind}ISO`] = (zone) => Now.zonedDateTimeISO(zone)[`toPlain${kind}`]();
+    }
+  }
+  const { mark, measure } = performance;
+  performance.mark = (name, options) => mark.call(performance, name, { startTime: performance.now(), ...options });
+  performance.measure = (name, start, end) => {
+    const options = typeof start === "object" ? { ...start } : { start, end };
+    if (options.start === undefined || options.duration === undefined) options.end ??= performance.now();
+    return measure.call(performance, name, options);
+  };
+  const formats = Intl.DateTimeFormat.prototype;
+  const { formatToParts } = formats;
+  const { get } = Object.getOwnPropertyDescriptor(formats, "format");
+  formats.formatToParts = function (date = Date.now()) {
+    return formatToParts.call(this, date);
+  };
+  Object.defineProperty(formats, "format", {
+    get() {
+      return (date = Date.now()) => get.call(this)(date);
+    },
+  });
 }
 
 function seedRandomness(seed) {
@@ -143,10 +175,16 @@ function seedRandomness(seed) {
     bytes(15)
       .toString("hex")
       .replace(/(.{8})(.{4})(.{3})(.{3})/, "$1-$2-4$3-8$4-");
-  crypto.webcrypto.getRandomValues = (array) => {
-    new Uint8Array(array.buffer, array.byteOffset).set(bytes(array.byteLength));
+  crypto.randomUUIDv7 &&= () =>
+    Date.now().toString(16).padStart(12, "0").replace(/.{8}/, "$&-") + `-7${crypto.randomUUID().slice(15)}`;
+  crypto.randomFillSync = (array, offset = 0, size = undefined) => {
+    const unit = array.BYTES_PER_ELEMENT ?? 1;
+    const length = size === undefined ? array.byteLength - offset * unit : size * unit;
+    new Uint8Array(array.buffer ?? array, array.byteOffset, array.byteLength).set(bytes(length), offset * unit);
     return array;
   };
+  crypto.randomFill = (...args) => deliver(crypto.randomFillSync(...args.slice(0, -1)), args.at(-1));
+  crypto.webcrypto.getRandomValues = (array) => crypto.randomFillSync(array);
 }
 
 const chunk = Buffer.alloc(1 << 16);
@@ -196,6 +234,7 @@ if (require("node:worker_threads").isMainThread) {
   Object.defineProperty(process, "stdin", { value: stdin });
   seedRandomness(process.env.QUORATE_SEED);
   replaceClocks();
+  replaceDefaultTimes();
   replaceTimers();
   syncBuiltinESMExports();
   readInput();
