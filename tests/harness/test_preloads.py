@@ -147,6 +147,12 @@ DELAYED_ECHOES = {
         }
         for await (const line of lines()) echo(line);
     """,
+    "js: AsyncLocalStorage": """
+        import { AsyncLocalStorage } from "node:async_hooks";
+        const store = new AsyncLocalStorage();
+        lines().on("line", (line) =>
+          store.run(JSON.parse(line), () => setTimeout(() => say(store.getStore().body), 2000)));
+    """,
     "js: AbortSignal": """
         import { setTimeout } from "node:timers/promises";
         lines().on("line", (line) =>

@@ -5,6 +5,7 @@
 
 "use strict";
 
+const { AsyncResource } = require("node:async_hooks");
 const crypto = require("node:crypto");
 const fs = require("node:fs");
 const { syncBuiltinESMExports } = require("node:module");
@@ -31,11 +32,11 @@ class Timeout {
 
   constructor(callback, ms, args, repeats) {
     this.seconds = (ms >= 1 && ms <= MAX_DELAY_MS ? Math.trunc(ms) : 1) / 1000; // as in Node.js
-    this.fire = () => {
+    this.fire = AsyncResource.bind(() => {
       if (repeats) this.refresh();
       else pending.delete(this.#id);
       callback.apply(this, args);
-    };
+    });
     this.refresh();
   }
 
