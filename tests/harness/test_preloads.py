@@ -60,6 +60,17 @@ def start(tmp_path):
     return start
 
 
+POLLING = """
+    import select, selectors
+    due, poller = [], POLLER
+    poller.register(0, 1)
+    while True:
+        if poller.poll((due[0][0] - time.time()) * UNIT if due else None):
+            due.append((time.time() + 2, json.loads(sys.stdin.readline())["body"]))
+        else:
+            say(due.pop(0)[1])
+"""
+
 # Each of these programs repeats the body of each message after two seconds.
 DELAYED_ECHOES = {
     "threading.Timer": """
@@ -105,6 +116,19 @@ DELAYED_ECHOES = {
                 due.append((time.time() + 2, json.loads(sys.stdin.readline())["body"]))
             else:
                 say(due.pop(0)[1])
+    """,
+    "poll": POLLING.replace("POLLER", "select.poll()").replace("UNIT", "1000"),
+    "selectors": POLLING.replace("POLLER", "selectors.PollSelector()")
+    .replace(".poll(", ".select(")
+    .replace("UNIT", "1"),
+    **({"epoll": POLLING.replace("POLLER", "select.epoll()").replace("UNIT", "1")} if sys.platform == "linux" else {}),
+    "os.read": """
+        import os
+        rest = b""
+        while data := os.read(0, 65536):
+            *lines, rest = (rest + data).split(b"\\n")
+            for line in lines:
+                threading.Timer(2, say, [json.loads(line)["body"]]).start()
     """,
     "asyncio with an executor": """
         async def echo(body):
@@ -249,7 +273,7 @@ CHILDREN = {
     "py": """
         import subprocess
         for line in sys.stdin:
-            say(float(subprocess.check_output([sys.executable, "-c", "import time; print(time.time())"])))
+            say(float(subprocess.check_output([sys.executable, "-c", "import time; print(time.time())"], stderr=-1)))
     """,
     "mjs": """
         import { execFileSync } from "node:child_process";

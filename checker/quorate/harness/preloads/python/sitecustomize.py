@@ -31,7 +31,9 @@ POLLS_TO_DETECT = 1000  # a program that polls this often within one input has a
 POLLS_OF_BUSY_LOOP = 16  # from then on, it pauses after this number of polls
 PAUSE_SECONDS = 0.05  # the length of this pause, unless a message arrives
 
-real_select = select.select
+SELECTORS = ("Default", "Select", "Poll", "Epoll", "Kqueue")
+
+real_select, RealSelector = select.select, selectors.PollSelector
 
 
 class Waiter:
@@ -276,8 +278,46 @@ def replace_input(scheduler: Scheduler) -> None:
     class Selector(selectors.SelectSelector):
         _select = staticmethod(select_files)
 
+    class Poller:
+        """Stands for an object of `select.poll` or `select.epoll`, whose timeouts have a `unit` in seconds."""
+
+        def __init__(self, real: Any, unit: float) -> None:
+            self.real, self.unit = real, unit
+
+        def poll(self, timeout: float | None = None, *more: Any, **options: Any) -> Any:
+            events = []
+
+            def is_ready() -> bool:
+                events.extend(() if events else self.real.poll(0, *more, **options))  # an edge shows only once
+                return bool(events)
+
+            scheduler.wait(is_ready, None if timeout is None or timeout < 0 else timeout * self.unit)
+            is_ready()
+            return events
+
+        def __getattr__(self, name: str) -> Any:
+            return getattr(self.real, name)
+
+        def __enter__(self) -> object:
+            return self
+
+        def __exit__(self, *_: object) -> None:
+            self.real.close()
+
+    def simulate_poller(create: Callable[..., Any], unit: float) -> Callable[..., Poller]:
+        return lambda *arguments, **options: Poller(create(*arguments, **options), unit)
+
+    def read(file: int, size: int, /, real: Callable[[int, int], bytes] = os.read) -> bytes:
+        if file == 0 and os.get_blocking(0):
+            select_files([0], [], [])
+        return real(file, size)
+
+    vars(os)["read"] = read
     vars(select)["select"] = select_files
-    vars(selectors).update(DefaultSelector=Selector, SelectSelector=Selector)
+    for name, unit in (("poll", 0.001), ("epoll", 1.0)):
+        if hasattr(select, name):
+            setattr(select, name, simulate_poller(getattr(select, name), unit))
+    vars(selectors).update({name: Selector for name in vars(selectors) if name.removesuffix("Selector") in SELECTORS})
     sys.stdin = io.TextIOWrapper(io.BufferedReader(Input(0, closefd=False)), encoding="utf-8")
 
 
@@ -368,5 +408,11 @@ if __name__ == "sitecustomize":
     _scheduler = Scheduler()
     for _replace in (replace_clocks, replace_calendars, replace_input, replace_locks, replace_threads):
         _replace(_scheduler)
-    _changes = {"asyncio": _scheduler.tasks.watch_asyncio, "concurrent.futures.thread": _scheduler.tasks.watch_pools}
+    _changes: dict[str, Callable[[Any], None]] = {
+        "asyncio": _scheduler.tasks.watch_asyncio,
+        "concurrent.futures.thread": _scheduler.tasks.watch_pools,
+        # A child process needs real time, so a node that waits for it is not idle.
+        "subprocess": lambda module: setattr(module, "_PopenSelector", RealSelector),
+        "multiprocessing.connection": lambda module: setattr(module, "_WaitSelector", RealSelector),
+    }
     sys.meta_path.insert(0, ImportHooks(_changes))
