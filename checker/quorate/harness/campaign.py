@@ -69,6 +69,8 @@ class _Tester:
         jobs = map(Job, self.campaign.plans())
         for trial in map(_require_trial, self.pool.try_jobs(jobs)):
             first = first or trial
+            for what in trial.record.unsimulated:
+                self.warnings[f"the program uses {what}, which the preload does not simulate"] = None
             if self.campaign.is_replay and (unused := len(trial.job.plan.items) - len(trial.record.plan.items)):
                 self.warnings[f"{count(unused, 'item')} of the plan had no effect in this run"] = None
             if trial.judgement.fault:

@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
+from pathlib import Path
 
 from quorate.harness.clients import LAST_TRIES, Clients
 from quorate.harness.faults import Crash, MessageFault, Mishap, Partition, blocked_until
@@ -59,7 +60,8 @@ class Program:
 class Record:
     """The course of a run. Its `plan` has the items that had an effect, in their order.
 
-    `stderr` has the end of each node's standard error, and `digest` covers all their outputs.
+    `stderr` has the end of each node's standard error, and `digest` covers all their outputs. `unsimulated` has
+    what the nodes have used although their preload cannot simulate it.
     """
 
     plan: Plan
@@ -69,6 +71,7 @@ class Record:
     failure: NodeFailure | None
     stderr: Mapping[str, str]
     digest: str
+    unsimulated: tuple[str, ...]
 
 
 @dataclass
@@ -98,6 +101,8 @@ class _Simulation:
         self.translator = Translator(program.glue, program.answer_seconds)
         roles = [(name, role) for role, names in plan.groups.items() for name in names]
         self.hosts = {name: _Host(name, role, os.path.join(directory, str(i))) for i, (name, role) in enumerate(roles)}
+        self.notes = Path(directory, "unsimulated")
+        self.notes.touch()
         self.trace = begin_recording(plan.groups, program.message_names)
         self.handlers = {(action.role, action.message) for action in spec.actions if action.kind == "on"}
         self.timed_roles = roles_reading_shared_state(spec)
@@ -146,7 +151,10 @@ class _Simulation:
                 self._kill(host)
         plan = replace(self.plan, items=tuple(self.used), rates={}, mean_delay=0.0)
         digest = self.digest.hexdigest()
-        return Record(plan, self.trace, self.clients.history, self.accepted_calls, failure, self.stderr, digest)
+        unsimulated = tuple(sorted({*self.notes.read_text("utf-8", "replace").splitlines()}))
+        return Record(
+            plan, self.trace, self.clients.history, self.accepted_calls, failure, self.stderr, digest, unsimulated
+        )
 
     def _check_inputs_read(self) -> None:
         """Fail a node that has stopped reading. The spec would accept this, because a node may ignore messages."""
@@ -203,7 +211,7 @@ class _Simulation:
         host.starts += 1
         seed = int.from_bytes(hashlib.sha256(ascii((self.plan.seed, host.name, host.starts)).encode()).digest()[:6])
         own = {"QUORATE_SEED": str(seed), "QUORATE_NODE": host.name, "QUORATE_DATA": host.directory}
-        variables = {**self.program.variables, **own}
+        variables = {**self.program.variables, **own, "QUORATE_UNSIMULATED": str(self.notes)}
         host.process = NodeProcess(host.name, self.program.command, variables, self.program.answer_seconds)
 
     def _initialise(self, host: _Host) -> None:

@@ -188,6 +188,39 @@ function seedRandomness(seed) {
   crypto.webcrypto.getRandomValues = (array) => crypto.randomFillSync(array);
 }
 
+// Tells the harness about each thing that the program uses, and that this file cannot simulate.
+function watchUnsimulated(file) {
+  const noted = new Set();
+  const note = (what) => {
+    if (file && !noted.has(what)) fs.appendFileSync(file, `${what}\n`);
+    noted.add(what);
+  };
+  const watch = (owner, names, what, before = () => {}) => {
+    for (const name of names) {
+      owner[name] &&= new Proxy(owner[name], {
+        apply(real, self, args) {
+          note(what ?? `\`${name}\``);
+          before(self);
+          return Reflect.apply(real, self, args);
+        },
+      });
+    }
+  };
+  const [children, dgram, net] = ["child_process", "dgram", "net"].map((name) => require(`node:${name}`));
+  const unref = (server) => server.unref(); // an open port would prevent `beforeExit`
+  watch(net.Server.prototype, ["listen"], "sockets", unref);
+  watch(dgram.Socket.prototype, ["bind"], "sockets", unref);
+  watch(net.Socket.prototype, ["connect"], "sockets");
+  watch(children.ChildProcess.prototype, ["spawn"], "child processes");
+  watch(children, ["spawnSync", "execSync", "execFileSync"], "child processes");
+  watch(Atomics, ["wait", "waitAsync"], "`Atomics.wait`");
+  watch(fs, ["watch", "watchFile"]);
+  watch(process, ["cpuUsage", "threadCpuUsage"]);
+  watch(crypto, ["Key", "KeyPair", "Prime"].flatMap((name) => [`generate${name}`, `generate${name}Sync`]));
+  watch(crypto.webcrypto.subtle, ["generateKey"]);
+  process.on("worker", () => note("worker threads"));
+}
+
 const chunk = Buffer.alloc(1 << 16);
 let unread = Buffer.alloc(0);
 
@@ -237,6 +270,7 @@ if (require("node:worker_threads").isMainThread) {
   replaceClocks();
   replaceDefaultTimes();
   replaceTimers();
+  watchUnsimulated(process.env.QUORATE_UNSIMULATED);
   syncBuiltinESMExports();
   readInput();
   const emit = process.emit;

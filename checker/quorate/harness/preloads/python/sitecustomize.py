@@ -33,6 +33,21 @@ PAUSE_SECONDS = 0.05  # the length of this pause, unless a message arrives
 
 SELECTORS = ("Default", "Select", "Poll", "Epoll", "Kqueue")
 
+NOTES = os.environ.get("QUORATE_UNSIMULATED")  # the file for the names of what follows
+UNSIMULATED_FUNCTIONS = {
+    "time": ("process_time", "process_time_ns", "thread_time", "thread_time_ns"),
+    "os": ("times", "timerfd_create"),
+    "signal": ("alarm", "setitimer", "pause", "sigwait", "sigwaitinfo", "sigtimedwait"),
+    "ssl": ("RAND_bytes",),
+    "uuid": ("uuid1",),
+}
+UNSIMULATED_EVENTS = {
+    **dict.fromkeys(("subprocess.Popen", "os.fork", "os.posix_spawn", "os.system"), "child processes"),
+    **dict.fromkeys(("socket.bind", "socket.connect", "socket.sendto"), "sockets"),
+    "_thread.start_new_thread": "`_thread`",
+}
+OTHER_EVENT_LOOPS = ("uvloop", "gevent", "eventlet", "trio")
+
 real_select, RealSelector = select.select, selectors.PollSelector
 
 
@@ -240,6 +255,7 @@ def replace_clocks(scheduler: Scheduler) -> None:
                 return steady()
             if clock in (time.CLOCK_REALTIME, getattr(time, "CLOCK_TAI", None)):
                 return wall()
+            note_unsimulated(f"`time.clock_gettime({clock})`")
             return real(clock)
 
         return read
@@ -388,6 +404,40 @@ def replace_threads(scheduler: Scheduler) -> None:
     threading.Thread.is_alive, threading.Thread.join = is_alive, join  # type: ignore[assignment, method-assign]
 
 
+def note_unsimulated(what: str, noted: set[str] = set()) -> None:  # noqa: B006
+    """Tell the harness about something that the program uses, and that this file cannot simulate."""
+    if what not in noted and NOTES:
+        noted.add(what)
+        with open(NOTES, "a", encoding="utf-8") as file:
+            print(what, file=file)
+
+
+def noting(what: str, function: Callable[..., Any]) -> Callable[..., Any]:
+    def note_and_call(*arguments: Any, **options: Any) -> Any:
+        note_unsimulated(what)
+        return function(*arguments, **options)
+
+    return note_and_call
+
+
+def watch_unsimulated() -> None:
+    def audit(event: str, arguments: tuple[Any, ...]) -> None:
+        if event in UNSIMULATED_EVENTS:
+            note_unsimulated(UNSIMULATED_EVENTS[event])
+        elif event == "import" and (package := arguments[0].partition(".")[0]) in OTHER_EVENT_LOOPS:
+            note_unsimulated(f"`{package}`")
+
+    sys.addaudithook(audit)
+    for name in UNSIMULATED_FUNCTIONS.keys() & sys.modules.keys():
+        watch_functions(sys.modules[name])
+
+
+def watch_functions(module: Any) -> None:
+    for name in UNSIMULATED_FUNCTIONS[module.__name__]:
+        if hasattr(module, name):
+            setattr(module, name, noting(f"`{module.__name__}.{name}`", getattr(module, name)))
+
+
 def seed_randomness(seed: str) -> None:
     source, real_seed = random.Random(seed), random.Random.seed
 
@@ -409,6 +459,7 @@ if __name__ == "sitecustomize":
     for _replace in (replace_clocks, replace_calendars, replace_input, replace_locks, replace_threads):
         _replace(_scheduler)
     _changes: dict[str, Callable[[Any], None]] = {
+        **dict.fromkeys(UNSIMULATED_FUNCTIONS, watch_functions),
         "asyncio": _scheduler.tasks.watch_asyncio,
         "concurrent.futures.thread": _scheduler.tasks.watch_pools,
         # A child process needs real time, so a node that waits for it is not idle.
@@ -416,3 +467,4 @@ if __name__ == "sitecustomize":
         "multiprocessing.connection": lambda module: setattr(module, "_WaitSelector", RealSelector),
     }
     sys.meta_path.insert(0, ImportHooks(_changes))
+    watch_unsimulated()
