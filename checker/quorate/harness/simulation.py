@@ -118,7 +118,10 @@ class _Simulation:
         self.ticks = 0
 
         self.partitions: list[Partition] = []
-        self.message_faults = [item for item in plan.items if isinstance(item, MessageFault)]
+        numbered = [(i, item) for i, item in enumerate(plan.items) if isinstance(item, MessageFault)]
+        self.later_faults = sorted(numbered, key=lambda each: each[1].at, reverse=True)
+        self.armed_faults: dict[tuple[tuple[str, str, str], int], list[tuple[int, MessageFault]]] = {}
+        """The faults whose time has come, by their link and type, and the number of the message that they hit."""
         self.sent_at: dict[tuple[str, str, str], list[float]] = {}  # by link and type
         self.sent_on: Counter[tuple[str, str]] = Counter()
         self.sent_types: Counter[str] = Counter()
@@ -362,12 +365,12 @@ class _Simulation:
         def skipped_since(time: float) -> int:
             return len(earlier) - bisect_left(earlier, time)
 
-        own = (
-            each
-            for each in self.message_faults
-            if (each.sender, each.receiver, each.type) == key and each.at <= self.now
-        )
-        due = [each for each in own if each.skip == skipped_since(each.at)]
+        while self.later_faults and self.later_faults[-1][1].at <= self.now:
+            place, fault = self.later_faults.pop()
+            own = fault.sender, fault.receiver, fault.type
+            number = bisect_left(self.sent_at.get(own, ()), fault.at) + fault.skip
+            self.armed_faults.setdefault((own, number), []).append((place, fault))
+        due = [each for _, each in sorted(self.armed_faults.pop((key, len(earlier)), ()))]
         mishaps = self.plan.draw_mishaps(sender, message.dest, self.sent_on[sender, message.dest])
         mishaps |= {each.mishap: each.late for each in due}
         mishaps = {mishap: late for mishap, late in mishaps.items() if mishap in network_faults(network)}
