@@ -4,6 +4,9 @@ import sys
 
 import pytest
 import quorate
+from quorate.harness import campaign, simulation
+from quorate.harness.options import HarnessOptions
+from quorate.harness.trials import try_job
 
 from tests.harness.running import SPEC, failure_of, prepare, python, trials
 
@@ -36,3 +39,43 @@ def test_what_a_preload_cannot_simulate_is_named_and_no_hang(preload):
     verdict = quorate.loads(TO_ANY).test([*command, text], preload=preload, **ONCE)
     assert verdict.passed, quorate.as_text(verdict)
     assert [each.removeprefix("the program uses ").partition(",")[0] for each in verdict.warnings] == names
+
+
+BEATS = """
+if kind in ("init", None):
+    wake = now + 0.25
+    send("n1", type="Tell", count=0)
+"""
+
+
+@pytest.fixture
+def tested(monkeypatch):
+    """Tests a program without workers, so that a changed limit applies."""
+
+    def try_jobs(pool, jobs):
+        return (try_job(pool._subject, pool._subject.open_checker(), job) for job in jobs)
+
+    monkeypatch.setattr(campaign.Pool, "try_jobs", try_jobs)
+    spec = quorate.loads(TO_ANY).typed
+    return lambda command, **options: campaign.run_campaign(spec, command, HarnessOptions(**ONCE | options))
+
+
+@pytest.mark.parametrize(("limit", "value"), [("MAX_MESSAGES", 100), ("MAX_TICKS", 100), ("MAX_BYTES", 10_000)])
+def test_runs_that_reach_a_limit_are_shortened(tested, monkeypatch, limit, value):
+    monkeypatch.setattr(simulation, limit, value)
+    verdict = tested(python(BEATS), seeds=2, without=("crash", "duplication"))
+    assert (verdict.passed, verdict.runs) == (True, 2), quorate.as_text(verdict)
+    assert "s instead of 20 s" in verdict.warnings[0]
+
+
+def test_a_run_that_cannot_be_shortened_is_unknown(tested, monkeypatch):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", 20)
+    verdict = tested(python(BEATS))
+    assert verdict.outcome is quorate.Outcome.UNKNOWN
+    assert "more than 20 messages" in verdict.run.judgement.doubt
+
+
+def test_a_deviation_before_a_limit_counts(tested, monkeypatch):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", 20)
+    node = python(BEATS.replace("count=0", "count=int(now > 2)"))
+    assert tested(node, calls=("bump",), operations=1, seconds=2000, shrink=0).outcome is quorate.Outcome.VIOLATED

@@ -89,12 +89,6 @@ def test_a_node_that_never_says_idle_fails(script):
     assert (failure.kind, json.loads(failure.line)["body"]["type"]) == ("hang", "init")
 
 
-def test_messages_that_never_end_are_a_flood(monkeypatch):
-    monkeypatch.setattr(simulation, "MAX_MESSAGES", 50)
-    echo = f"""while read x; do echo '{{"dest": "n1", "body": {{"type": "Tell"}}}}'; {IDLE}; done"""
-    assert "more than 50 messages" in failure_of(["sh", "-c", echo]).message
-
-
 @pytest.mark.parametrize("options", [{"calls": ("bump",)}, {"workload": "lin-kv"}, {"workload": "g-set"}])
 @pytest.mark.slow
 def test_a_node_that_never_replies_fails(options):

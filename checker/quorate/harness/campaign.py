@@ -26,6 +26,12 @@ PLAN_FILE = "plan.json"
 _SLACK = 0.05
 """The share of a run's seconds by which a smaller plan may fail later."""
 
+_SHORTEST = 0.1
+"""The least share of `--seconds` to which runs are shortened."""
+
+_CALM_AND_LAST_REQUESTS = 1.4
+"""The usual time from the last fault to the end of a run, as a multiple of the calm."""
+
 
 def run_campaign(
     spec: ir.Spec, command: Sequence[str], options: HarnessOptions, progress: Callable[[str], None] = lambda _: None
@@ -66,8 +72,7 @@ class _Tester:
     def _try_seeds(self) -> None:
         first: Trial | None = None
         self.stage = f"0 of {count(self.campaign.size, 'seed')}"
-        jobs = map(Job, self.campaign.plans())
-        for trial in map(_require_trial, self.pool.try_jobs(jobs)):
+        for trial in self._trials():
             first = first or trial
             for what in trial.record.unsimulated:
                 self.warnings[f"the program uses {what}, which the preload does not simulate"] = None
@@ -87,6 +92,31 @@ class _Tester:
             self.failed, self.drawn = again, len(again.record.plan.items)
         if again.record.digest != first.record.digest:
             self._note_no_repeat(first)
+
+    def _trials(self) -> Iterator[Trial]:
+        """Return a trial for each seed. One that reaches a limit is made again, if the runs can be shortened."""
+        done = 0
+        while done < self.campaign.size:
+            for trial in map(_require_trial, self.pool.try_jobs(map(Job, self.campaign.plans(done)))):
+                if not trial.judgement.fault and self._shorten_runs(trial):
+                    break
+                yield trial
+                done += 1
+
+    def _shorten_runs(self, trial: Trial) -> bool:
+        """Return whether later runs have fewer seconds with faults. The calm stays, because the nodes may need it."""
+        plan, overrun = trial.job.plan, trial.record.overrun
+        if overrun is None or self.campaign.is_replay:
+            return False
+        seconds = float(f"{min(plan.seconds / 2, 0.9 * overrun.time - _CALM_AND_LAST_REQUESTS * plan.calm):.2g}")
+        if seconds < self.campaign.options.seconds * _SHORTEST:
+            return False
+        self.campaign = replace(self.campaign, first=replace(self.campaign.first, seconds=seconds))
+        self.warnings[
+            f"from seed {plan.seed} on, a run has faults for {seconds:g} s instead of {plan.seconds:g} s, because "
+            f"{overrun.message}; a lower `--seconds` is faster"
+        ] = None
+        return True
 
     def _repeat(self, trial: Trial, until: float | None) -> Trial:
         self.stage = f"repeating seed {trial.job.plan.seed}"

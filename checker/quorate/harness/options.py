@@ -70,8 +70,8 @@ class Campaign:
     def size(self) -> int:
         return 1 if self.is_replay else self.options.seeds
 
-    def plans(self) -> Iterator[Plan]:
-        for seed in range(self.first.seed, self.first.seed + self.size):
+    def plans(self, skipped: int = 0) -> Iterator[Plan]:
+        for seed in range(self.first.seed + skipped, self.first.seed + self.size):
             plan, operations = replace(self.first, seed=seed), self.options.operations
             yield plan if self.is_replay else draw_plan(self.subject.spec, plan, self.faults, self.calls, operations)
 

@@ -36,6 +36,7 @@ from quorate.verdict.program import NodeFailure
 
 MAX_MESSAGES = 10_000
 MAX_TICKS = 100_000
+MAX_BYTES = 64 << 20
 _MAX_TICKS_AT_ONCE = 1000
 _LINGER_SECONDS = 0.05  # of real time, in which a node may still exit after its last answer
 _HARNESS = "c0"
@@ -57,6 +58,18 @@ class Program:
 
 
 @frozen
+class Overrun:
+    """A limit of the harness that has ended a run at this time. It is no failure of the program."""
+
+    time: float
+    message: str
+
+
+class _LimitReached(Exception):
+    pass
+
+
+@frozen
 class Record:
     """The course of a run. Its `plan` has the items that had an effect, in their order.
 
@@ -72,6 +85,7 @@ class Record:
     stderr: Mapping[str, str]
     digest: str
     unsimulated: tuple[str, ...]
+    overrun: Overrun | None
 
 
 @dataclass
@@ -90,7 +104,7 @@ class _Host:
 
 
 def simulate(spec: ir.Spec, program: Program, plan: Plan, until: float | None = None) -> Record:
-    """Run a plan to its end, to a failure of a node, or `until` a time. Raises SpecError (Q1401, Q1402)."""
+    """Run a plan to its end, to a failure of a node, to a limit, or `until` a time. Raises SpecError (Q1401, Q1402)."""
     with tempfile.TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True) as directory:
         return _Simulation(spec, program, plan, directory).run(until)
 
@@ -115,7 +129,7 @@ class _Simulation:
         self.queue: list[tuple[float, int, Callable[[], None]]] = []
         self.order = itertools.count()
         self.ids = itertools.count(1)
-        self.ticks = 0
+        self.ticks = self.bytes = 0
 
         self.partitions: list[Partition] = []
         numbered = [(i, item) for i, item in enumerate(plan.items) if isinstance(item, MessageFault)]
@@ -130,7 +144,7 @@ class _Simulation:
     # --- the run ----------------------------------------------------------------------------------
 
     def run(self, until: float | None) -> Record:
-        failure = None
+        failure = overrun = None
         try:
             self._begin()
             if until is None:
@@ -149,6 +163,8 @@ class _Simulation:
                     host.process.check_alive(_LINGER_SECONDS / len(self.hosts))
         except NodeFailed as failed:
             failure = NodeFailure(failed.kind, failed.node, self.now, failed.message, failed.line)
+        except _LimitReached as reached:
+            overrun = Overrun(self.now, f"by {self.now:.3g} s, {reached}")
         finally:
             for host in self.hosts.values():
                 self._kill(host)
@@ -156,7 +172,15 @@ class _Simulation:
         digest = self.digest.hexdigest()
         unsimulated = tuple(sorted({*self.notes.read_text("utf-8", "replace").splitlines()}))
         return Record(
-            plan, self.trace, self.clients.history, self.accepted_calls, failure, self.stderr, digest, unsimulated
+            plan,
+            self.trace,
+            self.clients.history,
+            self.accepted_calls,
+            failure,
+            self.stderr,
+            digest,
+            unsimulated,
+            overrun,
         )
 
     def _check_inputs_read(self) -> None:
@@ -296,7 +320,8 @@ class _Simulation:
         """Add the outputs to the step, and return the time of the node's next timer."""
         assert host.process is not None
         for output in host.process.answer(line):
-            self.digest.update(json.dumps([host.name, output], sort_keys=True).encode())
+            self.digest.update(text := json.dumps([host.name, output], sort_keys=True).encode())
+            self.bytes += len(text)
             if "idle" in output:
                 break
             if "event" in output:
@@ -312,6 +337,8 @@ class _Simulation:
             step.sent.append(Message(str(next(self.ids)), src, dest, output["body"]))
             if len(step.sent) > MAX_MESSAGES:
                 raise host.process.wrong_output(output, f"follows {MAX_MESSAGES:,} messages of one answer", "flood")
+        if self.bytes > MAX_BYTES:
+            raise _LimitReached(f"the nodes have printed more than {MAX_BYTES >> 20} MiB")
         host.unhandled = output.get("unhandled") and tuple(output["unhandled"])
         if not output.get("unread"):
             host.unread_since = None
@@ -330,8 +357,7 @@ class _Simulation:
             message = f"{host.name} stops the clock: {_MAX_TICKS_AT_ONCE:,} times, its `idle` is not in the future"
             raise NodeFailed("flood", host.name, message, json.dumps({"idle": wake}))
         if self.ticks > MAX_TICKS:
-            message = f"the nodes need more than {MAX_TICKS:,} ticks; if their timers are that short, lower `--seconds`"
-            raise NodeFailed("flood", host.name, message, json.dumps({"idle": wake}))
+            raise _LimitReached(f"the nodes have had more than {MAX_TICKS:,} ticks")
         self._give(host, None)
 
     # --- the network ------------------------------------------------------------------------------
@@ -341,7 +367,7 @@ class _Simulation:
         self.sent_on[link] += 1
         self.sent_types[message.type] += 1
         if self.sent_on.total() > MAX_MESSAGES:
-            raise self._flood(message)
+            raise _LimitReached(self._describe_traffic())
         kind = self.trace.kinds.get(message.id, self.trace.kind_of(message.body))
         network = self.spec.network and self.spec.network_of(kind)
         late = self._choose_mishaps(host.name, message, network)
@@ -393,8 +419,7 @@ class _Simulation:
         elif "loss" not in network_faults(network):
             self._schedule(reachable, partial(self._deliver, sender, message, network, starts, rank), rank)
 
-    def _flood(self, message: Message) -> NodeFailed:
+    def _describe_traffic(self) -> str:
         (sender, receiver), most = self.sent_on.most_common(1)[0]
-        text = f"the nodes send more than {MAX_MESSAGES:,} messages, {most:,} of them from {sender} to {receiver}"
-        text += ", and {1:,} of the type `{0}`".format(*self.sent_types.most_common(1)[0])
-        return NodeFailed("flood", sender, f"{text}; if that is normal, lower `--seconds`", message.line)
+        text = f"the nodes have sent more than {MAX_MESSAGES:,} messages, {most:,} of them from {sender} to {receiver}"
+        return text + ", and {1:,} of the type `{0}`".format(*self.sent_types.most_common(1)[0])

@@ -74,8 +74,8 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
     """Raises SpecError if the program cannot be started, or its run cannot be read."""
     record = simulate(subject.spec, subject.program, job.plan, job.until)
     workload = WORKLOADS[job.plan.workload or "lin-kv"]  # without one, there is no history
-    is_early = workload.level == "eventual" and (job.until is not None or record.failure is not None)
-    history = [] if is_early else record.history
+    is_early = job.until is not None or record.failure is not None or record.overrun is not None
+    history = [] if is_early and workload.level == "eventual" else record.history
     try:
         judgement, checked = judge_run(
             checker, record.trace.lines, history, workload.model, workload.level, subject.directory
@@ -89,7 +89,8 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
         and (doubt := record.trace.describe_doubt(subject.spec, fault.line))
     ):
         judgement = replace(judgement, trace=make_inconclusive(judgement.trace, doubt))
-    return Trial(job, record, replace(judgement, failure=record.failure), checked.coverage, dict(checked.untested))
+    judgement = replace(judgement, failure=record.failure, limit=record.overrun.message if record.overrun else "")
+    return Trial(job, record, judgement, checked.coverage, dict(checked.untested))
 
 
 def _add_seed(diagnostic: Diagnostic, seed: int) -> Diagnostic:

@@ -24,11 +24,15 @@ class NodeFailure:
 
 @frozen
 class Judgement:
-    """The answers about one run. It has a `history` only if clients have used a workload."""
+    """The answers about one run. It has a `history` only if clients have used a workload.
+
+    `limit` describes the limit of the harness at which the run was cut short, if it was.
+    """
 
     trace: Conformance
     history: Consistency | None = None
     failure: NodeFailure | None = None
+    limit: str = ""
 
     @property
     def fault(self) -> str:
@@ -42,6 +46,8 @@ class Judgement:
     @property
     def doubt(self) -> str:
         """The reason why a check is undecided; empty if all are decided."""
+        if self.limit:
+            return f"the run was cut short: {self.limit}"
         if self.trace.answer is not Conforms.YES and self.trace.answer is not Conforms.NO:
             return f"the check of the trace is undecided: {self.trace.reason}"
         if self.history is not None and self.history.answer == "inconclusive" and not self.history.is_empty:
