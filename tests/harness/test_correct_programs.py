@@ -79,3 +79,16 @@ def test_a_deviation_before_a_limit_counts(tested, monkeypatch):
     monkeypatch.setattr(simulation, "MAX_MESSAGES", 20)
     node = python(BEATS.replace("count=0", "count=int(now > 2)"))
     assert tested(node, calls=("bump",), operations=1, seconds=2000, shrink=0).outcome is quorate.Outcome.VIOLATED
+
+
+def test_a_hang_counts_only_if_it_comes_again(tmp_path):
+    first = tmp_path / "started"
+    script = f"""[ -e {first} ] || {{ : > {first}; sleep 600; }}; read x; echo '{TELLS}'
+        echo '{{"idle": null}}'; while read x; do echo '{{"idle": null}}'; done"""
+    verdict = quorate.loads(TO_ANY).test(["sh", "-c", script], answer_limit=1, **ONCE | {"seeds": 2})
+    assert (verdict.passed, verdict.runs, "has not come again" in verdict.warnings[0]) == (True, 2, True)
+
+
+def test_a_start_gets_more_time_in_the_second_try():
+    verdict = quorate.loads(TO_ANY).test(["sleep", "600"], answer_limit=0.1, **ONCE)
+    assert verdict.run.judgement.failure.message == "n1 does not print `idle` within 0.3 s of real time"

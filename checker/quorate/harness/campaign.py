@@ -98,10 +98,24 @@ class _Tester:
         done = 0
         while done < self.campaign.size:
             for trial in map(_require_trial, self.pool.try_jobs(map(Job, self.campaign.plans(done)))):
-                if not trial.judgement.fault and self._shorten_runs(trial):
+                final = self._retry_hang(trial)
+                if not final.judgement.fault and self._shorten_runs(final):
                     break
-                yield trial
+                yield final
                 done += 1
+                if final is not trial:  # the pool has discarded the later jobs
+                    break
+
+    def _retry_hang(self, trial: Trial) -> Trial:
+        """Return a second trial in place of a hang, because a first start may compile, and a machine may be busy."""
+        if trial.judgement.fault != "hang" or trial.judgement.failure is None:
+            return trial
+        seed = trial.job.plan.seed
+        self.stage = f"repeating a hang of seed {seed}"
+        again = _require_trial(next(self.pool.try_jobs([replace(trial.job, is_patient=True)])))
+        if again.judgement.fault != "hang":
+            self.warnings[f"with seed {seed}, {trial.judgement.failure.message}, but this has not come again"] = None
+        return again
 
     def _shorten_runs(self, trial: Trial) -> bool:
         """Return whether later runs have fewer seconds with faults. The calm stays, because the nodes may need it."""
@@ -120,7 +134,7 @@ class _Tester:
 
     def _repeat(self, trial: Trial, until: float | None) -> Trial:
         self.stage = f"repeating seed {trial.job.plan.seed}"
-        return _require_trial(next(self.pool.try_jobs([Job(trial.record.plan, until)])))
+        return self._retry_hang(_require_trial(next(self.pool.try_jobs([Job(trial.record.plan, until)]))))
 
     def _reduce(self, failed: Trial) -> None:
         """Repeat a failure, and shrink it if it comes again. A hang is left as it is, because each try would wait."""

@@ -31,8 +31,8 @@ class NodeFailed(Exception):
 class NodeProcess:
     """One start of a node. The caller must `kill` it. Raises SpecError (Q1401) if the command cannot be started."""
 
-    def __init__(self, name: str, command: Sequence[str], variables: Mapping[str, str], answer_seconds: float) -> None:
-        self.name, self.answer_seconds = name, answer_seconds
+    def __init__(self, name: str, command: Sequence[str], variables: Mapping[str, str]) -> None:
+        self.name = name
         pipe = processes.PIPE
         try:
             self._process = processes.start(command, stdin=pipe, stdout=pipe, stderr=pipe, variables=variables)
@@ -55,18 +55,22 @@ class NodeProcess:
         """The end of what the node has written to its standard error."""
         return self._logged.decode(errors="replace")
 
-    def answer(self, line: Json) -> Iterator[Json]:
+    @property
+    def has_answered(self) -> bool:
+        return self._lines > 0
+
+    def answer(self, line: Json, seconds: float) -> Iterator[Json]:
         """Give an input, and return the lines of the answer, of which the last has `idle`. Raises NodeFailed."""
         self.check_silent()
         self._last_input = json.dumps(line)
         self._unwritten = f"{self._last_input}\n".encode()
-        deadline, size = time.monotonic() + self.answer_seconds, 0
+        deadline, size = time.monotonic() + seconds, 0
         while True:
             end = self._unread.find(b"\n") + 1
             if size + (end or len(self._unread)) > MAX_ANSWER_BYTES:
                 raise self._failure("flood", f"prints more than {MAX_ANSWER_BYTES >> 20} MiB for one input")
             if time.monotonic() > deadline:
-                raise self._failure("hang", f"does not print `idle` within {self.answer_seconds:g} s of real time")
+                raise self._failure("hang", f"does not print `idle` within {seconds:g} s of real time")
             if not end:
                 self._check_running()
                 self._transfer(deadline - time.monotonic())

@@ -137,7 +137,9 @@ def _prepare_program(spec: ir.Spec, command: Sequence[str], options: HarnessOpti
         variables |= more
     glue = None if options.glue is None else Source(options.glue, read_text(options.glue))
     declared = frozenset(_declared_members(spec, renaming))
-    return Program(tuple(words), variables, glue, options.answer_limit, renaming.messages, declared)
+    return Program(
+        tuple(words), variables, glue, options.answer_limit, options.answer_limit, renaming.messages, declared
+    )
 
 
 def _declared_members(spec: ir.Spec, renaming: NameMap) -> Iterator[tuple[str, str]]:

@@ -53,6 +53,7 @@ class Program:
     variables: Mapping[str, str]
     glue: Source | None
     answer_seconds: float
+    start_seconds: float  # for the first answer of a process
     message_names: Mapping[str, str]
     declared: frozenset[tuple[str, str]]
 
@@ -239,7 +240,7 @@ class _Simulation:
         seed = int.from_bytes(hashlib.sha256(ascii((self.plan.seed, host.name, host.starts)).encode()).digest()[:6])
         own = {"QUORATE_SEED": str(seed), "QUORATE_NODE": host.name, "QUORATE_DATA": host.directory}
         variables = {**self.program.variables, **own, "QUORATE_UNSIMULATED": str(self.notes)}
-        host.process = NodeProcess(host.name, self.program.command, variables, self.program.answer_seconds)
+        host.process = NodeProcess(host.name, self.program.command, variables)
 
     def _initialise(self, host: _Host) -> None:
         names = all_nodes(self.plan.groups)
@@ -319,7 +320,8 @@ class _Simulation:
     def _read_answer(self, host: _Host, line: Json, step: Step) -> float | None:
         """Add the outputs to the step, and return the time of the node's next timer."""
         assert host.process is not None
-        for output in host.process.answer(line):
+        seconds = self.program.answer_seconds if host.process.has_answered else self.program.start_seconds
+        for output in host.process.answer(line, seconds):
             self.digest.update(text := json.dumps([host.name, output], sort_keys=True).encode())
             self.bytes += len(text)
             if "idle" in output:

@@ -17,6 +17,7 @@ from quorate.verdict import Conforms
 from quorate.verdict.program import Judgement
 
 _MISFIT_HINT = "if the program's messages differ from those of the spec, translate them: `quorate explain testing`"
+_PATIENCE = 3
 
 
 @frozen
@@ -37,10 +38,11 @@ class Subject:
 
 @frozen
 class Job:
-    """A plan to run, perhaps only `until` a time."""
+    """A plan to run, perhaps only `until` a time. If it `is_patient`, each start of a node gets more real time."""
 
     plan: Plan
     until: float | None = None
+    is_patient: bool = False
 
 
 @frozen
@@ -72,7 +74,8 @@ class Trial:
 
 def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
     """Raises SpecError if the program cannot be started, or its run cannot be read."""
-    record = simulate(subject.spec, subject.program, job.plan, job.until)
+    start_seconds = subject.program.answer_seconds * (_PATIENCE if job.is_patient else 1)
+    record = simulate(subject.spec, replace(subject.program, start_seconds=start_seconds), job.plan, job.until)
     workload = WORKLOADS[job.plan.workload or "lin-kv"]  # without one, there is no history
     is_early = job.until is not None or record.failure is not None or record.overrun is not None
     history = [] if is_early and workload.level == "eventual" else record.history
