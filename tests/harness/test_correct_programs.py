@@ -92,3 +92,10 @@ def test_a_hang_counts_only_if_it_comes_again(tmp_path):
 def test_a_start_gets_more_time_in_the_second_try():
     verdict = quorate.loads(TO_ANY).test(["sleep", "600"], answer_limit=0.1, **ONCE)
     assert verdict.run.judgement.failure.message == "n1 does not print `idle` within 0.3 s of real time"
+
+
+def test_a_service_of_maelstrom_is_refused_unless_the_program_plays_it():
+    node = python('if kind == "init": send("seq-kv", type="read")')
+    with pytest.raises(quorate.SpecError, match="`seq-kv`, which `quorate test` does not provide"):
+        failure_of(node)
+    assert failure_of(node, nodes={"Node": 1, "other": ["seq-kv"]}) is None

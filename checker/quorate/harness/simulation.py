@@ -25,6 +25,7 @@ from quorate.harness.system import (
     is_breaking,
     is_client,
     network_faults,
+    option_error,
     restart_messages,
     roles_reading_shared_state,
 )
@@ -40,6 +41,7 @@ MAX_BYTES = 64 << 20
 _MAX_TICKS_AT_ONCE = 1000
 _LINGER_SECONDS = 0.05  # of real time, in which a node may still exit after its last answer
 _HARNESS = "c0"
+_SERVICES = ("lin-kv", "seq-kv", "lww-kv", "lin-tso")
 
 
 @frozen
@@ -105,7 +107,7 @@ class _Host:
 
 
 def simulate(spec: ir.Spec, program: Program, plan: Plan, until: float | None = None) -> Record:
-    """Run a plan to its end, to a failure of a node, to a limit, or `until` a time. Raises SpecError (Q1401, Q1402)."""
+    """Run a plan to its end, a failure of a node or a limit, or `until` a time. Raises SpecError (Q1400 to Q1402)."""
     with tempfile.TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True) as directory:
         return _Simulation(spec, program, plan, directory).run(until)
 
@@ -331,6 +333,9 @@ class _Simulation:
                 step.logged_after.append(len(step.sent))
                 continue
             src, dest = output.get("src", host.name), output["dest"]
+            if dest in _SERVICES and dest not in self.hosts:
+                message = f"{host.name} sends to Maelstrom's service `{dest}`, which `quorate test` does not provide"
+                raise option_error(message, f"let your program play it as a last node: add `--nodes other={dest}`")
             if dest not in self.hosts and not is_client(dest):
                 why = f"goes to `{dest}`, which is neither a node nor a client; `--nodes` has {', '.join(self.hosts)}"
                 raise host.process.wrong_output(output, why)
