@@ -6,9 +6,11 @@ import pytest
 import quorate
 from quorate.harness import campaign, simulation
 from quorate.harness.options import HarnessOptions
+from quorate.harness.plan import kind_of
+from quorate.harness.plan_file import plan_text, read_plan
 from quorate.harness.trials import try_job
 
-from tests.harness.running import SPEC, failure_of, prepare, python, trials
+from tests.harness.running import SPEC, failure_of, prepare, python
 
 pytestmark = pytest.mark.slow
 
@@ -99,3 +101,26 @@ def test_a_service_of_maelstrom_is_refused_unless_the_program_plays_it():
     with pytest.raises(quorate.SpecError, match="`seq-kv`, which `quorate test` does not provide"):
         failure_of(node)
     assert failure_of(node, nodes={"Node": 1, "other": ["seq-kv"]}) is None
+
+
+COUNTS = """
+if kind in ("init", None):
+    wake, state["sent"] = now + 0.5, state.get("sent", 0) + 1
+    send("n1", type="Tell", count=0, msg_id=state["sent"])
+elif kind == "Tell":
+    assert state.get(line["src"], 0) <= body["msg_id"]
+    state[line["src"]] = body["msg_id"]
+"""
+
+
+def test_without_reordering_each_link_keeps_its_order(tmp_path):
+    def records(*without):
+        prepared = prepare(python(COUNTS), TO_ANY, nodes=2, seeds=6, without=("crash", *without))
+        return [simulation.simulate(prepared.subject.spec, prepared.subject.program, each) for each in prepared.plans()]
+
+    assert any(each.failure for each in records())
+    ordered = records("reordering")
+    assert not any(each.failure for each in ordered)
+    assert {kind_of(item) for each in ordered for item in each.plan.items} >= {"delay", "duplication", "partition"}
+    (tmp_path / "plan.json").write_text(plan_text(ordered[0].plan))
+    assert read_plan(str(tmp_path / "plan.json")).keeps_order

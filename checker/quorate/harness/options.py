@@ -82,6 +82,7 @@ def prepare_campaign(spec: ir.Spec, command: Sequence[str], options: HarnessOpti
     if options.replay is None:
         calm = options.seconds / 2 if options.calm is None else options.calm
         first = Plan(options.seed, choose_nodes(spec, options.nodes), float(options.seconds), calm, options.workload)
+        first = replace(first, keeps_order="reordering" in options.without)
         names = options.calls
     else:
         first = read_plan(options.replay)

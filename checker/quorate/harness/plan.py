@@ -57,6 +57,7 @@ class Plan:
     rates: Mapping[Mishap, float] = field(default_factory=dict)
     mean_delay: float = 0.0
     topology: Topology = "grid"  # of the workload `broadcast`
+    keeps_order: bool = False  # on each link, also if the network of the spec need not
 
     @property
     def latency(self) -> float:

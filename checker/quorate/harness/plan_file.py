@@ -20,6 +20,7 @@ def plan_text(plan: Plan) -> str:
     members = {"format": FORMAT, "version": VERSION, "seed": plan.seed, "nodes": dict(plan.groups)}
     members |= {"seconds": plan.seconds, "calm": plan.calm, "workload": plan.workload, "calls": plan.calls}
     members |= {"topology": plan.topology} if plan.workload == "broadcast" else {}
+    members |= {"keeps_order": True} if plan.keeps_order else {}
     items = ",".join(f"\n  {json.dumps(item_to_json(item))}" for item in plan.items)
     return f'{json.dumps(members).removesuffix("}")}, "items": [{items}\n]}}\n'
 
@@ -50,6 +51,9 @@ def _parse_plan(data: Any) -> Plan:
         plan = replace(plan, topology=data.get("topology", "total"))
     if plan.topology not in ("grid", "total"):
         raise ValueError("`topology` must be `grid` or `total`")
+    plan = replace(plan, keeps_order=data.get("keeps_order", False))
+    if type(plan.keeps_order) is not bool:
+        raise ValueError("`keeps_order` must be true or false")
     if not (plan.seconds and plan.calm):
         raise ValueError("`seconds` and `calm` must be positive")
     if plan.workload not in (None, *WORKLOADS):

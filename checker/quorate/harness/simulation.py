@@ -381,8 +381,10 @@ class _Simulation:
         if "loss" in late:
             return
         first = self.now + self.plan.latency + late.get("delay", 0.0)
-        if network is not None and network.kind == "fifo":
-            first = self.last_arrival[*link, network] = max(first, self.last_arrival.get((*link, network), 0.0))
+        if self.plan.keeps_order or (network is not None and network.kind == "fifo"):
+            channel = *link, None if self.plan.keeps_order else network
+            first = max(first, self.last_arrival.get(channel, 0.0))
+            self.last_arrival[channel] = first + late.get("duplication", 0.0)
         starts = host.starts, self.hosts[message.dest].starts
         for time in [first, first + late["duplication"]] if "duplication" in late else [first]:
             rank = next(self.order)

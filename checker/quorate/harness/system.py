@@ -121,8 +121,8 @@ def is_breaking(spec: ir.Spec) -> bool:
 def choose_faults(spec: ir.Spec, without: Collection[str]) -> tuple[str, ...]:
     """Return the kinds of faults that the spec allows, `without` some. Raises SpecError (Q1400)."""
     for name in without:
-        if name not in FAULTS:
-            raise option_error(f"there is no fault `{name}`", f"the faults are {', '.join(FAULTS)}")
+        if name not in (*FAULTS, "reordering"):
+            raise option_error(f"there is no fault `{name}`", f"the faults are {', '.join(FAULTS)} and reordering")
     allowed = {"delay", "partition"}.union(*map(network_faults, spec.networks))
     if crashing_roles(spec):
         allowed.add("crash")

@@ -110,6 +110,8 @@ class Tally:
             yield f"requests that never succeeded, so that any error fits: {', '.join(refused)}"
         if not campaign.is_replay and (faults := [*faults_left_out(spec, dict(self.faults))]):
             yield f"faults that no run had: {', '.join(faults)}"
+        if campaign.first.keeps_order and any(network.kind != "fifo" for network in spec.networks):
+            yield "messages that overtake others on their link"
         if self.untraced:
             kinds = ", ".join(f"`{kind}`" for kind in sorted(self.untraced))
             yield f"{count(self.untraced.total(), 'message')} that the trace leaves out: {kinds}"

@@ -86,7 +86,7 @@ def _is_number(text: str) -> bool:
     "--without",
     multiple=True,
     metavar="FAULT",
-    help="Leave out loss, duplication, delay, partition or crash; repeatable.",
+    help="Leave out loss, duplication, delay, reordering, partition or crash; repeatable.",
 )
 @click.option("--shrink", type=click.IntRange(0), metavar="N", help="Try at most N smaller plans; default: 50.")
 @click.option("--replay", type=click.Path(), metavar="PLAN", help="Run only this saved plan.")
