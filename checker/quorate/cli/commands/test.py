@@ -1,40 +1,23 @@
 """`quorate test`: runs a program against its spec."""
 
-import os
-import shlex
-from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
-from quorate.cli import command_line
 from quorate.cli.errors import usage_error
 from quorate.cli.exit_codes import Exit, exit_code_for
 from quorate.cli.load_specs import refuse_for_modules
 from quorate.cli.next_command import recommend_manual
 from quorate.cli.options import console_options, jobs_option, parse_duration
 from quorate.cli.output.console import Console
-from quorate.cli.output.output_files import make_directory, save_text
+from quorate.cli.output.failure_files import check_directory, save_run
 from quorate.cli.output.progress import ProgressLine
-from quorate.cli.output.replacing import is_same_file, require_replaceable
 from quorate.cli.output.report_files import STDOUT, Formats, JsonCommand, check_output_target, json_option, report_of
 from quorate.cli.spec_task import SpecTask, spec_task
 from quorate.report.text.style import format_seconds, named_answer, printable
 
-if TYPE_CHECKING:
-    from quorate.verdict.program import ProgramRun
-
 _IRRELEVANT_WARNINGS = ("Q0802", "Q0803", "Q0804")
 """Warnings about missing properties and instances, which this command does not use."""
-
-_SAVED = {
-    "plan.json": rb'\{"format": "quorate-plan"',
-    "trace.ndjson": rb'\{"trace": 1, "inputs": true, "ordered": true',
-    "history.ndjson": rb'\{"process": "c\d+", "type": "invoke"',
-}
-"""The files of a failure, each with the beginning of an earlier one."""
-
-_NOTHING = rb"(?!)"
 
 
 def _parse_nodes(_: click.Context, __: click.Parameter, texts: tuple[str, ...]) -> int | dict[str, Any] | None:
@@ -129,22 +112,22 @@ def command(
         raise usage_error("Q0714", "only one format can be written to stdout", "name a file for each of the others")
     given = {name: value for name, value in given.items() if value is not None}
     options = HarnessOptions(overrides=task.overrides, max_states=task.states, timeout=task.timeout, **given)
-    if os.path.lexists(options.out) and not os.path.isdir(options.out):
-        raise usage_error("Q0715", f"`{options.out}` is not a directory", "name another one with `--out`")
-    saved = _saved_paths(options.out, options.replay)
-    has_plan = os.path.exists(os.path.join(options.out, "plan.json"))  # a user's own trace or history can begin alike
-    for name, path in saved.items():
-        require_replaceable(path, _SAVED[name] if has_plan else _NOTHING)
+    check_directory(options.out, options.replay)
     spec = task.load(console, _IRRELEVANT_WARNINGS)
     with _StageProgress(console, "test") as progress:
         verdict = run_campaign(spec, words, options, progress)
-    if not formats.uses_stdout:
-        brief = named_answer(printable(verdict.spec), program.answer(verdict), console.style)
-        console.print_result(brief if console.quiet else program.report(verdict, console.style, View(full)))
-    code = exit_code_for(verdict.outcome)
-    formats.write(console, report_of([program.as_result(verdict, task.path)], exit_code=code), program.to_json(verdict))
-    if verdict.run is not None:
-        _save_run(verdict.run, options.out, saved, console)
+    code, note = exit_code_for(verdict.outcome), ""
+    try:
+        if verdict.run is not None:  # first, because each report can fail
+            note = save_run(verdict.run.files, options.out, options.replay)
+    finally:
+        if not formats.uses_stdout:
+            brief = named_answer(printable(verdict.spec), program.answer(verdict), console.style)
+            console.print_result(brief if console.quiet else program.report(verdict, console.style, View(full)))
+        if note:
+            console.note(f"\n{note}")
+        results = [program.as_result(verdict, task.path)]
+        formats.write(console, report_of(results, exit_code=code), program.to_json(verdict))
     if not formats.uses_stdout:
         recommend_manual(console, code)
     return code
@@ -154,20 +137,3 @@ class _StageProgress(ProgressLine):
     def __call__(self, stage: str) -> None:
         if self.is_due(elapsed := self.clock.seconds):
             self.show(f"{stage}, {format_seconds(elapsed)}", elapsed)
-
-
-def _saved_paths(directory: str, replayed: str | None) -> dict[str, str]:
-    paths = {name: os.path.join(directory, name) for name in _SAVED}
-    return {name: path for name, path in paths.items() if replayed is None or not is_same_file(path, replayed)}
-
-
-def _save_run(run: ProgramRun, directory: str, paths: dict[str, str], console: Console) -> None:
-    from quorate.harness.options import OPTIONS_OF_PLANS
-
-    make_directory(Path(directory))
-    for name, text in run.files:
-        if name in paths:
-            save_text(text, paths[name], _SAVED[name])
-    replaced = [*OPTIONS_OF_PLANS.values(), "--replay"]
-    again = command_line.arguments_with("--replay", os.path.join(directory, "plan.json"), without=replaced)
-    console.note(f"\nThe run is saved in {directory}. To repeat it:\n  quorate {shlex.join(again)}")

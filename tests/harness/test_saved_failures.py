@@ -1,0 +1,34 @@
+"""No failure is lost: what `quorate test` saves and shows of one."""
+
+import json
+import os
+from pathlib import Path
+
+import pytest
+from quorate.cli import run
+
+from tests.harness.running import SPEC, failure_of, python
+
+pytestmark = pytest.mark.slow
+
+EXITS = ["sh", "-c", "read x; exit 1"]
+PLAN = Path("quorate-failure/plan.json")
+
+
+@pytest.fixture
+def command(capsys, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("highest.spec").write_text(SPEC)
+
+    def call(node, *options):
+        code = run(["test", "highest.spec", "--jobs=1", "--shrink=0", *options, "--", *node])
+        return code, " ".join("".join(capsys.readouterr()).split())
+
+    return call
+
+
+@pytest.mark.skipif(not os.path.exists("/dev/full"), reason="it needs a device that is always full")
+def test_a_report_that_cannot_be_written_does_not_lose_the_run(command):
+    _, text = command(EXITS, "--html", "/dev/full")
+    assert ("violated" in text, "Q0715" in text, "The run is saved" in text) == (True, True, True), text
+    assert json.loads(PLAN.read_text())["seed"] == 0
