@@ -32,3 +32,14 @@ def test_a_report_that_cannot_be_written_does_not_lose_the_run(command):
     _, text = command(EXITS, "--html", "/dev/full")
     assert ("violated" in text, "Q0715" in text, "The run is saved" in text) == (True, True, True), text
     assert json.loads(PLAN.read_text())["seed"] == 0
+
+
+def test_an_edited_plan_is_kept(command):
+    assert command(EXITS)[0] == command(EXITS, "--seed=5")[0] == 1
+    edited = json.dumps(json.loads(PLAN.read_text()) | {"calm": 3}, indent=1)
+    assert json.loads(edited)["seed"] == 5
+    PLAN.write_text(edited)
+    assert "saved in quorate-failure. To" in command(EXITS, "--replay", str(PLAN))[1]
+    assert "--replay quorate-failure/2/plan.json" in command(EXITS)[1]
+    assert PLAN.read_text() == edited
+    assert json.loads(Path("quorate-failure/2/plan.json").read_text())["seed"] == 0

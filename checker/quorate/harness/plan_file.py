@@ -10,19 +10,21 @@ from quorate.harness.plan import Item, Plan, Request, item_to_json
 from quorate.harness.system import all_nodes, is_client
 from quorate.harness.workloads import WORKLOADS
 from quorate.source import Diagnostic, SpecError
+from quorate.support.checksums import CONDITION, with_checksum
 
 FORMAT, VERSION = "quorate-plan", 1
 MAX_SECONDS = 1e9
 
 
 def plan_text(plan: Plan) -> str:
-    """Return the JSON of a plan, with one item on each line."""
+    """Return the JSON of a plan, with one item on each line. Its checksum shows a later edit."""
     members = {"format": FORMAT, "version": VERSION, "seed": plan.seed, "nodes": dict(plan.groups)}
     members |= {"seconds": plan.seconds, "calm": plan.calm, "workload": plan.workload, "calls": plan.calls}
     members |= {"topology": plan.topology} if plan.workload == "broadcast" else {}
     members |= {"keeps_order": True} if plan.keeps_order else {}
+    members |= {"replaced": CONDITION}
     items = ",".join(f"\n  {json.dumps(item_to_json(item))}" for item in plan.items)
-    return f'{json.dumps(members).removesuffix("}")}, "items": [{items}\n]}}\n'
+    return with_checksum(f'{json.dumps(members).removesuffix("}")}, "items": [{items}\n]}}\n')
 
 
 def read_plan(path: str) -> Plan:

@@ -1,5 +1,6 @@
 """`quorate test`: runs a program against its spec."""
 
+from dataclasses import replace
 from typing import Any
 
 import click
@@ -10,7 +11,7 @@ from quorate.cli.load_specs import refuse_for_modules
 from quorate.cli.next_command import recommend_manual
 from quorate.cli.options import console_options, jobs_option, parse_duration
 from quorate.cli.output.console import Console
-from quorate.cli.output.failure_files import check_directory, save_run
+from quorate.cli.output.failure_files import choose_directory, save_run
 from quorate.cli.output.progress import ProgressLine
 from quorate.cli.output.report_files import STDOUT, Formats, JsonCommand, check_output_target, json_option, report_of
 from quorate.cli.spec_task import SpecTask, spec_task
@@ -112,10 +113,10 @@ def command(
         raise usage_error("Q0714", "only one format can be written to stdout", "name a file for each of the others")
     given = {name: value for name, value in given.items() if value is not None}
     options = HarnessOptions(overrides=task.overrides, max_states=task.states, timeout=task.timeout, **given)
-    check_directory(options.out, options.replay)
+    directory = choose_directory(options.out, options.replay)
     spec = task.load(console, _IRRELEVANT_WARNINGS)
     with _StageProgress(console, "test") as progress:
-        verdict = run_campaign(spec, words, options, progress)
+        verdict = run_campaign(spec, words, replace(options, out=directory), progress)
     code, note = exit_code_for(verdict.outcome), ""
     try:
         if verdict.run is not None:  # first, because each report can fail
