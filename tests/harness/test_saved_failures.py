@@ -43,3 +43,11 @@ def test_an_edited_plan_is_kept(command):
     assert "--replay quorate-failure/2/plan.json" in command(EXITS)[1]
     assert PLAN.read_text() == edited
     assert json.loads(Path("quorate-failure/2/plan.json").read_text())["seed"] == 0
+
+
+@pytest.mark.parametrize(
+    ("workload", "value"), [("g-counter", "'2'"), ("g-counter", "True"), ("pn-counter", "2.0"), ("g-set", "{'1': 1}")]
+)
+def test_a_result_of_a_wrong_type_is_a_failure_of_the_node(workload, value):
+    failure = failure_of(python(f"if kind != 'init': reply(value={value})"), workload=workload, nodes=1)
+    assert failure.message.startswith("n1 replies wrongly: the member `value` of the reply to `read` must be")

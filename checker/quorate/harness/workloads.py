@@ -16,6 +16,8 @@ _DEFINITE_ERRORS = (1, 10, 11, 12, 14, 20, 21, 22, 30)
 
 _NO_SUCH_KEY = 20
 _ARGUMENTS = ("value", "delta", "element", "message")
+_RESULTS: Mapping[str, tuple[type, str]] = {"counter": (int, "an integer"), "set": (list, "an array")}
+"""The type that the result of a read must have, by model, unless it is null."""
 
 
 @frozen
@@ -55,6 +57,9 @@ class Workload:
             return event | {"type": "ok"}
         if self.result not in reply:
             raise ValueError(f"the reply to `{kind}` must have the member `{self.result}`")
+        needed, name = _RESULTS.get(self.model, (None, ""))
+        if needed and reply[self.result] is not None and type(reply[self.result]) is not needed:
+            raise ValueError(f"the member `{self.result}` of the reply to `{kind}` must be {name}")
         return event | {"type": "ok", "value": reply[self.result]}
 
 
