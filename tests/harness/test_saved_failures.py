@@ -51,3 +51,11 @@ def test_an_edited_plan_is_kept(command):
 def test_a_result_of_a_wrong_type_is_a_failure_of_the_node(workload, value):
     failure = failure_of(python(f"if kind != 'init': reply(value={value})"), workload=workload, nodes=1)
     assert failure.message.startswith("n1 replies wrongly: the member `value` of the reply to `read` must be")
+
+
+def test_a_run_that_cannot_be_read_is_saved(command):
+    node = python("if kind == 'init': send('n1', type='Tell', count=0, unheard_of=1)")
+    code, text = command(node, "--seeds=1")
+    assert (code, "quorate-failure/trace.ndjson:2" in text) == (2, True), text
+    assert "unheard_of" in Path("quorate-failure/trace.ndjson").read_text().splitlines()[1]
+    assert "unheard_of" in command(node, "--replay", str(PLAN))[1]

@@ -7,11 +7,10 @@ from random import Random
 
 from quorate.harness.options import Campaign, HarnessOptions, prepare_campaign
 from quorate.harness.plan import Plan, describe_item, kind_of
-from quorate.harness.plan_file import plan_text
 from quorate.harness.pool import Pool, WorkerLost
 from quorate.harness.shrink import deletions, shrink
 from quorate.harness.tally import Tally
-from quorate.harness.trials import Job, Trial
+from quorate.harness.trials import Job, Trial, files_of
 from quorate.harness.workloads import draw_arguments, find_workload
 from quorate.language import ir
 from quorate.source import SpecError
@@ -20,8 +19,6 @@ from quorate.support.machine import cores
 from quorate.support.plurals import count
 from quorate.verdict.outcome import Cut, Outcome, cut_text
 from quorate.verdict.program import ProgramRun, ProgramVerdict
-
-PLAN_FILE = "plan.json"
 
 _SLACK = 0.05
 """The share of a run's seconds by which a smaller plan may fail later."""
@@ -219,10 +216,9 @@ class _Tester:
         judgement, plan = trial.judgement, trial.record.plan
         blamed = judgement.trace.fault or judgement.failure
         stderr = trial.record.stderr.get(blamed.node or "", "") if blamed else ""
-        files = {PLAN_FILE: plan_text(plan), **trial.files}
         items = tuple(map(describe_item, plan.items))
         drawn = max(self.drawn, len(items))
-        return ProgramRun(plan.seed, judgement, items, drawn, tuple(files.items()), stderr, self.repeats)
+        return ProgramRun(plan.seed, judgement, items, drawn, files_of(trial.record), stderr, self.repeats)
 
 
 def _simpler_plans(trial: Trial) -> Iterator[Plan]:

@@ -1,13 +1,15 @@
 """The work for one plan: run it, and judge the run."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from typing import Any
 
 from quorate.conform.conformance import ConformanceOptions, make_inconclusive
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.runs import RunChecker, RunCoverage
 from quorate.harness.judge import CHECK_SECONDS, HISTORY_FILE, TRACE_FILE, judge_run, lines_text
 from quorate.harness.plan import Plan
+from quorate.harness.plan_file import plan_text
 from quorate.harness.simulation import Program, Record, simulate
 from quorate.harness.workloads import WORKLOADS
 from quorate.language import ir
@@ -16,8 +18,23 @@ from quorate.support.frozen import frozen
 from quorate.verdict import Conforms
 from quorate.verdict.program import Judgement
 
+type Files = tuple[tuple[str, str], ...]
+
+PLAN_FILE = "plan.json"
+
 _MISFIT_HINT = "if the program's messages differ from those of the spec, translate them: `quorate explain testing`"
 _PATIENCE = 3
+
+
+class UnreadableRun(SpecError):
+    """The error for a run whose trace or history is malformed. It refers to the `files` of the run."""
+
+    def __init__(self, diagnostics: Iterable[Diagnostic], files: Files) -> None:
+        super().__init__(diagnostics)
+        self.files = files
+
+    def __reduce__(self) -> Any:
+        return UnreadableRun, (self.diagnostics, self.files)
 
 
 @frozen
@@ -67,9 +84,14 @@ class Trial:
             return None
         return time if time < self.job.plan.seconds + self.job.plan.calm else None
 
-    @property
-    def files(self) -> dict[str, str]:
-        return {TRACE_FILE: lines_text(self.record.trace.lines), HISTORY_FILE: lines_text(self.record.history)}
+
+def files_of(record: Record) -> Files:
+    """Return the name and the text of each file in which a run is saved."""
+    return (
+        (PLAN_FILE, plan_text(record.plan)),
+        (TRACE_FILE, lines_text(record.trace.lines)),
+        (HISTORY_FILE, lines_text(record.history)),
+    )
 
 
 def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
@@ -84,7 +106,7 @@ def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
             checker, record.trace.lines, history, workload.model, workload.level, subject.directory
         )
     except SpecError as error:
-        raise SpecError(_add_seed(each, job.plan.seed) for each in error.diagnostics) from None
+        raise UnreadableRun((_add_seed(each, job.plan.seed) for each in error.diagnostics), files_of(record)) from None
     fault = judgement.trace.fault
     if (
         judgement.trace.answer is Conforms.NO

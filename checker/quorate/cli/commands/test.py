@@ -101,6 +101,7 @@ def command(
     """
     from quorate.harness.campaign import run_campaign
     from quorate.harness.options import HarnessOptions
+    from quorate.harness.trials import UnreadableRun
     from quorate.report.text import program
     from quorate.report.text.trace import View
 
@@ -115,8 +116,12 @@ def command(
     options = HarnessOptions(overrides=task.overrides, max_states=task.states, timeout=task.timeout, **given)
     directory = choose_directory(options.out, options.replay)
     spec = task.load(console, _IRRELEVANT_WARNINGS)
-    with _StageProgress(console, "test") as progress:
-        verdict = run_campaign(spec, words, replace(options, out=directory), progress)
+    try:
+        with _StageProgress(console, "test") as progress:
+            verdict = run_campaign(spec, words, replace(options, out=directory), progress)
+    except UnreadableRun as error:
+        console.note(f"{save_run(error.files, options.out, options.replay)}\n")
+        raise
     code, note = exit_code_for(verdict.outcome), ""
     try:
         if verdict.run is not None:  # first, because each report can fail
