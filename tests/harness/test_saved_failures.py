@@ -59,3 +59,17 @@ def test_a_run_that_cannot_be_read_is_saved(command):
     assert (code, "quorate-failure/trace.ndjson:2" in text) == (2, True), text
     assert "unheard_of" in Path("quorate-failure/trace.ndjson").read_text().splitlines()[1]
     assert "unheard_of" in command(node, "--replay", str(PLAN))[1]
+
+
+def test_the_report_has_the_first_lines_of_a_panic_and_all_stderr_is_saved(command):
+    node = python("""
+print("log of", me, file=sys.stderr)
+if me == "n2":
+    sys.exit("panic: the index is too high\\n" + "\\n".join(f"frame {depth}" for depth in range(2000)))
+""")
+    _, text = command(node)
+    assert "| log of n2 | panic: the index is too high | frame 0 |" in text
+    assert "| frame 5 | ... | frame 1985 |" in text
+    saved = Path("quorate-failure/nodes.stderr").read_text()
+    assert saved.startswith("==> n1 <==\nlog of n1\n\n==> n2 <==\nlog of n2\npanic")
+    assert saved.count("frame") == 2000

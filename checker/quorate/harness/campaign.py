@@ -215,7 +215,7 @@ class _Tester:
     def _show(self, trial: Trial) -> ProgramRun:
         judgement, plan = trial.judgement, trial.record.plan
         blamed = judgement.trace.fault or judgement.failure
-        stderr = trial.record.stderr.get(blamed.node or "", "") if blamed else ""
+        stderr = trial.record.excerpts.get(blamed.node or "", "") if blamed else ""
         items = tuple(map(describe_item, plan.items))
         drawn = max(self.drawn, len(items))
         return ProgramRun(plan.seed, judgement, items, drawn, files_of(trial.record), stderr, self.repeats)

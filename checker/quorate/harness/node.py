@@ -10,13 +10,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
+from quorate.harness.stderr_log import StderrLog
 from quorate.harness.workloads import Json
 from quorate.source import Diagnostic, SpecError
 from quorate.support import machine, processes
 from quorate.verdict.program import Misbehaviour
 
 MAX_ANSWER_BYTES = 8 << 20
-_KEPT_STDERR_BYTES = 4000
 _EXIT_SECONDS = 2.0
 _MAX_DEPTH = 100
 
@@ -31,8 +31,8 @@ class NodeFailed(Exception):
 class NodeProcess:
     """One start of a node. The caller must `kill` it. Raises SpecError (Q1401) if the command cannot be started."""
 
-    def __init__(self, name: str, command: Sequence[str], variables: Mapping[str, str]) -> None:
-        self.name = name
+    def __init__(self, name: str, command: Sequence[str], variables: Mapping[str, str], log: StderrLog) -> None:
+        self.name, self._log = name, log
         pipe = processes.PIPE
         try:
             self._process = processes.start(command, stdin=pipe, stdout=pipe, stderr=pipe, variables=variables)
@@ -45,15 +45,10 @@ class NodeProcess:
         self._stdin, self._stdout, self._stderr = (stream.fileno() for stream in self._streams)
         os.set_blocking(self._stdin, False)
         self._open = [self._stdout, self._stderr]
-        self._unwritten = self._logged = b""
+        self._unwritten = b""
         self._unread = bytearray()
         self._lines = 0
         self._last_input = ""
-
-    @property
-    def stderr(self) -> str:
-        """The end of what the node has written to its standard error."""
-        return self._logged.decode(errors="replace")
 
     @property
     def has_answered(self) -> bool:
@@ -62,6 +57,7 @@ class NodeProcess:
     def answer(self, line: Json, seconds: float) -> Iterator[Json]:
         """Give an input, and return the lines of the answer, of which the last has `idle`. Raises NodeFailed."""
         self.check_silent()
+        self._log.begin_input()
         self._last_input = json.dumps(line)
         self._unwritten = f"{self._last_input}\n".encode()
         deadline, size = time.monotonic() + seconds, 0
@@ -126,7 +122,7 @@ class NodeProcess:
             elif pipe == self._stdout:
                 self._unread += data
             else:
-                self._logged = (self._logged + data)[-_KEPT_STDERR_BYTES:]
+                self._log.add(data)
 
     def _check_running(self) -> None:
         if self._stdout not in self._open:

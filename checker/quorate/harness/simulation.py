@@ -9,7 +9,7 @@ import tempfile
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
@@ -18,6 +18,7 @@ from quorate.harness.faults import Crash, MessageFault, Mishap, Partition, block
 from quorate.harness.node import NodeFailed, NodeProcess
 from quorate.harness.plan import Item, Plan, Request, describe_item
 from quorate.harness.recording import Recording, begin_recording
+from quorate.harness.stderr_log import StderrLog
 from quorate.harness.steps import Message, Step, Translator
 from quorate.harness.system import (
     all_nodes,
@@ -76,8 +77,8 @@ class _LimitReached(Exception):
 class Record:
     """The course of a run. Its `plan` has the items that had an effect, in their order.
 
-    `stderr` has the end of each node's standard error, and `digest` covers all their outputs. `unsimulated` has
-    what the nodes have used although their preload cannot simulate it.
+    `stderr` has the end of each node's standard error, and `excerpts` the lines of it for a report. `digest` covers all
+    their outputs. `unsimulated` has what the nodes have used although their preload cannot simulate it.
     """
 
     plan: Plan
@@ -86,6 +87,7 @@ class Record:
     accepted_calls: int
     failure: NodeFailure | None
     stderr: Mapping[str, str]
+    excerpts: Mapping[str, str]
     digest: str
     unsimulated: tuple[str, ...]
     overrun: Overrun | None
@@ -97,6 +99,7 @@ class _Host:
     role: str
     directory: str
     process: NodeProcess | None = None
+    log: StderrLog = field(default_factory=StderrLog)
     starts: int = 0
     wake: float | None = None
     down_until: float = 0.0
@@ -125,7 +128,6 @@ class _Simulation:
         self.timed_roles = roles_reading_shared_state(spec)
         self.clients = Clients(plan)
         self.accepted_calls = 0
-        self.stderr: dict[str, str] = {}
         self.now = 0.0
         self.used: list[Item] = []
         self.digest = hashlib.sha256()
@@ -171,19 +173,17 @@ class _Simulation:
         finally:
             for host in self.hosts.values():
                 self._kill(host)
-        plan = replace(self.plan, items=tuple(self.used), rates={}, mean_delay=0.0)
-        digest = self.digest.hexdigest()
-        unsimulated = tuple(sorted({*self.notes.read_text("utf-8", "replace").splitlines()}))
         return Record(
-            plan,
+            replace(self.plan, items=tuple(self.used), rates={}, mean_delay=0.0),
             self.trace,
             self.clients.history,
             self.accepted_calls,
             failure,
-            self.stderr,
-            digest,
-            unsimulated,
-            overrun,
+            stderr={name: host.log.text for name, host in self.hosts.items()},
+            excerpts={name: host.log.excerpt for name, host in self.hosts.items()},
+            digest=self.digest.hexdigest(),
+            unsimulated=tuple(sorted({*self.notes.read_text("utf-8", "replace").splitlines()})),
+            overrun=overrun,
         )
 
     def _check_inputs_read(self) -> None:
@@ -239,10 +239,12 @@ class _Simulation:
 
     def _start(self, host: _Host) -> None:
         host.starts += 1
+        if host.starts > 1 and host.log.text:
+            host.log.add(f"--- restarted at {self.now:g} s ---\n".encode())
         seed = int.from_bytes(hashlib.sha256(ascii((self.plan.seed, host.name, host.starts)).encode()).digest()[:6])
         own = {"QUORATE_SEED": str(seed), "QUORATE_NODE": host.name, "QUORATE_DATA": host.directory}
         variables = {**self.program.variables, **own, "QUORATE_UNSIMULATED": str(self.notes)}
-        host.process = NodeProcess(host.name, self.program.command, variables)
+        host.process = NodeProcess(host.name, self.program.command, variables, host.log)
 
     def _initialise(self, host: _Host) -> None:
         names = all_nodes(self.plan.groups)
@@ -267,7 +269,6 @@ class _Simulation:
     def _kill(self, host: _Host) -> None:
         if host.process is not None:
             host.process.kill()
-            self.stderr[host.name] = host.process.stderr
         host.process = host.wake = host.unread_since = host.unhandled = None
 
     def _crash(self, host: _Host, down: float) -> None:

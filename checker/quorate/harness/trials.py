@@ -20,7 +20,7 @@ from quorate.verdict.program import Judgement
 
 type Files = tuple[tuple[str, str], ...]
 
-PLAN_FILE = "plan.json"
+PLAN_FILE, STDERR_FILE = "plan.json", "nodes.stderr"
 
 _MISFIT_HINT = "if the program's messages differ from those of the spec, translate them: `quorate explain testing`"
 _PATIENCE = 3
@@ -91,6 +91,7 @@ def files_of(record: Record) -> Files:
         (PLAN_FILE, plan_text(record.plan)),
         (TRACE_FILE, lines_text(record.trace.lines)),
         (HISTORY_FILE, lines_text(record.history)),
+        (STDERR_FILE, "".join(f"==> {node} <==\n{text}\n" for node, text in record.stderr.items())),
     )
 
 

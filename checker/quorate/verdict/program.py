@@ -60,8 +60,8 @@ class ProgramRun:
     """A run that has failed, or that is undecided.
 
     `plan` has a sentence for each of its requests and faults, of which there were `drawn` before it was shrunk.
-    `stderr` is the end of the standard error of the node at fault. `repeats` is None if it was run only once.
-    `files` has the name and the text of its plan, trace and history.
+    `stderr` has some lines of the standard error of the node at fault. `repeats` is None if it was run only once.
+    `files` has the name and the text of its plan, trace and history, and of the standard error of its nodes.
     """
 
     seed: int

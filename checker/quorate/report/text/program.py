@@ -17,7 +17,6 @@ from quorate.verdict.program import NodeFailure, ProgramRun, ProgramVerdict
 from quorate.verdict.words import Word
 
 _MAX_ITEMS = 30
-_MAX_STDERR_LINES = 15
 _MAX_LINE_LENGTH = 400
 _FAULT_NOUNS = {
     "loss": "lost message",
@@ -95,8 +94,8 @@ def _run_blocks(run: ProgramRun, style: Style, view: View, with_steps: bool) -> 
         yield history.report(consistency, style)
     if failure is not None:
         yield "\n".join(_failure_lines(failure, style))
-    if lines := run.stderr.expandtabs(4).splitlines()[-_MAX_STDERR_LINES:]:
-        yield "\n".join([style.paint("  the end of the node's stderr:", "soft"), *map(_quote, lines)])
+    if lines := run.stderr.expandtabs(4).splitlines():
+        yield "\n".join([style.paint("  from the node's stderr:", "soft"), *map(_quote, lines)])
 
 
 def _plan_lines(run: ProgramRun, style: Style) -> Iterator[str]:
