@@ -1,6 +1,7 @@
 """`quorate test` and `Spec.test` as a user runs them."""
 
 import json
+import re
 import shutil
 import signal
 import subprocess
@@ -97,7 +98,8 @@ def test_the_time_limit_gives_no_pass(command):
 
 
 def test_a_seed_that_does_not_repeat_is_reported(command):
-    assert "seed 0 does not repeat" in command(*SHORT, "--seeds", "1", "--call", "bump", bug="unseeded")[1]
+    _, text = command(*SHORT, "--seeds", "1", "--call", "bump", bug="unseeded")
+    assert re.search(r"seed 0 does not repeat: .* Line \d+ of the trace was \{.*\}, and then \{", text), text
 
 
 def test_other_messages_need_glue(command):

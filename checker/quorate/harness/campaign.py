@@ -1,5 +1,6 @@
 """A whole test: the seeds in order until one fails, which is then repeated and shrunk."""
 
+import json
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
@@ -9,6 +10,7 @@ from quorate.harness.options import Campaign, HarnessOptions, prepare_campaign
 from quorate.harness.plan import Plan, describe_item, kind_of
 from quorate.harness.pool import Pool, WorkerLost
 from quorate.harness.shrink import deletions, shrink
+from quorate.harness.simulation import Record
 from quorate.harness.tally import Tally
 from quorate.harness.trials import Job, Trial, files_of
 from quorate.harness.workloads import draw_arguments, find_workload
@@ -88,7 +90,7 @@ class _Tester:
         if again.judgement.fault:
             self.failed, self.drawn = again, len(again.record.plan.items)
         if again.record.digest != first.record.digest:
-            self._note_no_repeat(first)
+            self._note_no_repeat(first, again)
 
     def _trials(self) -> Iterator[Trial]:
         """Return a trial for each seed. One that reaches a limit is made again, if the runs can be shortened."""
@@ -143,7 +145,7 @@ class _Tester:
         is_prefix = lines == failed.record.trace.lines[: len(lines)]
         self.repeats = is_prefix and again.judgement.fault == failed.judgement.fault
         if not self.repeats:
-            self._note_no_repeat(failed)
+            self._note_no_repeat(failed, again)
             return
         self.failed = best = again
         tries = 0 if self.campaign.is_replay else self.campaign.options.shrink
@@ -156,11 +158,11 @@ class _Tester:
             if last.judgement.fault == best.judgement.fault:
                 self.failed = last
             else:
-                self._note_no_repeat(best)
+                self._note_no_repeat(best, last)
 
-    def _note_no_repeat(self, trial: Trial) -> None:
+    def _note_no_repeat(self, trial: Trial, again: Trial) -> None:
         self.repeats = False
-        self.warnings[_describe_unrepeatable(trial.job.plan.seed)] = None
+        self.warnings[_describe_unrepeatable(trial.record, again.record)] = None
 
     def _attempt(self, best: Trial, plans: list[Plan]) -> Iterator[Trial | None]:
         until, plan = best.failure_time, best.record.plan
@@ -246,8 +248,16 @@ def _describe_unsent_parameters(campaign: Campaign) -> Iterator[str]:
             )
 
 
-def _describe_unrepeatable(seed: int) -> str:
+def _describe_unrepeatable(first: Record, again: Record) -> str:
+    files = {"trace": (first.trace.lines, again.trace.lines), "history": (first.history, again.history)}
+    differences = (
+        f" Line {number:,} of the {name} was {json.dumps(one):.300}, and then {json.dumps(other):.300}."
+        for name, lines in files.items()
+        for number, (one, other) in enumerate(zip(*lines, strict=False), 1)
+        if one != other
+    )
     return (
-        f"seed {seed} does not repeat: the same inputs gave other outputs. To shrink and replay a failure, take all "
-        "times from `now` and all random numbers from QUORATE_SEED, and keep files only in QUORATE_DATA"
+        f"seed {first.plan.seed} does not repeat: the same inputs gave other outputs.{next(differences, '')} "
+        "To shrink and replay a failure, take all times from `now` and all random numbers from QUORATE_SEED, "
+        "and keep files only in QUORATE_DATA"
     )
