@@ -1,11 +1,18 @@
 """No failure is lost: what `quorate test` saves and shows of one."""
 
+import errno
 import json
 import os
+import subprocess
+import sys
+import tempfile
 from pathlib import Path
 
 import pytest
 from quorate.cli import run
+from quorate.cli.errors import report_exception
+from quorate.support.budget import Stopped
+from quorate.support.resource_limits import ResourceGuard
 
 from tests.harness.running import SPEC, failure_of, python
 
@@ -73,3 +80,27 @@ if me == "n2":
     saved = Path("quorate-failure/nodes.stderr").read_text()
     assert saved.startswith("==> n1 <==\nlog of n1\n\n==> n2 <==\nlog of n2\npanic")
     assert saved.count("frame") == 2000
+
+
+def test_too_few_open_files_are_named(command):
+    script = 'ulimit -n 64; exec "$0" -m quorate test highest.spec --jobs 1 --nodes 25 -- cat'
+    ended = subprocess.run(["sh", "-c", script, sys.executable], capture_output=True, text=True, check=False)
+    assert (ended.returncode, "out of open files; use fewer" in " ".join(ended.stdout.split())) == (4, True), ended
+
+
+@pytest.mark.parametrize(
+    ("number", "resource"), [(errno.EMFILE, "open files"), (errno.EAGAIN, "processes"), (errno.ENOSPC, "disk space")]
+)
+def test_a_shortage_is_not_called_one_of_memory(number, resource):
+    with pytest.raises((Stopped, OSError)) as raised, ResourceGuard():
+        raise OSError(number, "")
+    code, (diagnostic,) = report_exception(raised.value, [])
+    assert (code, diagnostic.message) == (4, f"out of {resource} before the first result")
+
+
+def test_a_worker_that_is_killed_is_no_bug_and_leaves_no_files(command, tmp_path, monkeypatch):
+    (scratch := tmp_path / "scratch").mkdir()
+    monkeypatch.setattr(tempfile, "tempdir", str(scratch))
+    code, text = command(["sh", "-c", 'echo "$QUORATE_DATA" > data; kill -9 $PPID'], "--nodes=1")
+    assert (code, "a worker was killed" in text) == (4, True), text
+    assert (Path("data").read_text().startswith(str(scratch)), [*scratch.iterdir()]) == (True, [])

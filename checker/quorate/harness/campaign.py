@@ -8,7 +8,7 @@ from random import Random
 
 from quorate.harness.options import Campaign, HarnessOptions, prepare_campaign
 from quorate.harness.plan import Plan, describe_item, kind_of
-from quorate.harness.pool import Pool, WorkerLost
+from quorate.harness.pool import Pool, WorkerKilled, WorkerLost
 from quorate.harness.shrink import deletions, shrink
 from quorate.harness.simulation import Record
 from quorate.harness.tally import Tally
@@ -19,6 +19,7 @@ from quorate.source import SpecError
 from quorate.support.budget import STOPS, Budget, cause_of
 from quorate.support.machine import cores
 from quorate.support.plurals import count
+from quorate.support.resource_limits import lacking_resource
 from quorate.verdict.outcome import Cut, Outcome, cut_text
 from quorate.verdict.program import ProgramRun, ProgramVerdict
 
@@ -56,7 +57,7 @@ class _Tester:
 
     def test(self) -> ProgramVerdict:
         cut: Cut = ""
-        lost = ""
+        lost = stopped = ""
         try:
             with self.pool:
                 self._try_seeds()
@@ -66,7 +67,13 @@ class _Tester:
             cut = cause_of(error)
         except WorkerLost as error:
             lost = f"a worker has failed: {error}"
-        return self._verdict(cut, lost)
+        except WorkerKilled:
+            stopped = "a worker was killed, perhaps because memory ran out; use fewer `--jobs`"
+        except OSError as error:
+            if not (resource := lacking_resource(error)):
+                raise
+            stopped = f"the system is out of {resource}; use fewer `--jobs` or `--nodes`"
+        return self._verdict(cut, lost, stopped)
 
     def _try_seeds(self) -> None:
         first: Trial | None = None
@@ -170,15 +177,18 @@ class _Tester:
         for trial in self.pool.try_jobs(Job(each, until) for each in plans):
             yield trial if isinstance(trial, Trial) and trial.judgement.fault == best.judgement.fault else None
 
-    def _verdict(self, cut: Cut, lost: str) -> ProgramVerdict:
+    def _verdict(self, cut: Cut, lost: str, stopped: str) -> ProgramVerdict:
+        """`lost` describes a bug in a worker, and `stopped` what the system has refused."""
         tally, campaign = self.tally, self.campaign
         done = f"after {tally.runs:,} of {count(campaign.size, 'run')}"
         if self.failed is not None:
             outcome, reason = Outcome.VIOLATED, ""
-            if cut or lost:
-                self.warnings[f"the failure may not be the smallest: {lost or cut_text(cut)}"] = None
+            if cut or lost or stopped:
+                self.warnings[f"the failure may not be the smallest: {lost or stopped or cut_text(cut)}"] = None
         elif lost:
             outcome, reason = Outcome.INTERNAL, f"{lost}, {done}"
+        elif stopped:
+            outcome, reason = Outcome.BUDGET, f"{done}, {stopped}"
         elif cut:
             outcome = Outcome.INTERRUPTED if cut == "interrupted" else Outcome.BUDGET
             reason = f"{cut_text(cut)}, {done}"

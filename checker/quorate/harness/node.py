@@ -14,6 +14,7 @@ from quorate.harness.stderr_log import StderrLog
 from quorate.harness.workloads import Json
 from quorate.source import Diagnostic, SpecError
 from quorate.support import machine, processes
+from quorate.support.resource_limits import lacking_resource
 from quorate.verdict.program import Misbehaviour
 
 MAX_ANSWER_BYTES = 8 << 20
@@ -37,6 +38,8 @@ class NodeProcess:
         try:
             self._process = processes.start(command, stdin=pipe, stdout=pipe, stderr=pipe, variables=variables)
         except (OSError, ValueError) as error:
+            if lacking_resource(error):
+                raise
             message = f"`{command[0]}` cannot be started: {getattr(error, 'strerror', error)}"
             hint = "after `--`, give the command that starts one node, as in `-- python node.py`"
             raise SpecError([Diagnostic("Q1401", message, hint=hint)]) from None

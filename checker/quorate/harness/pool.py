@@ -1,5 +1,8 @@
 """Worker processes that try jobs side by side."""
 
+import shutil
+import signal
+import tempfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from typing import Self
@@ -19,12 +22,17 @@ class WorkerLost(Exception):
     """A worker has ended without an answer."""
 
 
+class WorkerKilled(Exception):
+    """The system or a user has ended a worker, which is no bug."""
+
+
 class Pool:
     """At most `size` workers, which end with the `with` block. `tick` is called while the pool waits."""
 
     def __init__(self, subject: Subject, size: int, budget: Budget, tick: Callable[[], None]) -> None:
         self._subject, self._size, self._budget, self._tick = subject, size, budget, tick
         self._workers: list[ModuleChild] = []
+        self._directories: list[str] = []  # a worker deletes its own, unless it is killed
         self._busy: set[ModuleChild] = set()
 
     def __enter__(self) -> Self:
@@ -37,9 +45,11 @@ class Pool:
             processes.ends_within(worker.process, _EXIT_SECONDS)
             worker.kill()
             worker.pipe.close()
+        for directory in self._directories:
+            shutil.rmtree(directory, ignore_errors=True)
 
     def try_jobs(self, jobs: Iterable[Job]) -> Iterator[Trial | SpecError]:
-        """Return the answers in the order of the jobs. Raises WorkerLost, and Stopped if the time is up.
+        """Return the answers in the order of the jobs. Raises WorkerLost, WorkerKilled, Stopped and OSError.
 
         A later call discards the jobs that this one has not returned.
         """
@@ -58,16 +68,19 @@ class Pool:
                 for worker in self._wait():
                     message = worker.receive()
                     self._busy.remove(worker)
-                    if worker in running:
+                    if worker in running and worker.process.returncode in (-signal.SIGKILL, -signal.SIGTERM):
+                        done[running.pop(worker)] = Finished(WorkerKilled())
+                    elif worker in running:
                         done[running.pop(worker)] = message
 
     def _assign(self, job: Job) -> ModuleChild:
         idle = [each for each in self._workers if each not in self._busy and not each.is_lost]
         if not idle:
+            self._directories.append(tempfile.mkdtemp(prefix="quorate-"))
             self._workers.append(ModuleChild("quorate.harness.worker"))
         worker = idle[0] if idle else self._workers[-1]
         with suppress(BrokenPipeError):  # `receive` gives the reason
-            for request in [job] if idle else [self._subject, job]:
+            for request in [job] if idle else [self._directories[-1], self._subject, job]:
                 worker.send(request)
         self._busy.add(worker)
         return worker
@@ -83,5 +96,7 @@ def _unpack(message: object) -> Trial | SpecError:
     assert isinstance(message, Finished)
     if isinstance(message.answer, Crash):
         raise WorkerLost(message.answer.message)
+    if isinstance(message.answer, WorkerKilled | OSError):
+        raise message.answer
     assert isinstance(message.answer, Trial | SpecError)
     return message.answer

@@ -1,7 +1,8 @@
-"""The process that runs the nodes and the glue. It reads a `Subject` and then jobs, and answers each job."""
+"""The process that runs the nodes and the glue. It reads its directory, a `Subject`, and jobs that it answers."""
 
 import os
 import queue
+import shutil
 import signal
 import tempfile
 import threading
@@ -10,6 +11,7 @@ from functools import cache, partial
 from quorate.harness.trials import Job, Subject, Trial, try_job
 from quorate.source import SpecError
 from quorate.support import children, processes
+from quorate.support.resource_limits import lacking_resource
 
 
 def main() -> None:
@@ -19,8 +21,7 @@ def main() -> None:
         os.dup2(nowhere, stream)
     processes.adopt_orphans()
     processes.collect_garbage_rarely()
-    scratch = tempfile.TemporaryDirectory(prefix="quorate-", ignore_cleanup_errors=True)
-    tempfile.tempdir = scratch.name
+    scratch = tempfile.tempdir = requests.recv()
     received: queue.SimpleQueue[Subject | Job] = queue.SimpleQueue()
 
     def receive_until_parent_ends() -> None:
@@ -29,7 +30,7 @@ def main() -> None:
                 received.put(requests.recv())
         finally:
             processes.end_descendants(())
-            scratch.cleanup()
+            shutil.rmtree(scratch, ignore_errors=True)
             os.killpg(os.getpid(), signal.SIGKILL)  # this process, and a node that it has just started
 
     threading.Thread(target=receive_until_parent_ends, daemon=True).start()
@@ -37,10 +38,14 @@ def main() -> None:
     assert isinstance(subject, Subject)
     checker = cache(subject.open_checker)
 
-    def answer(job: Job) -> Trial | SpecError:
+    def answer(job: Job) -> Trial | SpecError | OSError:
         try:
             return try_job(subject, checker(), job)
         except SpecError as error:
+            return error
+        except OSError as error:
+            if not lacking_resource(error):
+                raise
             return error
         finally:
             processes.end_descendants(())

@@ -19,17 +19,27 @@ GRACE_SECONDS = 10.0
 _CHECK_SECONDS = 0.25  # seconds between two checks
 
 
-def is_shortage(error: BaseException | None) -> bool:
-    """Whether the error means that the system is out of memory, threads, processes or open files."""
+_RESOURCES = {
+    errno.ENOMEM: "memory",
+    errno.EAGAIN: "processes",
+    errno.EMFILE: "open files",
+    errno.ENFILE: "open files",
+    errno.ENOSPC: "disk space",
+    errno.EDQUOT: "disk space",
+}
+
+
+def lacking_resource(error: BaseException | None) -> str:
+    """Return the name of what the system has run out of; empty if the error has another cause."""
     match error:
         case MemoryError():
-            return True
+            return "memory"
         case OSError():
-            return error.errno in (errno.ENOMEM, errno.EAGAIN, errno.EMFILE, errno.ENFILE)
-        case RuntimeError():
-            return str(error) == "can't start new thread"
+            return _RESOURCES.get(error.errno or 0, "")
+        case RuntimeError() if str(error) == "can't start new thread":
+            return "memory or threads"
         case _:
-            return False
+            return ""
 
 
 class ResourceGuard:
@@ -71,7 +81,7 @@ class ResourceGuard:
             signal.setitimer(signal.ITIMER_REAL, 0)
             signal.signal(signal.SIGALRM, self.before)
             signal.setitimer(signal.ITIMER_REAL, *self.timer)
-        if is_shortage(error):
+        if lacking_resource(error) not in ("", "disk space"):  # smaller sizes do not help with a full disk
             raise Stopped("memory") from None
 
     def renew(self) -> None:
