@@ -1,4 +1,4 @@
-"""A node of highest.spec that speaks the protocol itself. It also keeps a register. Its argument plants a bug."""
+"""A node of highest.spec that speaks the protocol itself. It also keeps registers. Its argument plants a bug."""
 
 import json
 import os
@@ -6,7 +6,7 @@ import sys
 
 BUG = sys.argv[1] if len(sys.argv) > 1 else ""
 DISK = os.path.join(os.environ["QUORATE_DATA"], "state")
-state = {"count": 0, "value": None}
+state = {"count": 0}
 if os.path.exists(DISK) and BUG != "forgets":
     with open(DISK) as file:
         state = json.load(file)
@@ -38,10 +38,10 @@ for line in sys.stdin:
         case {"type": "Tell", "count": count}:
             print(f"told {count}", file=sys.stderr)
             save(count=count if BUG == "overwrites" else max(count, state["count"]))
-        case {"type": "read"} if BUG != "mute":
-            send(message["src"], type="read_ok", value=state["value"])
-        case {"type": "write", "value": value} if BUG != "refuses early" or len(message["src"]) > 3:
-            save(value=value)
+        case {"type": "read", "key": key} if BUG != "mute":
+            send(message["src"], type="read_ok", value=state.get(f"key {key}"))
+        case {"type": "write", "key": key, "value": value} if BUG != "refuses early" or len(message["src"]) > 3:
+            save(**{f"key {key}": value})
             send(message["src"], type="write_ok")
         case {"type": "write" | "cas"}:
             send(message["src"], type="error", code=10)
