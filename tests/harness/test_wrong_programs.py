@@ -75,6 +75,8 @@ asyncio.run(main())
         ("kept = asyncio.create_task(work())", "exception"),
         ("kept = asyncio.gather(work())", "exception"),
         ("pool.submit(fail)", "exception"),
+        ("kept = loop.run_in_executor(pool, fail)", "exception"),
+        ("loop.run_in_executor(pool, lambda: __import__('time').sleep(1) or fail()).cancel()", None),
         ("asyncio.create_task(work())", "exit"),
         ("loop.call_later(1, fail)", "exit"),
         ("kept = asyncio.create_task(handle_late(asyncio.create_task(work())))", None),

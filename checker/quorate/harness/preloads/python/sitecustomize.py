@@ -117,14 +117,21 @@ class Tasks:
 
     def watch_asyncio(self, asyncio: Any) -> None:
         loop, report = asyncio.BaseEventLoop, asyncio.BaseEventLoop.default_exception_handler
+        wrap = self.watching(asyncio.wrap_future)
 
         def report_and_exit(self: Any, context: dict[str, Any]) -> None:
             report(self, context)
             if getattr(context.get("exception"), "__traceback__", None):  # one that was only set has ended nothing
                 exit_with_error()
 
+        def wrap_future(future: Any, **options: Any) -> Any:
+            self.watched.pop(future, None)  # the new future takes its place, and the program may cancel that
+            self.kept.discard(future)
+            return wrap(future, **options)
+
         loop.default_exception_handler = report_and_exit
-        loop.create_task, loop.run_in_executor = self.watching(loop.create_task), self.watching(loop.run_in_executor)
+        loop.create_task = self.watching(loop.create_task)
+        asyncio.wrap_future = asyncio.futures.wrap_future = wrap_future
         asyncio.gather = self.watching(asyncio.gather)
 
     def watch_pools(self, pools: Any) -> None:
