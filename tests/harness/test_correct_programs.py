@@ -77,6 +77,16 @@ def test_a_run_that_cannot_be_shortened_is_unknown(tested, monkeypatch):
     assert "more than 20 messages" in verdict.run.judgement.doubt
 
 
+def test_a_late_storm_of_messages_is_not_hidden_by_shorter_runs(tested, monkeypatch):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", 100)
+    node = python("""
+wake = 25 if now < 25 else None
+for _ in range(2 * (now >= 25)):
+    send("n1", type="Tell", count=0)
+""")
+    assert tested(node).outcome is quorate.Outcome.UNKNOWN
+
+
 def test_a_deviation_before_a_limit_counts(tested, monkeypatch):
     monkeypatch.setattr(simulation, "MAX_MESSAGES", 20)
     node = python(BEATS.replace("count=0", "count=int(now > 2)"))

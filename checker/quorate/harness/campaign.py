@@ -1,6 +1,7 @@
 """A whole test: the seeds in order until one fails, which is then repeated and shrunk."""
 
 import json
+import statistics
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
@@ -28,6 +29,9 @@ _SLACK = 0.05
 
 _SHORTEST = 0.1
 """The least share of `--seconds` to which runs are shortened."""
+
+_BURST = 0.75
+"""If half of the events come after this share of a run, they may be a bug, which a shorter run would hide."""
 
 _CALM_AND_LAST_REQUESTS = 1.4
 """The usual time from the last fault to the end of a run, as a multiple of the calm."""
@@ -127,6 +131,8 @@ class _Tester:
         """Return whether later runs have fewer seconds with faults. The calm stays, because the nodes may need it."""
         plan, overrun = trial.job.plan, trial.record.overrun
         if overrun is None or self.campaign.is_replay:
+            return False
+        if statistics.median(trial.record.trace.times) > _BURST * overrun.time:
             return False
         seconds = float(f"{min(plan.seconds / 2, 0.9 * overrun.time - _CALM_AND_LAST_REQUESTS * plan.calm):.2g}")
         if seconds < self.campaign.options.seconds * _SHORTEST:
