@@ -135,7 +135,7 @@ class Tasks:
         asyncio.gather = self.watching(asyncio.gather)
 
     def watch_pools(self, pools: Any) -> None:
-        class Future(pools._base.Future):  # type: ignore[misc, name-defined]
+        class Future(pools._base.Future):  # type: ignore[misc]
             """Has `_log_traceback` as in `asyncio`: it is true until something reads the exception."""
 
             @property
@@ -308,7 +308,7 @@ def replace_input(scheduler: Scheduler) -> None:
             self.real, self.unit = real, unit
 
         def poll(self, timeout: float | None = None, *more: Any, **options: Any) -> Any:
-            events = []
+            events: list[tuple[int, int]] = []
 
             def is_ready() -> bool:
                 events.extend(() if events else self.real.poll(0, *more, **options))  # an edge shows only once
