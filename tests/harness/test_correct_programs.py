@@ -1,6 +1,7 @@
 """Correct programs are never violated: not by a limit of the harness, and not by what it lacks."""
 
 import sys
+from dataclasses import replace
 
 import pytest
 import quorate
@@ -8,6 +9,7 @@ from quorate.harness import campaign, simulation
 from quorate.harness.options import HarnessOptions
 from quorate.harness.plan import kind_of
 from quorate.harness.plan_file import plan_text, read_plan
+from quorate.harness.recording import Recording
 from quorate.harness.trials import try_job
 
 from tests.harness.running import SPEC, failure_of, prepare, python
@@ -87,6 +89,34 @@ for _ in range(2 * (now >= 25)):
     assert tested(node).outcome is quorate.Outcome.UNKNOWN
 
 
+DIES_LATE = f"""
+import asyncio, sys
+async def fail():
+    await asyncio.sleep(25)
+    raise KeyError("peer")
+async def main():
+    kept = asyncio.create_task(fail()), asyncio.create_task(asyncio.to_thread(sys.stdin.readlines))
+    while True:
+        print('{TELLS}')
+        await asyncio.sleep(0.5)
+asyncio.run(main())
+"""
+
+
+def test_an_unhandled_exception_is_not_hidden_by_shorter_runs(tested, monkeypatch):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", 100)
+    verdict = tested([sys.executable, "-c", DIES_LATE], preload="python")
+    assert verdict.outcome is quorate.Outcome.UNKNOWN
+    assert "KeyError: 'peer'" in verdict.run.judgement.doubt
+
+
+def test_a_doubtful_deviation_is_not_hidden_by_shorter_runs(tested, monkeypatch):
+    monkeypatch.setattr(simulation, "MAX_MESSAGES", 100)
+    monkeypatch.setattr(Recording, "describe_doubt", lambda *_: "the node may answer late")
+    node = python(BEATS.replace("count=0", "count=-int(now > 22)"))
+    assert tested(node).outcome is quorate.Outcome.UNKNOWN
+
+
 def test_a_deviation_before_a_limit_counts(tested, monkeypatch):
     monkeypatch.setattr(simulation, "MAX_MESSAGES", 20)
     node = python(BEATS.replace("count=0", "count=int(now > 2)"))
@@ -134,3 +164,11 @@ def test_without_reordering_each_link_keeps_its_order(tmp_path):
     assert {kind_of(item) for each in ordered for item in each.plan.items} >= {"delay", "duplication", "partition"}
     (tmp_path / "plan.json").write_text(plan_text(ordered[0].plan))
     assert read_plan(str(tmp_path / "plan.json")).keeps_order
+
+
+def test_without_reordering_duplicates_do_not_block_a_link_in_the_calm_phase():
+    prepared = prepare(python(COUNTS), TO_ANY, nodes=1, without=("reordering",))
+    plan = replace(prepared.first, rates={"duplication": 0.5}, mean_delay=4.0)
+    lines = simulation.simulate(prepared.subject.spec, prepared.subject.program, plan).trace.lines
+    sent = {message["id"] for line in lines[1:] if line["time"] <= plan.seconds for message in line["sent"]}
+    assert sent <= {line.get("received") for line in lines[1:] if line["time"] < plan.seconds + 1}

@@ -2,10 +2,14 @@
 
 import json
 import sys
+from dataclasses import replace
 
 import pytest
 import quorate
+from quorate.harness.faults import Crash
+from quorate.harness.plan import Request
 from quorate.harness.plan_file import plan_text, read_plan
+from quorate.harness.simulation import simulate
 
 from tests.harness.running import SPEC, failure_of, prepare, python, trials
 
@@ -60,6 +64,17 @@ async def work():
 async def handle_late(task):
     await asyncio.sleep(4)
     await asyncio.gather(task, return_exceptions=True)
+async def refuse():
+    await asyncio.sleep(1)
+    raise ConnectionError
+async def cancel_late(task):
+    await asyncio.sleep(1.5)
+    task.cancel()
+async def handle_after_timeout(task):
+    try:
+        await asyncio.wait_for(asyncio.shield(task), 0.5)
+    except TimeoutError:
+        await handle_late(task)
 async def main():
     loop, pool = asyncio.get_running_loop(), concurrent.futures.ThreadPoolExecutor()
     START
@@ -83,6 +98,15 @@ asyncio.run(main())
         ("kept = asyncio.create_task(handle_late(loop.run_in_executor(pool, fail)))", None),
         ("loop.set_exception_handler(lambda *_: None); asyncio.create_task(work())", None),
         ("loop.create_future().set_exception(TimeoutError()); asyncio.create_task(work()).cancel()", None),
+        ("asyncio.run_coroutine_threadsafe(work(), loop)", "exception"),
+        ("asyncio.run_coroutine_threadsafe(work(), loop).cancel()", None),
+        ("pool.submit(asyncio.run_coroutine_threadsafe(work(), loop).exception)", None),
+        ("kept = asyncio.create_task(work()); other = asyncio.create_task(cancel_late(kept))", "exception"),
+        ("kept = asyncio.create_task(refuse()); other = asyncio.create_task(cancel_late(kept))", None),
+        ("kept = asyncio.create_task(cancel_late(asyncio.gather(asyncio.sleep(9))))", None),
+        ("kept = asyncio.gather(asyncio.sleep(9)); loop.call_later(1, kept.cancel)", None),
+        ("kept = asyncio.create_task(handle_after_timeout(asyncio.create_task(work())))", None),
+        ("kept = asyncio.create_task(work()); loop.call_later(0.5, asyncio.shield(kept).cancel)", "exception"),
     ],
 )
 def test_an_exception_that_ends_a_task_fails_the_node_unless_it_is_handled(start, kind):
@@ -233,6 +257,15 @@ def test_each_key_is_read_at_the_end():
     for run in trials(prepare(registers(), STORE, workload="lin-kv", seeds=4, **ALONE)):
         reads = {each["key"] for each in run.record.history if len(each["process"]) > 3 and each["f"] == "read"}
         assert reads == {each["key"] for each in run.record.history}
+
+
+def test_the_saved_plan_has_the_same_last_requests_as_its_run():
+    prepared = prepare(registers(), STORE, workload="lin-kv", nodes=1)
+    writes = (Request(at, "n1", f"c{at}", {"type": "write", "key": at, "value": at}) for at in (1, 3))
+    plan = replace(prepared.first, items=(*writes, Crash(2, "n1", 2)))
+    first = simulate(prepared.subject.spec, prepared.subject.program, plan)
+    again = simulate(prepared.subject.spec, prepared.subject.program, first.plan)
+    assert (len(first.plan.items), first.history, first.digest) == (2, again.history, again.digest)
 
 
 def test_a_write_must_succeed_after_the_calm_phase():

@@ -132,6 +132,8 @@ class _Tester:
         plan, overrun = trial.job.plan, trial.record.overrun
         if overrun is None or self.campaign.is_replay:
             return False
+        if overrun.hides_exception or trial.judgement.trace.deviations:  # a shorter run may lack this sign of a bug
+            return False
         if statistics.median(trial.record.trace.times) > _BURST * overrun.time:
             return False
         seconds = float(f"{min(plan.seconds / 2, 0.9 * overrun.time - _CALM_AND_LAST_REQUESTS * plan.calm):.2g}")

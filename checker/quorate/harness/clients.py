@@ -20,11 +20,13 @@ class Clients:
         self._plan, self._workload = plan, find_workload(plan.workload)
         self._waiting: dict[str, Request] = {}  # by client
         self._ids: dict[str, int] = {}  # the `msg_id` of each client's request
+        self._sent: list[Request] = []  # as in the saved plan, which lacks the requests to nodes that were down
         self._is_recording = True
         self._last_clients: set[str] = set()
         self._last_replies: dict[str, set[str]] = {}  # by node: ok, fail or info
 
     def send(self, request: Request, message: Message) -> None:
+        self._sent.append(request)
         self._waiting[request.client], self._ids[request.client] = request, message.body["msg_id"]
         if self._workload is not None and not request.action and self._is_recording:
             self.history.append(self._workload.invocation(request.client, request.body))
@@ -59,12 +61,10 @@ class Clients:
         """Return rounds of requests, of which the caller sends each before it asks for the next. Raises NodeFailed."""
         if self._workload is None:
             return
-        planned = [item for item in self._plan.items if isinstance(item, Request)]
-        highest = max((int(each.client[1:]) for each in planned), default=0)
+        highest = max((int(each.client[1:]) for each in self._sent), default=0)
         clients = (f"c{number}" for number in itertools.count(max(1000, highest) + 1))
-        keys = {
-            json.dumps(each.body["key"]): each.body["key"] for each in planned if "key" in each.body and not each.action
-        }
+        named = [each.body["key"] for each in self._sent if "key" in each.body and not each.action]
+        keys = {json.dumps(key): key for key in named}
         for body in [self._workload.last | {"key": key} for key in keys.values()] or [self._workload.last]:
             yield from self._try_until_success(itertools.repeat(body), clients)
         if self._workload.change is not None:

@@ -63,10 +63,14 @@ class Program:
 
 @frozen
 class Overrun:
-    """A limit of the harness that has ended a run at this time. It is no failure of the program."""
+    """A limit of the harness that has ended a run at this time. It is no failure of the program.
+
+    It `hides_exception` if a node has not yet handled the exception of a task, so that the run might have failed.
+    """
 
     time: float
     message: str
+    hides_exception: bool
 
 
 class _LimitReached(Exception):
@@ -169,7 +173,8 @@ class _Simulation:
         except NodeFailed as failed:
             failure = NodeFailure(failed.kind, failed.node, self.now, failed.message, failed.line)
         except _LimitReached as reached:
-            overrun = Overrun(self.now, f"by {self.now:.3g} s, {reached}")
+            left = [f"; {h.name} has not yet handled {h.unhandled[1]}" for h in self.hosts.values() if h.unhandled]
+            overrun = Overrun(self.now, f"by {self.now:.3g} s, {reached}{''.join(left[:1])}", bool(left))
         finally:
             for host in self.hosts.values():
                 self._kill(host)
@@ -382,12 +387,14 @@ class _Simulation:
         if "loss" in late:
             return
         first = self.now + self.plan.latency + late.get("delay", 0.0)
+        times = [first, first + late["duplication"]] if "duplication" in late else [first]
         if self.plan.keeps_order or (network is not None and network.kind == "fifo"):
             channel = *link, None if self.plan.keeps_order else network
-            first = max(first, self.last_arrival.get(channel, 0.0))
-            self.last_arrival[channel] = first + late.get("duplication", 0.0)
+            times[1:] = (min(time, self.plan.seconds) for time in times[1:])  # a copy must not block the calm phase
+            times = [max(time, first, self.last_arrival.get(channel, 0.0)) for time in times]
+            self.last_arrival[channel] = times[-1]
         starts = host.starts, self.hosts[message.dest].starts
-        for time in [first, first + late["duplication"]] if "duplication" in late else [first]:
+        for time in times:
             rank = next(self.order)
             self._schedule(time, partial(self._deliver, host, message, network, starts, rank), rank)
 

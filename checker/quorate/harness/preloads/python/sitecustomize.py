@@ -31,6 +31,9 @@ POLLS_TO_DETECT = 1000  # a program that polls this often within one input has a
 POLLS_OF_BUSY_LOOP = 16  # from then on, it pauses after this number of polls
 PAUSE_SECONDS = 0.05  # the length of this pause, unless a message arrives
 
+# A program can cancel requests that it no longer needs, of which some have failed. That does not handle these errors.
+MISTAKES = (ArithmeticError, AssertionError, AttributeError, LookupError, NameError, TypeError, ValueError)
+
 SELECTORS = ("Default", "Select", "Poll", "Epoll", "Kqueue")
 
 NOTES = os.environ.get("QUORATE_UNSIMULATED")  # the file for the names of what follows
@@ -98,12 +101,13 @@ class Tasks:
         """Forget the tasks that need no handling, and return whether another one has failed."""
         has_failed = False
         for task, failure in list(self.watched.items()):
-            is_of_pool = task in self.kept
-            if not (task._state in ("PENDING", "RUNNING") or task._log_traceback):
+            error = task.error if task in self.kept else task._exception
+            is_unhandled = task._log_traceback and isinstance(error, Exception)  # a cancelled `gather` has another
+            if not (task._state in ("PENDING", "RUNNING") or is_unhandled):
                 del self.watched[task]
                 self.kept.discard(task)
-            elif task._log_traceback and failure is None:
-                self.watched[task] = now, describe_exception(task.error if is_of_pool else task._exception)
+            elif is_unhandled and failure is None:
+                self.watched[task] = now, describe_exception(error)
                 has_failed = True
         return has_failed
 
@@ -121,8 +125,13 @@ class Tasks:
 
         def report_and_exit(self: Any, context: dict[str, Any]) -> None:
             report(self, context)
-            if getattr(context.get("exception"), "__traceback__", None):  # one that was only set has ended nothing
+            error = context.get("exception")
+            if isinstance(error, Exception) and error.__traceback__:  # one that was only set has ended nothing
                 exit_with_error()
+
+        class Task(asyncio.Task):  # type: ignore[misc]
+            def cancel(self, msg: object = None) -> bool:
+                return not isinstance(self._exception, MISTAKES) and super().cancel(msg)
 
         def wrap_future(future: Any, **options: Any) -> Any:
             self.watched.pop(future, None)  # the new future takes its place, and the program may cancel that
@@ -133,9 +142,18 @@ class Tasks:
         loop.create_task = self.watching(loop.create_task)
         asyncio.wrap_future = asyncio.futures.wrap_future = wrap_future
         asyncio.gather = self.watching(asyncio.gather)
+        asyncio.run_coroutine_threadsafe = self.keeping(asyncio.run_coroutine_threadsafe)
+        asyncio.tasks.Task = Task
+        asyncio.tasks._log_on_exception = lambda _: None  # `shield` of Python 3.14 reports what is handled later
 
     def watch_pools(self, pools: Any) -> None:
-        class Future(pools._base.Future):  # type: ignore[misc]
+        pools.ThreadPoolExecutor.submit = self.keeping(pools.ThreadPoolExecutor.submit)
+
+    def keeping(self, create: Callable[..., Any]) -> Callable[..., Any]:
+        """Like `watching`, for a function that returns a future of `concurrent.futures`."""
+        import concurrent.futures
+
+        class Future(concurrent.futures.Future[Any]):
             """Has `_log_traceback` as in `asyncio`: it is true until something reads the exception."""
 
             @property
@@ -148,15 +166,14 @@ class Tasks:
                 self.error = error
                 self._log_traceback = isinstance(error, Exception)
 
-        def submit(*arguments: Any, **options: Any) -> Any:
-            future = submit_and_watch(*arguments, **options)
+        def create_and_keep(*arguments: Any, **options: Any) -> Any:
+            future = self.watching(create)(*arguments, **options)
             error, future.__class__ = future._exception, Future
             future._exception = error
             self.kept.add(future)
             return future
 
-        submit_and_watch = self.watching(pools.ThreadPoolExecutor.submit)
-        pools.ThreadPoolExecutor.submit = submit
+        return create_and_keep
 
 
 def describe_exception(error: BaseException) -> str:
