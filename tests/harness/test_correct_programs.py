@@ -45,6 +45,12 @@ def test_what_a_preload_cannot_simulate_is_named_and_no_hang(preload):
     assert [each.removeprefix("the program uses ").partition(",")[0] for each in verdict.warnings] == names
 
 
+def test_a_wait_that_a_preload_cannot_simulate_is_unknown():
+    node = ["node", "-e", "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60000)"]
+    verdict = quorate.loads(TO_ANY).test(node, preload="node", answer_limit=1, **ONCE)
+    assert (verdict.outcome, "`Atomics.wait`" in verdict.reason) == (quorate.Outcome.UNKNOWN, True)
+
+
 BEATS = """
 if kind in ("init", None):
     wake = now + 0.25

@@ -189,7 +189,10 @@ class _Tester:
         """`lost` describes a bug in a worker, and `stopped` what the system has refused."""
         tally, campaign = self.tally, self.campaign
         done = f"after {tally.runs:,} of {count(campaign.size, 'run')}"
-        if self.failed is not None:
+        if self.failed is not None and self.failed.judgement.fault == "hang" and self.failed.record.unsimulated:
+            outcome, used = Outcome.UNKNOWN, ", ".join(self.failed.record.unsimulated)
+            reason = f"a node hangs, but it may wait for what the preload does not simulate: {used}"
+        elif self.failed is not None:
             outcome, reason = Outcome.VIOLATED, ""
             if cut or lost or stopped:
                 self.warnings[f"the failure may not be the smallest: {lost or stopped or cut_text(cut)}"] = None
