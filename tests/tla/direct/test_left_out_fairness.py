@@ -75,6 +75,11 @@ def test_only_the_named_fairness_is_left_out(fairness, name, violated, tmp_path)
     assert f"`{name}` of the module is left out" in " ".join(verdict.notes)
 
 
+def test_the_name_of_a_possible_action_leaves_its_fairness(tmp_path):
+    verdict = checked(flags(tmp_path, r"WF_vars(AnyA) /\ FairB", "_POSSIBLE AnyA"), "AnyA")
+    assert {each.status for each in verdict.properties} == {Status.HOLDS}
+
+
 def test_a_replaced_definition_keeps_its_name(tmp_path):
     path = flags(tmp_path, "Fair", "CONSTANT FairB <- Other")
     assert [each.name for each in checked(path, "FairA", "FairB").violations] == ["AllA", "AllB"]

@@ -310,7 +310,7 @@ class _Pass:
         """Translate the fairness and the other temporal conjuncts of the specification, as far as they are needed."""
         result, formulas = self._result, self._formulas
         matcher = FairnessMatcher(formulas, [case for case, _ in result.actions], self._next_name, self._variables)
-        claimed = {word.text for word in self._model.config.properties}  # `without` means these, not the fairness
+        claimed = {word.text for word in self._model.config.checked}  # `without` means these, not the fairness
         whole = (Conjunct(each, (), names) for each, names in zip(self._temporal, self._temporal_names, strict=True))
         for conjunct in (part for outer in whole for part in outer.split(formulas)):
             if names := {*conjunct.names}.intersection(self._choices.without) - claimed:

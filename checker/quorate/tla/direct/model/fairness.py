@@ -21,7 +21,7 @@ class TemporalConjuncts:
     """The conjuncts beside `Init` and `[][Next]_vars`. `left_out` has the names that have removed a formula."""
 
     def __init__(self, model: Model, without: Collection[str]) -> None:
-        self._names = {*without} - {word.text for word in model.config.properties}  # these mean the property
+        self._names = {*without} - {word.text for word in model.config.checked}  # these mean the result
         self.left_out = set[str]()
         self._kept = list[Closure]()
         behaviour = model.behaviour()
