@@ -104,6 +104,31 @@ def test_liveness_is_unknown_without_a_compiler(options, expected, capsys):
 
 
 @pytest.mark.usefixtures("_without_compiler")
+@pytest.mark.parametrize(
+    ("first", "later", "expected"),
+    [("{1}", 'x \\cup {"a"}', 1), ("{1}", '[k |-> {<<1>>, <<"a">>}]', 1), ('{1, "a"}', "x", 2)],
+)
+def test_incomparable_values_in_a_state_are_an_error_without_a_compiler_too(first, later, expected, capsys):
+    assert run(["check", written(Path(), f"VARIABLE x\nInit == x = {first}\nNext == x' = {later}\n")]) == expected
+    assert "`x` gets a set that has both" in "".join(capsys.readouterr())
+
+
+@pytest.mark.usefixtures("_without_compiler")
+@pytest.mark.parametrize(("step", "violated"), [("x' > x", {"P_invariant"}), ("x' < 3", {"P_invariant", "P_step"})])
+def test_each_part_of_a_property_has_its_own_result_without_a_compiler(step, violated):
+    path = written(Path(), COUNTER + f"P == [](x < 2) /\\ [][{step}]_x\n-- PROPERTY P")
+    verdict = ModuleInstance(Request(path)).check(Options(stop_at_first=False, deadlock=False)).verdict
+    assert {each.name for each in verdict.violations} == violated
+
+
+@pytest.mark.usefixtures("_without_compiler")
+def test_a_property_that_the_reference_would_not_test_is_refused(capsys):
+    ignoring = "Apply(F(_), a) == F(a)\nP == [](Apply(LAMBDA a : x < 2, <>(x = 1)))\n-- PROPERTY P"
+    assert run(["check", written(Path(), COUNTER + ignoring)]) == 2
+    assert "the form of `P` is not supported" in capsys.readouterr().err
+
+
+@pytest.mark.usefixtures("_without_compiler")
 def test_without_a_compiler_no_missed_warning_lets_a_check_pass():
     module = ModuleInstance(Request(written(Path(), COUNTER)))
     assert module.check(Options(denies_warnings=True)).verdict.outcome is Outcome.UNKNOWN

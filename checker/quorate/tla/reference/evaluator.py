@@ -310,6 +310,10 @@ class Evaluator:
                     return reason_for(m, t, frame, witnesses)
         return None
 
+    def has_liveness(self, name: str, first: State) -> bool:
+        """Whether a property has a conjunct with `Form.LIVENESS`, for a run with this first state."""
+        return any(each.is_liveness for each in self._conjuncts_of(name, first))
+
     def explain_step_violation(self, name: str, before: State, after: State) -> Reason | None:
         """Return the reason for the first conjunct `[][A]_v` of a property that a step violates."""
         for _, t, frame, witnesses in self._conjuncts_of(name, before):

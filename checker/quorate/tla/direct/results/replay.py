@@ -85,7 +85,10 @@ class ClaimEvaluator:
         if (reason := self._reference.explain_violation(claim.origin, states, len(states) - 1, {form})) is None:
             return None
         if is_of_step and len(states) == 2:  # the first false conjunct can be an invariant
-            reason = self._reference.explain_step_violation(claim.origin, *states) or reason
+            of_step = self._reference.explain_step_violation(claim.origin, *states)
+            if of_step is None and any(self._reference.explain_violation(claim.origin, [x], 0, {form}) for x in states):
+                return None
+            reason = of_step or reason
         clause = self._wording.clause(reason, is_of_step=is_of_step)
         return replace(undecided_result(claim), status=Status.VIOLATED, clauses=(clause,))
 
