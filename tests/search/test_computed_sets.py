@@ -122,3 +122,59 @@ def test_a_run_that_uses_up_the_further_elements_is_no_violation(work: str, left
     """With over 40 jobs, one is left, and `finish` is enabled."""
     text = replaced(FORTY_STEPS, ("WORK", work), ("LEFT", left)) + more
     assert result(verdict_of(text), "L").status is Status.UNKNOWN
+
+
+TABLES = {
+    "ids": (
+        "state ids: Map[Job, Job?] = [j in Job -> j]\n",
+        "if exists j in Job: ids[j] != none\n        ids[min j in Job where ids[j] != none] := none",
+        "exists j in Job: ids[j] != none",
+    ),
+    "parity": (
+        "state even: Set[Job] = any\ninitially zero in even and forall j, k in Job: "
+        "j < k and (not exists l in Job: j < l and l < k) => (j in even <=> k not in even)\n",
+        "if even != {}\n        even := even minus {min j in even}",
+        "even != {}",
+    ),
+}
+
+
+@pytest.mark.parametrize(("table", "work", "left"), TABLES.values(), ids=TABLES)
+def test_a_table_with_a_pattern_gives_a_violation_only_if_it_is_not_used_up(table: str, work: str, left: str) -> None:
+    """With over 80 jobs, an entry is left, and `finish` is enabled."""
+    using_up = replaced(FORTY_STEPS, ("WORK", work), ("LEFT", left)) + table
+    assert result(verdict_of(using_up), "L").status is Status.UNKNOWN
+    once = replaced(FORTY_STEPS, ("WORK", work.replace("if ", "if steps == 1 and ")), ("LEFT", f"not ({left})")) + table
+    assert result(verdict_of(replaced(once, ("steps == 40", "steps == 0"))), "L").status is Status.VIOLATED
+
+
+BATCH = """
+order Job from zero
+state jobs: Set[Job] = {j in Job | true}
+state is_taken: Bool = false
+state done: Bool = false
+action take
+    require not is_taken
+    is_taken := true
+    TAKE
+action finish(i in Job)
+    fair
+    require i <= zero and is_taken and jobs != {}
+    done := true
+liveness L
+    is_taken leads to done
+instance small
+    Job = 2
+    allow deadlock
+"""
+BATCHES = {
+    "limit": "jobs := {j in jobs | size({k in jobs | k < j}) >= 40}",
+    "let": "let all = {j in Job | true}\n    jobs := {j in all | size({k in all | k < j}) >= 40}",
+    "threshold": "if size(jobs) < 40\n        jobs := {}",
+}
+
+
+@pytest.mark.parametrize("take", BATCHES.values(), ids=BATCHES)
+def test_a_step_that_is_not_fair_and_counts_all_elements_gives_no_violation(take: str) -> None:
+    """With over 40 jobs, one is left, and `finish` is enabled."""
+    assert result(verdict_of(replaced(BATCH, ("TAKE", take))), "L").status is Status.UNKNOWN

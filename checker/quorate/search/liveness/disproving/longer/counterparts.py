@@ -9,6 +9,7 @@ from quorate.interpret.evaluation_errors import EvaluationError
 from quorate.interpret.interpreter import EnabledStep, Interpreter, State
 from quorate.interpret.runs import Run
 from quorate.language import ir
+from quorate.language import types as ty
 from quorate.search.liveness.disproving.longer.resizing import ValueResizer, initial_states, is_assumed, label_of
 from quorate.search.liveness.fair_steps import FairSteps, Group
 from quorate.search.liveness.labelling import label_fair_run
@@ -76,9 +77,8 @@ class Counterparts:
     def has_fair_run(self, run: Run, loop_from: int, excluded: frozenset[int], *, starts_uniform: bool) -> bool | None:
         """Return whether the steps of the run are a fair run with the longer orders.
 
-        None if they could not be repeated. A fair repetition counts only if it has the states of the run, and keeps the
-        new elements alike: any other may use them up. Unless it `starts_uniform`, this is only required of the
-        variables in which they start alike.
+        None if they could not be repeated. A fair repetition counts only if it has the states of the run, and spares
+        the new elements: any other may be fair only because they end.
         """
         is_fair = None
         for first in self.initial_counterparts(run.start):
@@ -88,20 +88,30 @@ class Counterparts:
                     fairest = label_fair_run(self.longer, states, start, excluded)
                     if unserved_groups(self.longer, loop_from_state(self.longer, fairest, start)):
                         is_fair = False
-                    elif self._is_uniform_extension(run, loop_from, states, starts_uniform):
+                    elif self._has_states_of(run, loop_from, states) and self._spares_new_elements(
+                        states, starts_uniform
+                    ):
                         return True
         return is_fair
 
-    def _is_uniform_extension(self, run: Run, loop_from: int, states: Sequence[State], starts_uniform: bool) -> bool:
-        """Return whether the states are those of the run and its repeated loop, with new elements that are alike."""
-        resizing, after = self._resizings[run.start[-1]], [step.state for step in run.steps]
-        originals = chain([run.start], after[:loop_from], cycle(after[loop_from:]))
-        return all(map(self.agree, originals, states)) and all(
-            resizing.is_uniform(variable.type, state[number])
-            for number, (variable, first) in enumerate(self._values(states[0]))
-            if starts_uniform or resizing.is_uniform(variable.type, first)
-            for state in states
-        )
+    def _has_states_of(self, run: Run, loop_from: int, states: Sequence[State]) -> bool:
+        """Return whether the states agree with those of the run and its repeated loop."""
+        after = [step.state for step in run.steps]
+        return all(map(self.agree, chain([run.start], after[:loop_from], cycle(after[loop_from:])), states))
+
+    def _spares_new_elements(self, states: Sequence[State], starts_uniform: bool) -> bool:
+        """Return whether the steps between these states use up no new elements.
+
+        In each variable, these must always be alike. Unless the spec `starts_uniform`, they may instead never change.
+        """
+        resizing = self._resizings[states[0][-1]]
+
+        def is_spared(type_: ty.Type, values: set[Value]) -> bool:
+            return all(resizing.is_uniform(type_, value) for value in values) or (
+                not starts_uniform and len({resizing.new_facts(type_, value) for value in values}) == 1
+            )
+
+        return all(is_spared(v.type, {state[n] for state in states}) for n, v in enumerate(self._spec.variables))
 
     def _repeat_until_lasso(
         self, first: State, stem: Sequence[EnabledStep], loop: Sequence[EnabledStep]

@@ -42,6 +42,8 @@ def headroom(spec: ir.Spec, orders: Mapping[str, int], *, stays_uniform: bool = 
     )
     if not start.is_uniform and any(start.has_elements(part.type) for part in repeated):
         return None  # it can follow a table for any distance
+    if not stored and _counts_elements(start):
+        return None  # even a step that is not fair can then tell how long an order is
     moving = [action for action in spec.actions if _may_move_entries(start, action, stored=stored)]
     if moving and not (stays_uniform and start.is_uniform):
         return None
@@ -100,6 +102,14 @@ class _UnusedElementsReach(FormulaReach):
             return 0
         depth = super()._binder_depth(binder)
         return 1 if depth == math.inf and isinstance(binder.domain, ir.BagItems | ir.Heads) else depth
+
+
+def _counts_elements(start: InitialFacts) -> bool:
+    """Return whether a step takes the size of a set of elements, or repeats an operation on one."""
+    parts = walk_with_callees(start.spec, start.spec.actions)
+    counting = (part for part in parts if isinstance(part, ir.Size | ir.Fold | ir.Closure | ir.Recursive))
+    types = (inner for part in counting for child in children(part) for inner in ty.types_in(child.type, start.spec))
+    return any(isinstance(t, ty.Set) and not isinstance(t.item, ty.Message) and start.has_elements(t) for t in types)
 
 
 def _may_move_entries(start: InitialFacts, action: ir.ActionDecl, *, stored: bool) -> bool:

@@ -140,14 +140,34 @@ class ValueResizer:
             case ty.Seq(ty.Order(name), _) if len(value) >= self.old.sizes[name]:
                 return False
             case _:
-                answers: list[bool] = []
+                return all(self.is_uniform(*part) for part in self._parts(type_, value))
 
-                def tested(part_type: ty.Type, part: Value) -> Value:
-                    answers.append(self.is_uniform(part_type, part))
-                    return part
+    def new_facts(self, type_: ty.Type, value: Value) -> frozenset[Value]:
+        """Return all that a value of the longer orders says about new elements, each with its place in the value."""
+        entries: list[Value] = []
+        match type_:
+            case _ if value is None or not self.is_resized(type_):
+                return frozenset()
+            case ty.Order() if not self.old.contains_value(type_, value):
+                return frozenset([value])
+            case ty.Set(item):
+                return frozenset(member for member in value if self.new_facts(item, member))
+            case ty.Map(key, _):
+                keyed = zip(self.new.values(key, self.new.spec.span), value, strict=True)
+                entries = [("entry", k, entry) for k, entry in keyed if not self.old.contains_value(key, k)]
+        parts = enumerate(self._parts(type_, value))
+        return frozenset([*entries, *((number, fact) for number, part in parts for fact in self.new_facts(*part))])
 
-                self.map_parts(type_, value, tested)
-                return all(answers)
+    def _parts(self, type_: ty.Type, value: Value) -> list[tuple[ty.Type, Value]]:
+        """Return the fields, members and entries of a value, with their types."""
+        parts: list[tuple[ty.Type, Value]] = []
+
+        def record(part_type: ty.Type, part: Value) -> Value:
+            parts.append((part_type, part))
+            return part
+
+        self.map_parts(type_, value, record)
+        return parts
 
     def wrap_to_old(self, type_: ty.Type, value: Value) -> Value:
         """Return the old key or member that stands for a new one: its elements wrap around the old sizes."""
