@@ -11,8 +11,9 @@ from quorate.harness.plan import kind_of
 from quorate.harness.plan_file import plan_text, read_plan
 from quorate.harness.recording import Recording
 from quorate.harness.trials import try_job
+from quorate.report.text import program
 
-from tests.harness.running import SPEC, failure_of, prepare, python
+from tests.harness.running import SPEC, failure_of, prepare, python, trials
 
 pytestmark = pytest.mark.slow
 
@@ -51,6 +52,54 @@ def test_a_wait_that_a_preload_cannot_simulate_is_unknown():
     assert (verdict.outcome, "`Atomics.wait`" in verdict.reason) == (quorate.Outcome.UNKNOWN, True)
 
 
+def test_a_pool_of_multiprocessing_is_named_and_unknown():
+    node = [sys.executable, "-c", "import multiprocessing.pool as m, sys; pool = m.ThreadPool(1); sys.stdin.read()"]
+    verdict = quorate.loads(TO_ANY).test(node, preload="python", answer_limit=1, **ONCE)
+    assert (verdict.outcome, "`multiprocessing`" in verdict.reason) == (quorate.Outcome.UNKNOWN, True)
+
+
+def test_a_reply_that_waits_for_an_alarm_is_unknown():
+    text = """import json, signal, sys
+signal.signal(signal.SIGALRM, lambda *_: print(json.dumps({"dest": "c1", "body": {"type": "bump_ok"}})))
+for line in sys.stdin: signal.alarm(5)"""
+    options = {"preload": "python", "calls": ["bump"], "operations": 1, "shrink": 0}
+    verdict = quorate.loads(TO_ANY).test([sys.executable, "-c", text], **options, **ONCE)
+    assert (verdict.outcome, "`signal.alarm`" in verdict.reason) == (quorate.Outcome.UNKNOWN, True)
+
+
+TIGHT = """spec Tight
+sort Node
+message Sync(value: 1..20) from Node to Node
+network lossy, duplicating, reordering
+role Node
+    action write(v in 1..20)
+        send Sync(v) to self
+"""
+WRITES = """
+if kind in ("write", "add"):
+    state[body.get("key")] = body["value"] if kind == "write" else [*state.get(None, []), body["element"]]
+    send(me, type="Sync", value=body.get("value", body.get("element")))
+    reply()
+elif kind == "read":
+    reply(value=state.get(body.get("key")))
+elif kind == "cas":
+    reply(type="error", code=10)
+"""
+
+
+@pytest.mark.parametrize("workload", ["lin-kv", "g-set"])
+def test_the_value_of_the_last_write_is_not_held_against_a_program(workload):
+    (run,) = trials(prepare(python(WRITES), TIGHT, workload=workload, **ONCE))
+    assert not run.judgement.fault
+    assert "widen the ranges" in run.judgement.doubt if workload == "g-set" else not run.judgement.doubt
+
+
+def test_a_last_write_with_a_low_value_is_judged():
+    node = python(WRITES.replace('type="Sync", value=', 'type="Sync", value=0 if now > 30 else '))
+    (run,) = trials(prepare(node, TIGHT, workload="lin-kv", **ONCE))
+    assert run.judgement.fault.startswith("deviation")
+
+
 BEATS = """
 if kind in ("init", None):
     wake = now + 0.25
@@ -76,6 +125,8 @@ def test_runs_that_reach_a_limit_are_shortened(tested, monkeypatch, limit, value
     verdict = tested(python(BEATS), seeds=2, without=("crash", "duplication"))
     assert (verdict.passed, verdict.runs) == (True, 2), quorate.as_text(verdict)
     assert "s instead of 20 s" in verdict.warnings[0]
+    assert "s instead of 20 s" in program.answer(verdict)[0]
+    assert "s instead of 20 s" in program.to_json(verdict)["shortened"]
 
 
 def test_a_run_that_cannot_be_shortened_is_unknown(tested, monkeypatch):

@@ -68,6 +68,18 @@ def test_a_run_that_cannot_be_read_is_saved(command):
     assert "unheard_of" in command(node, "--replay", str(PLAN))[1]
 
 
+def test_an_error_in_the_repeat_of_a_failure_does_not_replace_it(command):
+    node = python("""
+if not os.path.exists("started"):
+    open("started", "w").close()
+    sys.exit(3)
+if kind == "init": send("n1", type="Tell", count=0, unheard_of=1)
+""")
+    code, text = command(node, "--nodes=1")
+    assert (code, "n1 exits with code 3" in text, "ends with an error" in text) == (1, True, True), text
+    assert PLAN.exists()
+
+
 def test_the_report_has_the_first_lines_of_a_panic_and_all_stderr_is_saved(command):
     node = python("""
 print("log of", me, file=sys.stderr)

@@ -10,6 +10,7 @@ from quorate.harness.faults import Crash
 from quorate.harness.plan import Request
 from quorate.harness.plan_file import plan_text, read_plan
 from quorate.harness.simulation import simulate
+from quorate.harness.trials import Job, try_job
 
 from tests.harness.running import SPEC, failure_of, prepare, python, trials
 
@@ -114,6 +115,27 @@ def test_an_exception_that_ends_a_task_fails_the_node_unless_it_is_handled(start
     failure = failure_of(command, preload="python", nodes=1, seconds=2, without=("crash",))
     assert (failure and failure.kind) == kind
     assert kind != "exception" or failure.line == "KeyError: 'peer', at <string>:4"
+
+
+@pytest.mark.parametrize(("task", "fault"), [("work()", "exception"), ("handle_late(loop.create_task(work()))", "")])
+def test_a_crash_does_not_hide_an_exception(task, fault):
+    start = f"import os; disk = os.environ['QUORATE_DATA']; kept = os.listdir(disk) or loop.create_task({task})"
+    text = DYING.replace("START", f"{start}; open(disk + '/started', 'w').close()")
+    prepared = prepare([sys.executable, "-c", text], preload="python", nodes=1, seconds=4)
+    plan = replace(prepared.first, items=(Crash(2, "n1", 0), Crash(3, "n1", 0)))
+    run = try_job(prepared.subject, prepared.subject.open_checker(), Job(plan))
+    assert (run.judgement.fault, run.record.plan.items) == (fault, () if fault else plan.items)
+
+
+def test_an_exception_during_the_last_requests_fails_the_node():
+    text = """import concurrent.futures, json, sys
+pool = concurrent.futures.ThreadPoolExecutor()
+for number, line in enumerate(map(json.loads, sys.stdin)):
+    body = {"type": "generate_ok", "id": number, "in_reply_to": line["body"]["msg_id"]}
+    print(json.dumps({"dest": line["src"], "body": body}))
+    pool.submit(lambda: 1 / (number - 2))"""
+    failure = failure_of([sys.executable, "-c", text], preload="python", workload="unique-ids", operations=1, **ALONE)
+    assert failure.message == "n1 never handles the exception that ended a task at 30 s"
 
 
 def test_nodes_that_only_reply_to_clients_do_not_pass():

@@ -24,6 +24,8 @@ from quorate.support.resource_limits import lacking_resource
 from quorate.verdict.outcome import Cut, Outcome, cut_text
 from quorate.verdict.program import ProgramRun, ProgramVerdict
 
+_WAITS = ("hang", "no answer")
+
 _SLACK = 0.05
 """The share of a run's seconds by which a smaller plan may fail later."""
 
@@ -57,6 +59,7 @@ class _Tester:
         self.undecided_runs = 0
         self.drawn = 0
         self.repeats: bool | None = None
+        self.shortened = ""
         self.warnings = dict.fromkeys(_describe_unsent_parameters(campaign))
 
     def test(self) -> ProgramVerdict:
@@ -69,6 +72,11 @@ class _Tester:
                     self._reduce(self.failed)
         except STOPS as error:
             cut = cause_of(error)
+        except SpecError as error:
+            if self.failed is None:
+                raise
+            self.repeats = False
+            stopped = f"another run of it ends with an error: {error.diagnostics[0].message}"
         except WorkerLost as error:
             lost = f"a worker has failed: {error}"
         except WorkerKilled:
@@ -140,6 +148,7 @@ class _Tester:
         if seconds < self.campaign.options.seconds * _SHORTEST:
             return False
         self.campaign = replace(self.campaign, first=replace(self.campaign.first, seconds=seconds))
+        self.shortened = f"faults lasted as little as {seconds:g} s instead of {self.campaign.options.seconds:g} s"
         self.warnings[
             f"from seed {plan.seed} on, a run has faults for {seconds:g} s instead of {plan.seconds:g} s, because "
             f"{overrun.message}; a lower `--seconds` is faster"
@@ -186,12 +195,12 @@ class _Tester:
             yield trial if isinstance(trial, Trial) and trial.judgement.fault == best.judgement.fault else None
 
     def _verdict(self, cut: Cut, lost: str, stopped: str) -> ProgramVerdict:
-        """`lost` describes a bug in a worker, and `stopped` what the system has refused."""
+        """`lost` describes a bug in a worker, and `stopped` what else has ended the test early."""
         tally, campaign = self.tally, self.campaign
         done = f"after {tally.runs:,} of {count(campaign.size, 'run')}"
-        if self.failed is not None and self.failed.judgement.fault == "hang" and self.failed.record.unsimulated:
+        if self.failed is not None and self.failed.judgement.fault in _WAITS and self.failed.record.unsimulated:
             outcome, used = Outcome.UNKNOWN, ", ".join(self.failed.record.unsimulated)
-            reason = f"a node hangs, but it may wait for what the preload does not simulate: {used}"
+            reason = f"a node does not answer, but it may wait for what the preload does not simulate: {used}"
         elif self.failed is not None:
             outcome, reason = Outcome.VIOLATED, ""
             if cut or lost or stopped:
@@ -233,6 +242,7 @@ class _Tester:
             warnings=(*self.warnings, *(tally.warnings if has_coverage else ())),
             seconds=self.budget.clock.seconds,
             cut=cut,
+            shortened=self.shortened,
         )
 
     def _show(self, trial: Trial) -> ProgramRun:

@@ -17,6 +17,7 @@ class Clients:
 
     def __init__(self, plan: Plan) -> None:
         self.history: list[Json] = []
+        self.has_higher_value = False  # whether a last write has needed a value above those of the plan
         self._plan, self._workload = plan, find_workload(plan.workload)
         self._waiting: dict[str, Request] = {}  # by client
         self._ids: dict[str, int] = {}  # the `msg_id` of each client's request
@@ -69,7 +70,14 @@ class Clients:
             yield from self._try_until_success(itertools.repeat(body), clients)
         if self._workload.change is not None:
             self._is_recording = False  # the history must end with reads that can show all of its changes
-            yield from self._try_until_success(map(self._workload.change, itertools.count(highest + 1)), clients)
+            yield from self._try_until_success(map(self._workload.change, self._unused_values(highest)), clients)
+
+    def _unused_values(self, highest: int) -> Iterator[int]:
+        """Return values that no request has written. The low ones come first, because a spec can have a tight range."""
+        written = [each.body.get(name) for each in self._sent for name in ("value", "to", "element", "message")]
+        yield from (value for value in range(1, highest + 1) if value not in written)
+        self.has_higher_value = True
+        yield from itertools.count(highest + 1)
 
     def _try_until_success(self, bodies: Iterator[Json], clients: Iterator[str]) -> Iterator[list[Request]]:
         """Each node must succeed. A linearizable service needs one success, and a reply from each node."""

@@ -83,6 +83,7 @@ class Record:
 
     `stderr` has the end of each node's standard error, and `excerpts` the lines of it for a report. `digest` covers all
     their outputs. `unsimulated` has what the nodes have used although their preload cannot simulate it.
+    `hiding_crashes` have hit a node that had not yet handled the exception of a task.
     """
 
     plan: Plan
@@ -95,6 +96,7 @@ class Record:
     digest: str
     unsimulated: tuple[str, ...]
     overrun: Overrun | None
+    hiding_crashes: tuple[Crash, ...]
 
 
 @dataclass
@@ -134,6 +136,7 @@ class _Simulation:
         self.accepted_calls = 0
         self.now = 0.0
         self.used: list[Item] = []
+        self.hiding_crashes: list[Crash] = []
         self.digest = hashlib.sha256()
         self.queue: list[tuple[float, int, Callable[[], None]]] = []
         self.order = itertools.count()
@@ -162,9 +165,12 @@ class _Simulation:
                 self._check_exceptions_handled()
                 self.clients.check_calls_answered()
                 for requests in self.clients.last_requests():
+                    if self.clients.has_higher_value and self.trace.first_higher is None:
+                        self.trace.first_higher = len(self.trace.lines) + 1
                     for request in requests:
                         self._request(request)
                     self._advance(self.now + self.plan.calm / LAST_TRIES)
+                self._check_exceptions_handled()
             else:
                 self._advance(until)
             for host in self.hosts.values():
@@ -189,6 +195,7 @@ class _Simulation:
             digest=self.digest.hexdigest(),
             unsimulated=tuple(sorted({*self.notes.read_text("utf-8", "replace").splitlines()})),
             overrun=overrun,
+            hiding_crashes=tuple(self.hiding_crashes),
         )
 
     def _check_inputs_read(self) -> None:
@@ -238,6 +245,8 @@ class _Simulation:
             self._request(item)
         elif host.role in crashing_roles(self.spec):
             self.used.append(item)
+            if host.unhandled is not None:
+                self.hiding_crashes.append(item)
             self._crash(host, min(item.down, self.plan.seconds - item.at))
 
     # --- nodes ------------------------------------------------------------------------------------

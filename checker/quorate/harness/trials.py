@@ -7,6 +7,7 @@ from typing import Any
 from quorate.conform.conformance import ConformanceOptions, make_inconclusive
 from quorate.conform.resolve.map_file import NameMap
 from quorate.conform.runs import RunChecker, RunCoverage
+from quorate.harness.faults import Crash
 from quorate.harness.judge import CHECK_SECONDS, HISTORY_FILE, TRACE_FILE, judge_run, lines_text
 from quorate.harness.plan import Plan
 from quorate.harness.plan_file import plan_text
@@ -96,9 +97,29 @@ def files_of(record: Record) -> Files:
 
 
 def try_job(subject: Subject, checker: RunChecker, job: Job) -> Trial:
-    """Raises SpecError if the program cannot be started, or its run cannot be read."""
+    """Raises SpecError if the program cannot be started, or its run cannot be read.
+
+    A crash can hide an exception that its node would never have handled. If so, return the trial without that crash.
+    """
     start_seconds = subject.program.answer_seconds * (_PATIENCE if job.is_patient else 1)
-    record = simulate(subject.spec, replace(subject.program, start_seconds=start_seconds), job.plan, job.until)
+    program = replace(subject.program, start_seconds=start_seconds)
+    trial = _judge(subject, checker, job, simulate(subject.spec, program, job.plan, job.until))
+    if job.until is None and not trial.judgement.fault:
+        for crash in trial.record.hiding_crashes:
+            plan = _without_crashes_from(crash, trial.record.plan)
+            record = simulate(subject.spec, program, plan)
+            if record.failure is not None or (record.overrun is not None and record.overrun.hides_exception):
+                return _judge(subject, checker, replace(job, plan=plan), record)
+    return trial
+
+
+def _without_crashes_from(first: Crash, plan: Plan) -> Plan:
+    """Return the plan without this crash, and the later ones of its node."""
+    kept = (x for x in plan.items if not (isinstance(x, Crash) and x.node == first.node and x.at >= first.at))
+    return replace(plan, items=tuple(kept))
+
+
+def _judge(subject: Subject, checker: RunChecker, job: Job, record: Record) -> Trial:
     workload = WORKLOADS[job.plan.workload or "lin-kv"]  # without one, there is no history
     is_early = job.until is not None or record.failure is not None or record.overrun is not None
     history = [] if is_early and workload.level == "eventual" else record.history

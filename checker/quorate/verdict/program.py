@@ -80,7 +80,7 @@ class ProgramVerdict(HasOutcome):
     `nodes` has the names by sort, and `faults` the kinds that have happened. `operations` counts those of clients that
     have succeeded. `missed_steps` and `branches` say what the runs have covered of the spec, and `not_covered` what
     else they leave out. `run` is the failure, or else the first undecided run. `reason` explains any other outcome
-    than a pass or a failure.
+    than a pass or a failure. `shortened` says so if a limit has made runs shorter than their options ask.
     """
 
     spec: str
@@ -100,3 +100,4 @@ class ProgramVerdict(HasOutcome):
     warnings: tuple[str, ...] = ()
     seconds: float = 0.0
     cut: Cut = ""
+    shortened: str = ""

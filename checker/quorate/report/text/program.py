@@ -61,7 +61,8 @@ def answer(found: ProgramVerdict) -> Cell:
     if found.outcome is Outcome.PASSED:
         runs = "the run is a behaviour" if found.runs == 1 else f"all {found.runs:,} runs are behaviours"
         level = f", and each history is {history.adjective_of(found.level)}" if found.level else ""
-        return f"{Word.CONFORMS}: {runs} of the spec{level}; other runs may fail", "good"
+        shortened = f", but {found.shortened}" if found.shortened else ""
+        return f"{Word.CONFORMS}: {runs} of the spec{level}{shortened}; other runs may fail", "good"
     if found.outcome is Outcome.VIOLATED and found.run is not None:
         word, what = _what_failed(found.run)
         return printable(f"{word}: with seed {found.run.seed}, {what}"), "bad"

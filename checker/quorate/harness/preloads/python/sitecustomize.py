@@ -46,6 +46,7 @@ UNSIMULATED_FUNCTIONS = {
 }
 UNSIMULATED_EVENTS = {
     **dict.fromkeys(("subprocess.Popen", "os.fork", "os.posix_spawn", "os.system"), "child processes"),
+    "_posixsubprocess.fork_exec": "child processes",
     **dict.fromkeys(("socket.bind", "socket.connect", "socket.sendto"), "sockets"),
     "_thread.start_new_thread": "`_thread`",
 }
@@ -488,7 +489,7 @@ if __name__ == "sitecustomize":
         "concurrent.futures.thread": _scheduler.tasks.watch_pools,
         # A child process needs real time, so a node that waits for it is not idle.
         "subprocess": lambda module: setattr(module, "_PopenSelector", RealSelector),
-        "multiprocessing.connection": lambda module: setattr(module, "_WaitSelector", RealSelector),
+        "multiprocessing.connection": lambda m: setattr(m, "_WaitSelector", noting("`multiprocessing`", RealSelector)),
     }
     sys.meta_path.insert(0, ImportHooks(_changes))
     watch_unsimulated()
