@@ -244,3 +244,26 @@ def test_a_proof_keeps_the_value_of_a_replaced_definition(definitions, claim, se
     proof = ModuleTranslation(Request(written(tmp_path, f"{text}-- CONSTANTS Top = 2 {setting} INVARIANT Inv")))
     verdict = prove_with_algorithm(proof, OPTIONS)
     assert verdict.outcome is api.Outcome.PASSED and limit in verdict.size_limit
+
+
+@pytest.mark.parametrize(
+    ("definitions", "claim", "setting", "limit"),
+    [
+        (r"Inf == CHOOSE n : n \notin 0..Top", r"Inf \notin 0..Top", "Inf = 100", "Top = 2"),
+        ("Ids == 0..Top\nInf == CHOOSE n : n \\notin Ids", r"Inf \notin Ids", "Inf = 100", "Top = 2"),
+        (r"Inf == CHOOSE n \in Nat : n > Top", "Inf > Top", "Inf = 100", "Top = 2"),
+        ("Total == Cardinality(Node)", "Cardinality(Node) <= Total", "Total = 2", "Cardinality(Node) = 2"),
+        ("Total == Cardinality(Name)", r"Cardinality(Name) <= Total", "Total = 2", "Name_is_as_configured"),
+        (r"Inf == CHOOSE n : n \notin 0..Top", r"Inf \notin 0..Top", "Inf = Inf", ""),
+        (r"None == CHOOSE n : n \notin Node", r"None \notin Node /\ Top < Top + 1", "None = 0", ""),
+        (r"First == CHOOSE n \in Node : TRUE", r"First \in Node", "First = a", ""),
+    ],
+    ids=["unbounded", "through_definition", "among_numbers", "size", "size_of_strings", "fresh", "other", "element"],
+)
+def test_a_proof_keeps_the_constants_on_which_a_replaced_value_depends(definitions, claim, setting, limit, tmp_path):
+    steps = f"Init == x = 0\nNext == x' = x\nInv == x = 0 /\\ {claim}\n"
+    settings = f'Top = 2 Node = {{a, b}} Name = {{"p", "q"}} {setting}'
+    text = f"CONSTANTS Top, Node, Name\nVARIABLE x\n{definitions}\n{steps}-- CONSTANTS {settings} INVARIANT Inv"
+    verdict = prove_with_algorithm(ModuleTranslation(Request(written(tmp_path, text))), OPTIONS)
+    assert verdict.outcome is api.Outcome.PASSED
+    assert " ".join(re.findall(r"(?:Top|Cardinality\(\w+\)) = 2|Name_\w+", verdict.size_limit)) == limit

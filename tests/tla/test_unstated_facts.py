@@ -117,6 +117,24 @@ def test_each_kind_of_assumption_is_read(statements, among, limits, tmp_path):
     assert [limit for limit in found if "Int" not in limit] == limits
 
 
+@pytest.mark.parametrize(
+    ("statements", "use"),
+    [
+        ("Part(n) == INSTANCE Base WITH One <- n, Least <- 0", "Part(Lead)!Used"),
+        ("Part(n) == INSTANCE Outer WITH One <- n, Least <- 0", "Part(Lead)!Inner!Used"),
+        ("", "LET Part == INSTANCE Base WITH One <- Lead, Least <- 0 IN Part!Used"),
+        ("Part == INSTANCE Base WITH One <- Lead, Least <- 5", "Part!Used"),
+    ],
+    ids=["parameter", "nested", "local", "false"],
+)
+def test_a_conditional_or_false_assumption_of_an_instance_implies_nothing(statements, use, tmp_path):
+    constants = "CONSTANTS Node, One, Least, N\n"
+    base = f"++ Base\nEXTENDS Integers\n{constants}Used == TRUE\nASSUME One \\in Node /\\ N > Least\n"
+    outer = f"++ Outer\n{constants}Inner == INSTANCE Base"
+    assumed = f"ASSUME Lead \\in Node \\cup {{Nil}}\n{statements}"
+    assert LEAD in limits_of(tmp_path, module(assumed, rf"{LEAD} /\ (Lead # Nil => {use})", base + outer))
+
+
 def test_an_assumption_that_cannot_be_read_may_name_each_constant(tmp_path):
     assert LEAD in limits_of(tmp_path, module(r"AXIOM \E v : Lead = v", LEAD))
 

@@ -11,6 +11,8 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.tla.errors import Refusal
+from quorate.tla.resolve.closures import Closure
+from quorate.tla.resolve.constants import ConstantEvaluator
 from quorate.tla.resolve.expressions import Binder, Definition, Expr, Op
 from quorate.tla.resolve.limits import read_fresh_value_facts
 from quorate.tla.resolve.tables import find_argument_sets
@@ -52,12 +54,18 @@ class ImpliedFacts:
         self._pending: set[tuple[str, object]] = set()
 
     def _read_formulas(self) -> Iterator[Expr]:
-        """Yield the conjuncts about constants. The assumption of an instance can depend on its arguments instead."""
+        """Yield the conjuncts about constants that each configuration must satisfy.
+
+        No check tests an axiom or the assumption of an instance. If this configuration breaks it, others may do so too.
+        """
+        model, values = self._model, ConstantEvaluator(self._model.order)
         with suppress(Refusal):
-            yield from read_fresh_value_facts(self._model)
-        for assumption in (*self._model.assumptions, *self._model.other_assumptions):
+            yield from read_fresh_value_facts(model)
+        for assumption in (*model.assumptions, *model.other_assumptions):
             with suppress(Refusal):
-                if not (assumption.facts.free or assumption.facts.level):
+                if assumption in model.conditional_assumptions or assumption.facts.free or assumption.facts.level:
+                    continue
+                if assumption in model.assumptions or values.value(Closure(assumption.body, {})) is not False:
                     yield from assumption.body.conjuncts
 
     def _follows(self, question: tuple[str, object], test: Callable[[Expr], bool]) -> bool:

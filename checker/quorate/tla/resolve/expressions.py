@@ -138,6 +138,7 @@ class Instantiation:
 
     outer: Instantiation | None
     modules: frozenset[Module] = frozenset()  # those that it, the instances around it and the root extend
+    is_conditional: bool = False  # it or one around it has parameters or is in a `LET`, so a test can guard its use
     variables: list[Definition] = field(default_factory=list)
 
     @property

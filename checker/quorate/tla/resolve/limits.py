@@ -45,19 +45,40 @@ def drop_limiting_settings(modules: Modules, config: Configuration, order: Order
 
 
 def find_bounds_of_settings(model: Model) -> Iterator[Definition]:
-    """Yield the constants that size a setting in place of an infinite set, as `Top` does if `Nat` is `0..Top`.
+    """Yield the constants that must keep their values or sizes, because the setting of a definition fits only those.
 
-    Another value of such a constant gives another part of that set, and not another instance of the module. The same
-    goes for `N` if `Ids == 1..N` is replaced by a value that does not follow it.
+    If `Nat` is `0..Top`, another `Top` gives another part of that set, and not another instance of the module. The same
+    goes for `Node` if `Total == Cardinality(Node)` is replaced by a value that does not follow it. A model value or a
+    string, as in `None = None`, fits sets of each size.
     """
+    values = ConstantEvaluator(model.order)
+    kinds = {x: type(values.value(Closure(x.body, {}))) for x in model.settings if not x.parameters}
+    numbers = {setting for setting, kind in kinds.items() if kind is int}
     for new in model.replaced_definitions:
         _, old = model.originals[new]
         if not isinstance(old, Definition) or is_of_library(old):
-            yield from new.facts.settings
-        elif any(map(_names_infinite_set, walk_reachable([old]))):
-            yield from new.facts.settings - old.facts.settings
-        elif not old.facts.level:
-            yield from old.facts.settings - new.facts.settings
+            yield from numbers & new.facts.settings
+            continue
+        if any(map(_names_infinite_set, walk_reachable([old]))):
+            yield from numbers & (new.facts.settings - old.facts.settings)
+        if not old.facts.level:
+            if kinds.get(new) in (str, ModelValue):
+                operands = numbers & old.facts.settings
+            else:
+                operands = numbers.intersection(_find_unread_settings(model, old)) | old.facts.settings
+            yield from operands.difference(new.facts.settings, model.free_settings)
+
+
+def _find_unread_settings(model: Model, definition: Definition) -> Iterator[Definition]:
+    """Yield the settings that the unsupported parts of a definition may use, as `CHOOSE n : n > Top` does."""
+    bases = model.modules.bases(model.modules.root)
+    for part in walk_reachable([definition]):
+        if isinstance(part, Expr) and part.op is Op.UNSUPPORTED and (span := part.span):
+            if not any(module.contains(span) for module in bases):  # an instance can rename each constant
+                yield from model.settings
+            for word in re.findall(r"\w+", model.modules.one_line_text(span)):
+                if model.has_definition(word) and isinstance(named := model.resolve(word, model.root), Definition):
+                    yield from named.facts.settings
 
 
 def _names_infinite_set(part: Expr | Definition) -> bool:

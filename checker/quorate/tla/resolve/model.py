@@ -93,7 +93,9 @@ class Model(Reader):
         self.variables: dict[str, Span] = {}
         self.assumptions: list[Definition] = []
         self.other_assumptions: list[Definition] = []
-        """The axioms, and the assumptions of instances. No check or proof relies on them."""
+        """The axioms, and the assumptions of instances. No check tests them, and no solver gets them."""
+        self.conditional_assumptions: set[Definition] = set()
+        """The `other_assumptions` of instances with parameters or in a `LET`, which hold only where these are used."""
         self.settings: list[Definition] = []
         self.originals: dict[Definition, tuple[Setting, Meaning]] = {}
         self.library_overrides = dict.fromkeys(overrides_in_any_model(modules))
@@ -441,6 +443,8 @@ class Model(Reader):
             self.assumptions.append(definition)
         elif node.type == "assumption" and not scope.module.in_library:
             self.other_assumptions.append(definition)
+            if scope.mapped and scope.mapped.is_conditional:
+                self.conditional_assumptions.add(definition)
         if names:
             scope.names.setdefault(name, definition)
             self._statements.add(definition_key(definition, name))
@@ -492,7 +496,8 @@ class Model(Reader):
                 if len(arguments) != len(names):
                     message = f"the instance `{name}` takes {count(len(names), 'argument')}"
                     raise BadModule(message, span, "correct its use")
-                return self._read_instance(body, scope.child_scope(dict(zip(names, arguments, strict=True))))
+                with_arguments = scope.child_scope(dict(zip(names, arguments, strict=True)))
+                return self._read_instance(body, with_arguments, is_conditional=bool(names) or local)
 
             return Instance(load, span)
         if node.type == "operator_definition":
@@ -523,13 +528,14 @@ class Model(Reader):
         at = Definition(name, (parameter,), value, span, local, is_entry=True)
         return Definition(name, (), whole, span, local, at=at)
 
-    def _read_instance(self, node: Node, scope: Scope) -> Scope:
+    def _read_instance(self, node: Node, scope: Scope, *, is_conditional: bool = False) -> Scope:
         name, *substitutions = children(node)
         given = {name_of(children(each)[0]): children(each)[-1] for each in substitutions}
         module = self.modules.by_name[text_of(name)]
         bases = self.modules.bases
         around = scope.mapped.modules if scope.mapped else bases(self.modules.root)
-        mapped = Instantiation(scope.mapped, around | bases(module))
+        is_conditional |= bool(scope.mapped and scope.mapped.is_conditional)
+        mapped = Instantiation(scope.mapped, around | bases(module), is_conditional)
 
         def declare(item: Node, home: Scope, is_variable: bool) -> Meaning:
             word, base = name_of(item), home.module

@@ -69,7 +69,7 @@ class Parameters:
         self.fix(setting for setting in self._settings if not self.find_parameter(setting))
         self.fix(model.replaced_definitions if for_proof else ())  # no assumption says which other values would fit
         bounds = {*find_bounds_of_settings(model)} if for_proof else set()
-        self.fix(setting for setting, value in self._settings.items() if setting in bounds and type(value) is int)
+        self.fix(setting for setting in self._settings if setting in bounds)
 
     @property
     def configured_numbers(self) -> list[int]:
