@@ -171,17 +171,24 @@ def find_switches(arm: Closure, arms: Sequence[Closure]) -> list[Closure]:
 
     `IF P THEN A /\\ UNCHANGED x ELSE A` means `A /\\ (P => UNCHANGED x)`, so it excludes steps of A on purpose.
     """
-    conjuncts = _action_conjuncts(arm.unfold())
-    switches = [part for part in conjuncts if read_use(part, 0)[1]]
-    shared = [part for part in conjuncts if not read_use(part, 0)[1]]
-    for others in map(_action_conjuncts, arms if switches and shared else ()):
-        if len(others) == len(shared) and all(map(is_same_term, shared, others)):
-            return switches
+    conjuncts = _action_conjuncts(arm)
+    if len({bool(read_use(part, 0)[1]) for part in conjuncts}) < 2:  # it needs an `UNCHANGED` and another action
+        return []
+    for others in (_action_conjuncts(other) for other in arms if other is not arm):
+        if all(any(is_same_term(other, part) for part in conjuncts) for other in others):
+            added = [part for part in conjuncts if not any(is_same_term(other, part) for other in others)]
+            if added and all(read_use(part, 0)[1] for part in added):
+                return added
     return []
 
 
 def _action_conjuncts(formula: Closure) -> list[Closure]:
-    return [part for part in (formula.parts if formula.op is Op.AND else [formula]) if part.primes]
+    """Return the conjuncts that have a prime, also behind definitions."""
+    if not formula.primes:
+        return []
+    if inner := unfold_action(formula):
+        return _action_conjuncts(inner)
+    return [each for part in formula.parts for each in _action_conjuncts(part)] if formula.op is Op.AND else [formula]
 
 
 def unfold_action(formula: Closure) -> Closure | None:
