@@ -15,7 +15,7 @@ from quorate.tla.direct.check import DirectCheck
 from quorate.tla.importing.comparison import TranslationMismatch
 from quorate.tla.importing.importer import Import
 from quorate.tla.importing.verdict_mapping import VerdictMapper
-from quorate.tla.request import Request
+from quorate.tla.request import ForImport, Request
 from quorate.verdict import Assurance, Status, Verdict
 
 
@@ -73,8 +73,8 @@ def _confirmed(runs: VerdictMapper, verdict: Verdict) -> Verdict:
 
 
 def verdict_of(path: str, engine: str = "auto", **request: object) -> Verdict:
-    """The verdict of a search of the translation."""
-    module = Import(Request(path, **request))
+    """The verdict of a search of the spec that `quorate import` writes."""
+    module = Import(Request(path, purpose=ForImport(), **request))
     options = Options(symmetry=module.module.model.config.symmetry is not None, threads=1)
     return run_search(module, lambda spec, decl: check_instance(spec, decl, options, None, engine=engine))
 

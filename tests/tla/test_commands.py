@@ -13,7 +13,7 @@ from quorate.report.text.state_changes import brief_text
 from quorate.source import SpecError
 from quorate.tla.importing import importer
 from quorate.tla.importing.comparison import Difference
-from quorate.tla.importing.verdict_mapping import advise_for_module
+from quorate.tla.importing.verdict_mapping import without_advice
 from quorate.tla.reporting.shown import to_shown
 from quorate.tla.request import ForImport
 from quorate.tla.values.forms import Function, ModelValue, Order
@@ -606,7 +606,7 @@ def test_a_module_gets_each_fact_of_a_note_but_no_advice_for_specs():
     result = PropertyResult("P", "liveness", Status.UNKNOWN, message=prefix_fact("why: ", text))
     verdict = Verdict("M", "model", "native", Assurance.INCONCLUSIVE, (result,), notes=(text, "d; e"))
     assert verdict_from_json(verdict_to_json(verdict)) == verdict
-    assert [*map(advise_for_module, (*verdict.notes, result.message))] == ["a; b; c", "d; e", "why: a; b; c"]
+    assert [*map(without_advice, (*verdict.notes, result.message))] == ["a; b; c", "d; e", "why: a; b; c"]
 
 
 @pytest.mark.parametrize(

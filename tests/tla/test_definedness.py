@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 from quorate.source import SpecError
+from quorate.tla.errors import Undefined
 from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 
@@ -58,8 +59,6 @@ def outcome(directory: Path, more: str, config: str = "") -> str:
         r"(CHOOSE v \in s : TRUE) \in Int",
         r"IsNumber(r.a)",
         r'table[x] \notin [{n \in {"p"} : x < 0} -> Int]',
-        r'<<x, <<"only">>[Cardinality(s)]>> # [i \in 1..2 |-> i]',
-        r'(IF x > 5 THEN "none" ELSE 0) \notin {r.a, 3}',
         r'r \notin [b : {st["q"], "c"}]',
         r'st["q"] # "c"',
         r'{st["q"]} \subseteq {"a", "b"}',
@@ -101,6 +100,18 @@ def outcome(directory: Path, more: str, config: str = "") -> str:
 )
 def test_an_invariant_with_an_undefined_operand_does_not_hold(claim: str, tmp_path: Path) -> None:
     assert outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv") == error_of(claim)
+
+
+@pytest.mark.parametrize(
+    "claim",
+    [
+        r'<<x, <<"only">>[Cardinality(s)]>> # [i \in 1..2 |-> i]',
+        r'(IF x > 5 THEN "none" ELSE 0) \notin {r.a, 3}',
+    ],
+)
+def test_an_invariant_that_compares_different_kinds_is_not_imported(claim: str, tmp_path: Path) -> None:
+    with pytest.raises(Undefined, match="compares a string with a number"):
+        outcome(tmp_path, f"Next == Move\nInv == {claim}", "INVARIANT Inv")
 
 
 CHANGING = r"""CONSTANTS None, P

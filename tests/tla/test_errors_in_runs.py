@@ -9,7 +9,7 @@ from quorate.tla.errors import Undefined
 from quorate.tla.importing.importer import Import
 from quorate.tla.request import ForImport, Request
 
-from tests.tla.importing import result_of, verdict_of, written
+from tests.tla.importing import direct_verdict_of, result_of, verdict_of, written
 
 START = "VARIABLE x\nInit == x = 0\n"
 EAGER = "Ok(d) == x >= 2 \\/ d > 0\nInv == Ok(8 \\div ((2 - x) * (2 - x)))\n-- INVARIANT Inv\n"
@@ -133,7 +133,9 @@ def comparing(directory: Path, formula: str, last: int) -> str:
     ],
 )  # fmt: skip
 def test_a_comparison_of_different_kinds_is_an_error_also_beyond_the_samples(formula: str, tmp_path: Path) -> None:
-    [error] = verdict_of(comparing(tmp_path, formula, 70)).violations
+    path = comparing(tmp_path, formula, 70)
+    assert ("Q1113", 7) in [(each.code, each.span.line) for each in Import(Request(path, purpose=ForImport())).warnings]
+    [error] = direct_verdict_of(path).violations
     assert (error.code, error.place.line, len(error.trace.steps)) == ("Q1105", 7, 70)
     assert error.message.startswith("this compares a")
 
@@ -161,7 +163,7 @@ Init == x = 0 /\ f = <<1, "a">>
 Next == x < 70 /\ x' = x + 1 /\ f' = f
 Inv == x >= {first} => (CHOOSE k \in 1..2 : f[k] = 1) = 1 /\ f[1 + x \div 70] # 5
 -- INVARIANT Inv"""
-    [error] = verdict_of(written(tmp_path, text)).violations
+    [error] = direct_verdict_of(written(tmp_path, text)).violations
     assert (error.code, len(error.trace.steps)) == ("Q1105", 70)
 
 

@@ -8,7 +8,7 @@ from quorate.check.instance import check_instance
 from quorate.language.load import load_source
 from quorate.search.options import Options
 from quorate.source import Source, SpecError
-from quorate.tla.errors import BadConfiguration, TooLarge, Unsupported
+from quorate.tla.errors import BadConfiguration, TooLarge, Undefined, Unsupported
 from quorate.tla.importing import samples
 from quorate.tla.importing.comparison import Difference
 from quorate.tla.importing.importer import Import
@@ -319,7 +319,8 @@ def test_liveness_does_not_take_a_number_for_a_boolean(tmp_path: Path) -> None:
         "Next == Tick \\/ A \\/ B\nSpec == Init /\\ [][Next]_<<n, x>> /\\ WF_n(Tick) /\\ WF_x(B)\n"
         "Live == <>(x = <<1>>)\n-- SPECIFICATION Spec PROPERTY Live"
     )
-    assert outcome(tmp_path, f"VARIABLES n, x\n{text}") == "error"
+    with pytest.raises(Undefined, match="compares a Boolean with a number"):
+        verdict_of(written(tmp_path, f"VARIABLES n, x\n{text}"))
 
 
 @pytest.mark.parametrize(

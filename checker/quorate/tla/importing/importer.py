@@ -26,7 +26,7 @@ from quorate.tla.importing.comparison import Comparison, TranslationMismatch
 from quorate.tla.importing.samples import Row, Samples
 from quorate.tla.importing.verdict_mapping import VerdictMapper
 from quorate.tla.loading import LAST_NUMBER, CompatibilityWarning, LoadedModule, allow_deep_calls
-from quorate.tla.request import ForCheck, ForImport, ForProof, Request
+from quorate.tla.request import ForImport, ForProof, Request
 from quorate.tla.translate.expressions.parameters import sort_elements
 from quorate.tla.translate.translation import Translation, TranslationOptions, translate, translate_until_stable
 from quorate.tla.write.expressions import Style
@@ -72,10 +72,14 @@ class Import:
                 self.module.reference, self._model.config, self._model.order, brief=request.for_proof
             )
             self._model.behaviour()
-            choices = TranslationOptions(request.without, not isinstance(purpose, ForCheck), is_unbounded)
-            choices = replace(choices, has_identifiers=isinstance(purpose, ForProof) and not purpose.keeps_sets)
-            choices = replace(choices, unranked=request.unranked)
-            self._choices = replace(choices, for_proof=request.for_proof, lemmas=self.module.lemmas)
+            self._choices = TranslationOptions(
+                without=request.without,
+                unbounded=is_unbounded,
+                for_proof=request.for_proof,
+                lemmas=self.module.lemmas,
+                has_identifiers=isinstance(purpose, ForProof) and not purpose.keeps_sets,
+                unranked=request.unranked,
+            )
             self._translation = translate(self._model, self._choices)  # its refusals need no samples
             screen(self._translation)
             self._samples.explore(request.without)
@@ -107,7 +111,7 @@ class Import:
 
     @property
     def _is_for_user(self) -> bool:
-        return isinstance(self._request.purpose, ForImport)
+        return not self._request.for_proof
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
@@ -119,13 +123,10 @@ class Import:
         weaker = (
             fairness.span for fairness in self._translation.fairness if self._is_for_user and not fairness.is_exact
         )
-        incomparable = (
-            span for span in self._translation.ty.incomparable_at if span and not self._choices.is_strict(span)
-        )
         differences = (
             *CompatibilityWarning.TIE.at_places(ties),
             *CompatibilityWarning.WEAKER_FAIRNESS.at_places(weaker),
-            *CompatibilityWarning.INCOMPARABLE.at_places(incomparable),
+            *CompatibilityWarning.INCOMPARABLE.at_places(filter(None, self._translation.ty.incomparable_at)),
         )
         missed_keys = self.module.missed_key_warnings(reference.missed_keys)
         return *self.module.warnings(), *differences, *missed_keys, *self._warnings_of_omissions()
@@ -269,18 +270,11 @@ class Import:
                 raise TooLarge(message, span, "limit it with a `CONSTRAINT` in the configuration")
             self._samples.explore(self._request.without, outliers[0][0])  # each further outlier would cost a search
             return
-        strict = {
-            *filter(self._choices.is_strict, () if mismatch.is_too_small else self._translation.ty.incomparable_at)
-        }
         if not mismatch.is_too_small and not self._choices.cautious:
             self._choices = replace(self._choices, cautious=True)
-        elif span in strict:  # a spec tries elements that TLC skips
-            self._choices = replace(self._choices, relaxed=self._choices.relaxed | {span})
         elif self._slack < _MAX_SLACK:
             self._slack += 1
             self._choices = replace(self._choices, max_action_depth=2 * self._choices.max_action_depth)
-        elif strict:  # the test for incomparable values can need an operand that the result does not need
-            self._choices = replace(self._choices, relaxed=self._choices.relaxed | strict)
         else:
             message = f"the translation of this is undefined in a reachable state: {mismatch.message}"
             hint = "exclude this case by an earlier conjunct, or keep a function with such keys in a variable"

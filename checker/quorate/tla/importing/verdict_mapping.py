@@ -22,22 +22,16 @@ from quorate.tla.write.spec import WrittenSpec
 from quorate.verdict import Clause, Place, PropertyResult, ShownValue, Status, Step, Trace, show
 from quorate.verdict.agenda import NO_DEADLOCK, Item
 from quorate.verdict.check import ERROR_NAMES
-from quorate.verdict.notes import NoteKind, gap_note, note_text, notes_in
-from quorate.verdict.trace import ReadPart, Watched
+from quorate.verdict.notes import gap_note, note_text, notes_in
+from quorate.verdict.trace import ReadPart
 
 _RESERVED_NAMES = frozenset({NO_DEADLOCK.name, *ERROR_NAMES.values()})
 _WORK_FOR_STEP = 100_000
 
-_ADVICE = {
-    NoteKind.DEADLOCK: "if the deadlock is an intended end, add `CHECK_DEADLOCK FALSE` to the configuration",
-    NoteKind.VIEW: "check it without the `VIEW` of the configuration",
-}
-"""The advice for a module. That of any other note is left out, because it is about the text of a spec."""
 
-
-def advise_for_module(text: str) -> str:
-    """Return a note or a message with its facts, and with the advice for a module."""
-    return note_text(*(replace(note, advice=_ADVICE.get(note.kind, "")) for note in notes_in(text)))
+def without_advice(text: str) -> str:
+    """Return only the facts of a note or a message, because its advice is about the text of a spec."""
+    return note_text(*(replace(note, advice="") for note in notes_in(text)))
 
 
 class VerdictMapper:
@@ -142,13 +136,7 @@ class VerdictMapper:
         error = self._find_module_error(run[: last + 1])
         trace = result.trace
         assert error is not None
-        watched = tuple(
-            Watched(
-                column.expression, column.values[: last + 1], tuple(gap for gap in column.undefined if gap[0] <= last)
-            )
-            for column in trace.watched
-        )
-        trace = Trace(trace.variables, trace.states[: last + 1], trace.steps[:last], trace.constants, watched=watched)
+        trace = Trace(trace.variables, trace.states[: last + 1], trace.steps[:last], trace.constants)
         at = span_place(error.span) if error.span else None
         kind = "undefined"
         status = Status.UNKNOWN if isinstance(error, PerhapsUndefined) else result.status
@@ -228,7 +216,7 @@ class VerdictMapper:
                 return self._convert_clause(part, is_whole=True)
             case PropertyResult() if part.message and part.code != Undefined.code:  # that one has the module's words
                 inner = self.rename_part(replace(part, message=""))
-                return replace(inner, message=self._rename_elements(advise_for_module(part.message)))
+                return replace(inner, message=self._rename_elements(without_advice(part.message)))
             case str() if self._source.name in part:
                 return re.sub(rf"{re.escape(self._source.name)}:(\d+)", self._place_of_line, part)
             case tuple():
@@ -263,14 +251,6 @@ class VerdictMapper:
         type_ = () if variable is None else self.translation.ty.variable_type(variable)
         return to_shown(self._decoder.value(value, type_), self.translation.model.order)
 
-    def _convert_watched(self, watched: Watched) -> Watched:
-        gaps = dict(watched.undefined)
-        values = (
-            None if n in gaps else self._convert_value(value, watched.expression)
-            for n, value in enumerate(watched.values)
-        )
-        return replace(watched, values=tuple(values))
-
     def _convert_trace(self, trace: Trace) -> Trace:
         order = self.translation.model.order
         declared = {self.written.variables[v.name]: v for v in trace.variables}
@@ -279,7 +259,6 @@ class VerdictMapper:
             variables=tuple(replace(declared[name], name=name) for name in self._reference.variables),
             states=tuple(tuple(to_shown(value, order) for value in row) for row in self._decode_states(trace)),
             steps=tuple(map(self._convert_step, trace.steps)),
-            watched=tuple(map(self._convert_watched, trace.watched)),
             origin=None,
         )
 

@@ -3,7 +3,6 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
-from functools import partial
 
 from quorate.source import Span
 from quorate.support.frozen import frozen
@@ -51,28 +50,21 @@ _MAX_PASSES = 60
 class TranslationOptions:
     """What the translation needs to know beside the model.
 
-    It leaves out the properties and fairness conditions `without`. A spec `for_import` is for the user to edit: it gets
-    the assumptions, and fairness without liveness. A `cautious` one evaluates no more than TLC does, and is harder to
-    read. Values of different kinds are unequal in one for an import, and in the comparisons that are `relaxed`. One
-    `for_proof` has the `lemmas` among its invariants, and can list `Nat`. Of the liveness properties, it has only
-    those with a ranking and the `unranked` ones. If it `has_identifiers`, a set of strings or numbers can become a
-    sort.
+    `without`: the properties and fairness conditions to leave out.
+    `cautious`: evaluate no more than TLC does, although the spec is then harder to read.
+    `for_proof`: add the `lemmas` to the invariants, and allow `Nat` to be listed. Of the liveness properties, keep only
+    those with a ranking and the `unranked` ones.
+    `has_identifiers`: a set of strings or numbers can become a sort.
     """
 
     without: Collection[str] = ()
-    for_import: bool = False
     unbounded: bool = False
     cautious: bool = False
     max_action_depth: int = 4
-    relaxed: frozenset[Span | None] = frozenset()
     for_proof: bool = False
     lemmas: frozenset[str] = frozenset()
     has_identifiers: bool = False
     unranked: Collection[str] = ()
-
-    def is_strict(self, comparison: Span | None) -> bool:
-        """Whether the comparison at this place is undefined for incomparable values, as in TLC."""
-        return not (self.for_import or comparison in self.relaxed)
 
 
 @dataclass
@@ -171,8 +163,7 @@ class _Pass:
         self._choices = choices
         self._model = result.model
         self._variables = frozenset(self._model.variables)
-        self._new_formulas = partial(Formulas, result.ty, result.parameters, self._variables, choices.max_action_depth)
-        self._formulas = self._new_formulas(is_strict=choices.is_strict)
+        self._formulas = Formulas(result.ty, result.parameters, self._variables, choices.max_action_depth)
         self._init, self._next, _, self._temporal, self._temporal_names = self._model.behaviour()
         self._next_name = self._next.expr.data.name if self._next.op is Op.CALL else "Next"
         self._has_all_starts = True
@@ -188,16 +179,13 @@ class _Pass:
             self._result.actions.append((case, self._formulas.actions.translate_step(case.conjuncts)))
 
     def _translate_init(self) -> InitialStates:
-        """Translate `Init` without failures for incomparable values.
+        """Translate `Init`, and record none of its comparisons as having incomparable operands.
 
         A spec tests `Init` on values that TLC never tries, so only the reference evaluator reports these there.
         """
-        ty, unbounded = self._result.ty, self._choices.unbounded
+        ty = self._result.ty
         saved = ty.incomparable_at.copy()
-        start = translate_init(self._formulas, self._init, self._variables, unbounded=unbounded)
-        if ty.incomparable_at and start.conditions and not self._choices.for_import:
-            relaxed = self._new_formulas(is_strict=lambda _: False)
-            start = translate_init(relaxed, self._init, self._variables, unbounded=unbounded)
+        start = translate_init(self._formulas, self._init, self._variables, unbounded=self._choices.unbounded)
         ty.incomparable_at = saved
         return start
 
@@ -216,9 +204,6 @@ class _Pass:
             result.left_out.update(word.text for word in config.possible)
         for word in () if self._choices.for_proof else self._skip_left_out(config.possible):
             with _suggest_leaving_out(word.text, word.span):
-                if config.action_constraints and not self._choices.for_import:
-                    message = "TLC also counts a state to which an `ACTION_CONSTRAINT` cuts the step"
-                    raise Unsupported(message, word.span, "remove the `ACTION_CONSTRAINT`")
                 result.properties.append(properties.translate_possible(formulas, word.text, named(word)))
         for word in self._skip_left_out(config.postcondition):
             with _suggest_leaving_out(word.text, word.span):
@@ -238,8 +223,7 @@ class _Pass:
             statements = [statement for _, block in result.actions for statement in block]
             lemmas = find_domain_lemmas(result.ty, [*self._model.variables], result.start, statements)
             self._add_lemmas("keeps_its_domain", lemmas)
-        if self._choices.for_import:
-            self._add_assumptions()
+        self._add_assumptions()
 
     def _add_lemmas(self, suffix: str, by_variable: Mapping[str, Sequence[Term]]) -> None:
         result, spans = self._result, self._model.variables
@@ -324,7 +308,7 @@ class _Pass:
             elif liveness or any(claim.needs_behaviour for claim in result.properties):
                 with _suggest_leaving_out(conjunct.names[-1], conjunct.formula.expr.span):
                     self._add_temporal_conjunct(conjunct, matcher, liveness)
-            elif self._choices.for_import and conjunct.is_fairness:
+            elif conjunct.is_fairness:
                 with suppress(Refusal):  # no property depends on it
                     result.fairness += filter(None, [matcher.match_actions(conjunct)])
             elif not self._is_liveness(conjunct.formula):

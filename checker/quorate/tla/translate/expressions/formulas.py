@@ -1,6 +1,6 @@
 """From an expression of TLA+ to a typed term."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from functools import partial
 
 from quorate.source import Span
@@ -18,7 +18,6 @@ from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.operations.incomparable import (
     are_incomparable,
     exists_in,
-    fail_if_incomparable,
     has_incomparable_element,
 )
 from quorate.tla.translate.operations.reductions import reduce_fold
@@ -57,18 +56,11 @@ def enabled_variables(formula: Closure) -> Sequence[Definition]:
 
 
 class Formulas(Context):
-    """Translates the expressions of one pass. A comparison that `is_strict` is undefined where TLC stops."""
+    """Translates the expressions of one pass. Values of different kinds are unequal, although TLC stops at them."""
 
-    def __init__(
-        self,
-        ty: Types,
-        parameters: Parameters,
-        variables: frozenset[str],
-        deepest_action: int,
-        is_strict: Callable[[Span | None], bool],
-    ) -> None:
+    def __init__(self, ty: Types, parameters: Parameters, variables: frozenset[str], deepest_action: int) -> None:
         super().__init__(ty, parameters)
-        self._max_action_depth, self._is_strict = deepest_action, is_strict
+        self._max_action_depth = deepest_action
         self._place: Span | None = None
         self._operator: Op | None = None
         self.calls = CallTranslator(ty, parameters, self.term)
@@ -162,7 +154,7 @@ class Formulas(Context):
                 return logic.conditional(ty, test, self.term(parts[1]), self.term(parts[2]))
             case Op.EQUAL | Op.IFF:
                 sides = [*map(self.term if closure.op is Op.EQUAL else self.formula, parts)]
-                return self._guard_comparison(logic.equality(ty, *sides), are_incomparable(ty, *sides))
+                return self._record_comparison(logic.equality(ty, *sides), are_incomparable(ty, *sides))
             case Op.NEGATIVE:
                 return logic.arithmetic("-", number(0), self.integer(parts[0]))
             case Op.ARITHMETIC if data == "^":
@@ -177,14 +169,11 @@ class Formulas(Context):
             or _refuse(closure)
         )
 
-    def _guard_comparison(self, result: Term, incomparable: Term) -> Term:
-        """Record that this comparison may have incomparable operands. If it is strict, make it undefined for them."""
-        if incomparable is FALSE:
-            return result
-        self.ty.incomparable_at[self._place] = None
-        return (
-            fail_if_incomparable(self.ty, self._place, incomparable, result) if self._is_strict(self._place) else result
-        )
+    def _record_comparison(self, result: Term, incomparable: Term) -> Term:
+        """Return the result of a comparison, and record its place if its operands may be `incomparable`."""
+        if incomparable is not FALSE:
+            self.ty.incomparable_at[self._place] = None
+        return result
 
     def _translate_membership(self, closure: Closure) -> Term:
         """Translate `\\in`, or an operator that tests each element of its first set in the second."""
@@ -203,7 +192,7 @@ class Formulas(Context):
             return conflict if conflict is FALSE else logic.conjunction([logic.negation(is_inside(item)), conflict])
 
         if op is Op.IN:
-            return self._guard_comparison(is_inside(first), stops(first))
+            return self._record_comparison(is_inside(first), stops(first))
         if isinstance(among, Term):
             result = sets.set_relation(ty, _RELATIONS[op], first, among)
         else:
@@ -215,7 +204,7 @@ class Formulas(Context):
                 first, lambda item: logic.disjunction([is_inside(item), has_incomparable_element(ty, among, item)])
             )
             conflict = logic.conjunction([conflict, no_other])
-        return self._guard_comparison(result, conflict)
+        return self._record_comparison(result, conflict)
 
     def _enabled_in_instance(self, action: Closure, mapped: Sequence[Definition]) -> Term:
         """Translate `ENABLED` within an instance.
@@ -230,7 +219,7 @@ class Formulas(Context):
                 raise Unsupported(message, action.expr.span, "write the action directly after `ENABLED`")
             values[names[variable]] = value = self.term(Closure(Expr(Op.CALL, (), variable.span, variable), action.env))
             self.ty.widen_variable(names[variable], value.type)
-        inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._max_action_depth, self._is_strict)
+        inner = Formulas(self.ty, self.parameters, frozenset(names.values()), self._max_action_depth)
         inner.mapped = names
         return Substitution(before=values)(inner.actions.translate_enabled(action))
 

@@ -3,15 +3,13 @@
 from collections.abc import Callable
 from functools import partial
 
-from quorate.source import Span
 from quorate.tla.resolve.closures import LAZY_SETS, Closure
 from quorate.tla.resolve.expressions import Op
 from quorate.tla.translate.operations import functions, sets
 from quorate.tla.translate.typed import logic
 from quorate.tla.translate.typed.logic import conjunction, disjunction, equality, negation, test_by_member
-from quorate.tla.translate.typed.terms import FALSE, UNDEFINED, Local, Routine, Term, number
+from quorate.tla.translate.typed.terms import FALSE, Term, number
 from quorate.tla.translate.typed.types import (
-    BOOL,
     INT,
     Enum,
     Indexed,
@@ -43,18 +41,6 @@ def are_incomparable(ty: Types, a: Term, b: Term) -> Term:
         )
 
     return logic.call_helper(ty, "incomparable", {"a": a, "b": b}, by_members)
-
-
-def fail_if_incomparable(ty: Types, place: Span | None, incomparable: Term, result: Term) -> Term:
-    """Return the result of a comparison, which is undefined if its operands are `incomparable`.
-
-    It fails in a definition of its own, so that the error has this place.
-    """
-    if (key := ("stops", place)) not in ty.helpers:
-        test = Local("clash", BOOL)
-        body = conjunction([test.term, UNDEFINED])
-        ty.helpers[key] = Routine(f"stops_{len(ty.helpers)}", place, (test,), body)
-    return logic.conditional(ty, logic.call(ty.helpers[key], [incomparable]), UNDEFINED, result)
 
 
 def has_incomparable_element(ty: Types, among: Term | Closure, item: Term) -> Term:
